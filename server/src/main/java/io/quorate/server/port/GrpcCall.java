@@ -11,13 +11,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.quorate.server.http2.Stream;
 import io.quorate.server.rpc.CallConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Requests arrive on the connection's event loop, which also calls the listener. Answers may come
 /// from any thread, but only from one at a time.
-final class GrpcCall<Q, A> extends ServerCall<Q, A> {
+final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcCall.class);
 
   /// Longer answers are written in parts, whose memory is released as soon as they were sent.
@@ -46,10 +47,10 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
   private static final Status NOT_ENCODED =
       Status.CANCELLED.withDescription("Server sendMessage() failed with Error");
 
-  private static final Listener<Object> NOBODY = new Listener<>() {};
+  private static final ServerCall.Listener<Object> NOBODY = new ServerCall.Listener<>() {};
 
   private final GrpcConnection connection;
-  private final Http2Stream stream;
+  private final Stream stream;
   private final MethodDescriptor<Q, A> method;
   private final CallTracer tracer;
   private final RequestFrames frames;
@@ -58,7 +59,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
   // ---- used by the event loop
 
   @SuppressWarnings("unchecked") // it ignores everything
-  private Listener<Q> listener = (Listener<Q>) NOBODY;
+  private ServerCall.Listener<Q> listener = (ServerCall.Listener<Q>) NOBODY;
 
   private @Nullable ScheduledFuture<?> deadline;
 
@@ -78,8 +79,8 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
   /// Whether the listener is being called. It is never called by itself.
   private boolean isDelivering;
 
-  /// Whether nothing more is sent.
-  private boolean isEnding;
+  /// How the call ends, when its last headers are written. Nothing more is sent after them.
+  private @Nullable Status result;
 
   private boolean hasEnded;
 
@@ -87,6 +88,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
 
   /// The headers, until the first answer is sent.
   private @Nullable Metadata headers;
+
+  /// The answer of a call that has only one. It is passed to the event loop with the end.
+  private @Nullable ByteBuf only;
 
   private boolean isClosed;
 
@@ -98,7 +102,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
 
   GrpcCall(
       GrpcConnection connection,
-      Http2Stream stream,
+      Stream stream,
       MethodDescriptor<Q, A> method,
       CallTracer tracer,
       RequestFrames frames) {
@@ -139,10 +143,8 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
     deliver();
   }
 
-  /// Receives data of the client.
-  ///
-  /// @return how many bytes the client may send in addition
-  int receive(ByteBuf data, boolean isLast) {
+  @Override
+  public int onData(ByteBuf data, boolean isLast) {
     int length = data.readableBytes();
     if (hasEnded || hasFailed) {
       return length;
@@ -179,7 +181,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
     wanted += count;
     if (!isDelivering && !hasEnded) {
       deliver();
-      connection.consumed(stream, release());
+      stream.consumed(release());
     }
   }
 
@@ -340,10 +342,22 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
     void send() {
       ByteBuf full = part;
       part = Unpooled.EMPTY_BUFFER;
+      unsent.addAndGet(full.readableBytes());
+      if (isOnlyPart(full)) {
+        only = full;
+        return;
+      }
       Metadata first = headers;
       headers = null;
-      unsent.addAndGet(full.readableBytes());
       connection.execute(() -> writePart(first, full));
+    }
+
+    /// A short one is in the heap, so it is not lost if the call is never closed.
+    private boolean isOnlyPart(ByteBuf full) {
+      return method.getType().serverSendsOneMessage()
+          && headers != null
+          && rest == 0
+          && !full.isDirect();
     }
 
     void discard() {
@@ -359,62 +373,65 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
     }
     isClosed = true;
     Metadata first = headers;
-    connection.execute(() -> writeEnd(first, status, trailers));
+    ByteBuf answer = only;
+    connection.execute(() -> {
+      if (answer == null) {
+        writeEnd(first, status, trailers);
+      } else {
+        writePart(first, answer);
+        writeEnd(null, status, trailers);
+      }
+    });
   }
 
   private void writePart(@Nullable Metadata first, ByteBuf data) {
-    if (isEnding || hasEnded) {
-      data.release();
-      return;
-    }
     if (first != null) {
-      connection.writeStart(stream, GrpcHeaders.start(first));
+      stream.begin(GrpcHeaders.start(first));
     }
-    int length = data.readableBytes();
-    connection.writeData(
-        stream,
-        data,
-        written -> {
-          int before = unsent.getAndAdd(-length);
-          if (written.isSuccess() && before >= READY_BYTES && before - length < READY_BYTES) {
-            isReadyDue = true;
-            deliver();
-          }
-        });
+    stream.write(data);
+  }
+
+  @Override
+  public void onSent(int bytes) {
+    int before = unsent.getAndAdd(-bytes);
+    if (before >= READY_BYTES && before - bytes < READY_BYTES) {
+      isReadyDue = true;
+      deliver();
+    }
   }
 
   private void writeEnd(@Nullable Metadata first, Status status, Metadata trailers) {
-    if (isEnding || hasEnded) {
+    if (result != null) {
       return;
     }
-    isEnding = true;
+    result = status;
     if (first != null) {
-      connection.writeStart(stream, GrpcHeaders.start(first));
+      stream.begin(GrpcHeaders.start(first));
     }
-    connection.writeEnd(
-        stream,
-        stream.isHeadersSent()
+    stream.end(
+        stream.hasHeaders()
             ? GrpcHeaders.end(status, trailers)
-            : GrpcHeaders.endOnly(status, trailers),
-        written -> {
-          if (written.isSuccess()) {
-            end(status, false);
-          }
-        });
+            : GrpcHeaders.endOnly(status, trailers));
   }
 
   // ---- end
 
-  /// Ends the call because the client or the connection has gone, or the deadline is over.
-  void cancel(Status reason) {
-    end(reason, true);
+  @Override
+  public void onAnswered() {
+    end(Objects.requireNonNull(result), false);
+  }
+
+  /// Unless the call has ended, the client has cancelled it, or the connection has ended.
+  @Override
+  public void onClosed() {
+    end(connection.reasonToCancel(), true);
   }
 
   /// Ends the call, and tells the client that there will be no answer.
-  void reset(Status reason) {
+  private void reset(Status reason) {
     if (!hasEnded) {
-      cancel(reason);
-      connection.reset(stream);
+      end(reason, true);
+      stream.cancel();
     }
   }
 

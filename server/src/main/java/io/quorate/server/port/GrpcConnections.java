@@ -7,20 +7,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.codec.http2.DefaultHttp2Connection;
-import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
-import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
-import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
-import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.codec.http2.Http2ConnectionDecoder;
-import io.netty.handler.codec.http2.Http2ConnectionEncoder;
-import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.quorate.server.http.HttpLimits;
 import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.memory.ConnectionMemory;
 import io.quorate.server.metrics.CallCounts;
@@ -32,12 +19,6 @@ import java.util.function.Consumer;
 
 /// All connections of a port that use gRPC.
 final class GrpcConnections implements AutoCloseable {
-  /// How much a client may send on a stream, and on all of them, before the server has read it.
-  static final int WINDOW_BYTES = 1 << 20;
-
-  /// Smallest part of an answer that is sent if several streams share a connection.
-  private static final int TURN_BYTES = 16 << 10;
-
   private final GrpcMethods methods;
   private final ClientPort.Limits limits;
   private final ClientMemory memory;
@@ -82,47 +63,18 @@ final class GrpcConnections implements AutoCloseable {
     KeepAliveEnforcer pings =
         new KeepAliveEnforcer(
             isSecure, limits.pingIntervalMin(isSecure).toNanos(), TimeUnit.NANOSECONDS);
-    AnswerWriter writer = new AnswerWriter(pings);
-    Http2Connection connection = connection();
-    Http2ConnectionEncoder encoder = new DefaultHttp2ConnectionEncoder(connection, writer);
-    Http2ConnectionDecoder decoder =
-        new DefaultHttp2ConnectionDecoder(
-            connection,
-            encoder,
-            new DefaultHttp2FrameReader(
-                new DefaultHttp2HeadersDecoder(true, HttpLimits.HEADER_BYTES_MAX)));
-    pipeline.addLast(
-        new StalledClientHandler(limits.stallTimeout(), connectionMemory, writer),
+    GrpcConnection connection =
         new GrpcConnection(
-            decoder,
-            encoder,
-            new Http2Settings()
-                .initialWindowSize(WINDOW_BYTES)
-                .maxConcurrentStreams(limits.streamsMax())
-                .maxHeaderListSize(HttpLimits.HEADER_BYTES_MAX),
-            writer,
             pings,
             this,
             tasks.computeIfAbsent(channel.eventLoop(), LoopTasks::new),
-            connectionMemory));
+            connectionMemory);
+    pipeline.addLast(
+        new StalledClientHandler(limits.stallTimeout(), connectionMemory, connection::dataFrames),
+        connection);
     if (isDraining) {
-      pipeline.get(GrpcConnection.class).shutDown();
+      connection.shutDown();
     }
-  }
-
-  private Http2Connection connection() {
-    Http2Connection connection = new DefaultHttp2Connection(true);
-    connection.remote().maxActiveStreams(limits.streamsMax());
-    UniformStreamByteDistributor turns = new UniformStreamByteDistributor(connection);
-    turns.minAllocationChunk(TURN_BYTES);
-    connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, turns));
-    // A stream whose requests wait does not hold up others.
-    connection
-        .local()
-        .flowController(
-            new DefaultHttp2LocalFlowController(
-                connection, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
-    return connection;
   }
 
   /// Finishes current calls, and accepts no others.

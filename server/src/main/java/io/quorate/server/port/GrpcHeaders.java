@@ -10,11 +10,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import java.util.Map;
+import io.quorate.server.http2.RequestHeaders;
 
 /// Converts the metadata of gRPC from and to headers of HTTP/2.
 final class GrpcHeaders {
-  private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
+  static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
   private static final AsciiString TEXT = AsciiString.cached("text/plain; charset=utf-8");
 
@@ -32,19 +32,13 @@ final class GrpcHeaders {
 
   private GrpcHeaders() {}
 
-  static Metadata read(Http2Headers headers) {
-    byte[][] entries = new byte[2 * headers.size()][];
-    int i = 0;
-    for (Map.Entry<CharSequence, CharSequence> entry : headers) {
-      entries[i++] = bytes(entry.getKey());
-      entries[i++] = bytes(entry.getValue());
-    }
-    return InternalMetadata.newMetadata(TransportFrameUtil.toRawSerializedHeaders(entries));
+  static boolean isOfGrpc(AsciiString contentType) {
+    return GRPC.equals(contentType) || GrpcUtil.isGrpcContentType(contentType.toString());
   }
 
-  private static byte[] bytes(CharSequence text) {
-    AsciiString string = AsciiString.of(text);
-    return string.isEntireArrayUsed() ? string.array() : string.toByteArray();
+  static Metadata read(RequestHeaders headers) {
+    return InternalMetadata.newMetadata(
+        TransportFrameUtil.toRawSerializedHeaders(headers.toArrays()));
   }
 
   /// The headers before the first answer.

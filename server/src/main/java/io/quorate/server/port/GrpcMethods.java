@@ -25,7 +25,7 @@ final class GrpcMethods {
     }
   }
 
-  @Nullable ServerMethodDefinition<?, ?> find(CharSequence path) {
-    return methods.get(AsciiString.of(path));
+  @Nullable ServerMethodDefinition<?, ?> find(AsciiString path) {
+    return methods.get(path);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.server.memory.ConnectionMemory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +15,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// - The client does not read from its socket. The channel becomes unwritable, and the server stops
 ///   reading from the client.
-/// - The client does not extend its HTTP/2 flow-control windows. Answers wait in gRPC and the
-///   channel stays writable, but no data frames are written.
+/// - The client does not extend its HTTP/2 flow-control windows. Answers wait in their streams and
+///   the channel stays writable, but no data frames are written.
 final class StalledClientHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(StalledClientHandler.class);
 
@@ -24,19 +25,21 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
 
   private final Duration stallTimeout;
   private final ConnectionMemory memory;
-  private final AnswerWriter writer;
+  private final LongSupplier dataFrames;
   private @Nullable ScheduledFuture<?> writeTimeout;
   private @Nullable ScheduledFuture<?> periodicCheck;
 
   /// Number of consecutive checks that found waiting answers but no sent data.
   private int stalledChecks;
 
+  private long checkedFrames;
+
   /// @param memory knows whether answers are waiting
-  /// @param writer knows whether data are sent
-  StalledClientHandler(Duration stallTimeout, ConnectionMemory memory, AnswerWriter writer) {
+  /// @param dataFrames grows while data are sent
+  StalledClientHandler(Duration stallTimeout, ConnectionMemory memory, LongSupplier dataFrames) {
     this.stallTimeout = stallTimeout;
     this.memory = memory;
-    this.writer = writer;
+    this.dataFrames = dataFrames;
   }
 
   @Override
@@ -49,7 +52,9 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void check(ChannelHandlerContext context) {
-    stalledChecks = writer.takeHasSentData() || !memory.hasUnsent() ? 0 : stalledChecks + 1;
+    long frames = dataFrames.getAsLong();
+    stalledChecks = frames > checkedFrames || !memory.hasUnsent() ? 0 : stalledChecks + 1;
+    checkedFrames = frames;
     if (stalledChecks == CHECKS) {
       closeStalled(context);
     }
