@@ -94,13 +94,17 @@ public final class Encoder {
   /// Writes `value` as an unsigned number with seven bits in each byte, the lowest first. All bytes
   /// but the last have their highest bit set.
   public Encoder varint(long value) {
-    reserve(varintSize(value));
+    if (array.length - position < MAX_VARINT_BYTES) {
+      reserve(varintSize(value));
+    }
+    int at = position;
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
-      array[position++] = (byte) (rest | 0x80);
+      array[at++] = (byte) (rest | 0x80);
       rest >>>= 7;
     }
-    array[position++] = (byte) rest;
+    array[at] = (byte) rest;
+    position = at + 1;
     return this;
   }
 

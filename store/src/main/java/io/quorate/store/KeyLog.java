@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.runtime.StateFiles;
@@ -87,8 +88,9 @@ final class KeyLog {
 
   /// Appends the keys of some pages, and makes them durable.
   static StateFile.Part append(StateFile file, List<Page> pages) throws IOException {
+    Encoder buffer = new Encoder();
     for (Page page : pages) {
-      file.append(page.withoutValues().content().asBuffer());
+      file.append(page.withoutValues(buffer));
     }
     return file.sync();
   }

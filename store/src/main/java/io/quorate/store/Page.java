@@ -7,6 +7,7 @@ import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,13 +124,16 @@ final class Page {
   }
 
   /// The same page with the length of the value in place of each value.
-  Page withoutValues() {
-    Encoder out = new Encoder().u64(firstRevision());
+  ///
+  /// @param out is cleared first; the result is valid until it is used again
+  ByteBuffer withoutValues(Encoder out) {
+    out.clear();
+    out.u64(firstRevision());
     Cursor cursor = cursor();
     while (cursor.hasNext()) {
       cursor.copyWithoutValue(out);
     }
-    return new Page(out.toBytes());
+    return out.asBuffer();
   }
 
   /// Goes through the changes.

@@ -17,7 +17,7 @@ public record StoreOptions(
     long keyFileBytes,
     long copiedBytesPerSecond) {
   public static final StoreOptions DEFAULT =
-      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 16 << 20, 64 << 20);
+      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 64 << 20, 64 << 20);
 
   /// For a store that is created from a history, while nobody else needs the disk. The keys are
   /// copied once, at the end.

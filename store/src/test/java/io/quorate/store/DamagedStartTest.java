@@ -20,6 +20,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -324,7 +325,8 @@ class DamagedStartTest {
     for (Segment segment : state.log().segments()) {
       Encoder pages = new Encoder();
       for (int i = 0; i < segment.writtenPages(); i++) {
-        pages.bytes(segment.page(i).withoutValues().content());
+        ByteBuffer keys = segment.page(i).withoutValues(new Encoder());
+        pages.bytes(Bytes.copyOf(keys, keys.remaining()));
       }
       Bytes content = pages.toBytes();
       StateFile file = Objects.requireNonNull(segment.stored()).part().file();

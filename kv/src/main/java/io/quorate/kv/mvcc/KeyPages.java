@@ -27,6 +27,7 @@ public final class KeyPages {
 
   public static Iterator<Bytes> encode(KeyTreeView keys) {
     return new Iterator<>() {
+      private final Encoder out = new Encoder();
       private @Nullable Bytes next = Bytes.EMPTY;
 
       @Override
@@ -41,7 +42,7 @@ public final class KeyPages {
           throw new NoSuchElementException();
         }
         next = null;
-        Encoder out = new Encoder();
+        out.clear();
         Bytes[] last = {Bytes.EMPTY};
         keys.visit(
             from,
@@ -64,22 +65,21 @@ public final class KeyPages {
   private static void encode(Encoder out, Bytes before, Bytes key, Version newest) {
     int shared = key.commonPrefixLength(before);
     out.varint(shared).bytes(key.slice(shared, key.length() - shared)).varint(newest.age());
-    encode(out, newest, newest.revision());
+    encode(out, newest.revision(), newest.place(newest.age()));
     boolean isLiving = !newest.isDeletion();
     out.varint(isLiving ? newest.createRevision() : 0)
         .varint(isLiving ? newest.version() : 0)
         .varint(isLiving ? newest.lease() : 0);
-    Version newer = newest;
-    for (Version v = newest.previous(); v != null; v = v.previous()) {
-      encode(out, v, newer.revision() - v.revision());
-      newer = v;
+    for (int i = newest.age() - 1; i >= 0; i--) {
+      encode(out, newest.revision(i + 1) - newest.revision(i), newest.place(i));
     }
   }
 
-  private static void encode(Encoder out, Version version, long revision) {
-    int sub = version.sub();
+  private static void encode(Encoder out, long revision, long place) {
+    int sub = Leaf.sub(place);
     out.varint(revision)
-        .varint((long) version.length() << 2 | (sub > 0 ? 2 : 0) | (version.isDeletion() ? 1 : 0));
+        .varint(
+            (long) Leaf.length(place) << 2 | (sub > 0 ? 2 : 0) | (Leaf.isDeletion(place) ? 1 : 0));
     if (sub > 0) {
       out.varint(sub);
     }
@@ -115,8 +115,7 @@ public final class KeyPages {
         older[i] = next;
         older[i + 1] = place(in);
       }
-      if (!keys.append(
-          last, OlderVersions.of(older), revision, place, createRevision, version, lease)) {
+      if (!keys.append(last, older, revision, place, createRevision, version, lease)) {
         throw in.malformed("key %s is not in order".formatted(last));
       }
     }

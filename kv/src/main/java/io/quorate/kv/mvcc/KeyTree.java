@@ -231,10 +231,11 @@ public final class KeyTree extends KeyMap {
 
   /// Adds a key that is greater than all others.
   ///
+  /// @param older revision and place of each older version, the oldest first
   /// @return false if it is not; nothing has changed then
   boolean append(
       Bytes key,
-      @Nullable OlderVersions older,
+      long[] older,
       long revision,
       long place,
       long createRevision,
@@ -247,11 +248,11 @@ public final class KeyTree extends KeyMap {
     }
     appended = leaf;
     push(leaf, -at - 1, key, revision, place, createRevision, version, lease);
-    if (older != null) {
-      leaf.setOlder(at, older);
-      memory += (long) OLDER_VERSION_MEMORY * older.count();
-      for (int i = 0; i < older.count(); i++) {
-        footprint += KeyValue.footprint(Leaf.length(older.place(i)));
+    if (older.length > 0) {
+      leaf.older().set(at, older);
+      memory += (long) OLDER_VERSION_MEMORY * leaf.age(at);
+      for (int i = 0; i < leaf.age(at); i++) {
+        footprint += KeyValue.footprint(Leaf.length(leaf.place(at, i)));
       }
     }
     return true;
@@ -312,13 +313,12 @@ public final class KeyTree extends KeyMap {
     for (int i = 0; i < first; i++) {
       footprint -= KeyValue.footprint(newest.at(i).length());
     }
-    OlderVersions older = leaf.older(at);
     memory -= (long) OLDER_VERSION_MEMORY * Math.min(first, newest.age());
     if (first > newest.age()) {
       memory -= KEY_MEMORY + leaf.keyLength(at);
       leaf.remove(at);
-    } else if (first > 0 && older != null) {
-      leaf.setOlder(at, older.from(first));
+    } else if (first > 0) {
+      leaf.older().drop(at, first);
     }
   }
 

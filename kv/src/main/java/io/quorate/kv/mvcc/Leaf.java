@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive keys in order, each with the numbers of its versions. Everything is in a few arrays,
@@ -30,10 +31,9 @@ final class Leaf extends Node {
   // The lease of each key; null if none has one.
   private long @Nullable [] leases;
 
-  // The older versions of each key; null if no key has any.
-  private @Nullable OlderVersions @Nullable [] older;
+  // Null if no key has any.
+  private @Nullable OlderVersions older;
 
-  private int olderCount;
   private int live;
   private long valueBytes;
 
@@ -109,8 +109,26 @@ final class Leaf extends Node {
     return leases == null ? 0 : leases[at];
   }
 
-  @Nullable OlderVersions older(int at) {
-    return older == null ? null : older[at];
+  /// The number of older versions of a key.
+  int age(int at) {
+    return older == null ? 0 : older.count(at);
+  }
+
+  /// @param position from 0 for the oldest version of the key to its [#age] for the newest
+  long revision(int at, int position) {
+    return older == null || position == older.count(at)
+        ? revision(at)
+        : older.revision(at, position);
+  }
+
+  /// As [#revision(int, int)].
+  long place(int at, int position) {
+    return older == null || position == older.count(at) ? place(at) : older.place(at, position);
+  }
+
+  /// Returns the position of the newest older version up to `revision`, or -1 if there is none.
+  int olderUpTo(int at, long revision) {
+    return older == null ? -1 : older.newestUpTo(at, revision);
   }
 
   boolean isLiving(int at) {
@@ -133,8 +151,7 @@ final class Leaf extends Node {
       leases[at] = 0;
     }
     if (older != null) {
-      System.arraycopy(older, at, older, at + 1, count);
-      older[at] = null;
+      older.insert(at, size());
     }
     keys.insert(at, key);
   }
@@ -145,7 +162,7 @@ final class Leaf extends Node {
     if (numbers[first + REVISION] != 0) {
       live -= isLiving(at) ? 1 : 0;
       valueBytes -= valueLength(at);
-      setOlder(at, OlderVersions.add(older(at), revision(at), place(at)));
+      older().add(at, revision(at), place(at));
     }
     numbers[first + REVISION] = revision;
     numbers[first + PLACE] = place;
@@ -165,18 +182,12 @@ final class Leaf extends Node {
     }
   }
 
-  void setOlder(int at, @Nullable OlderVersions versions) {
-    if (older == null && versions != null) {
-      older = new @Nullable OlderVersions[CAPACITY];
+  /// For changes.
+  OlderVersions older() {
+    if (older == null) {
+      older = new OlderVersions();
     }
-    if (older != null) {
-      olderCount += count(versions) - count(older[at]);
-      older[at] = versions;
-    }
-  }
-
-  private static int count(@Nullable OlderVersions versions) {
-    return versions == null ? 0 : versions.count();
+    return older;
   }
 
   void remove(int at) {
@@ -188,9 +199,7 @@ final class Leaf extends Node {
       System.arraycopy(leases, at + 1, leases, at, count);
     }
     if (older != null) {
-      olderCount -= count(older[at]);
-      System.arraycopy(older, at + 1, older, at, count);
-      older[at + count] = null;
+      older.remove(at, size());
     }
     keys.remove(at);
   }
@@ -220,7 +229,7 @@ final class Leaf extends Node {
 
   /// Forgets that there were older versions if none is left.
   void trim() {
-    if (older != null && Arrays.stream(older).allMatch(each -> each == null)) {
+    if (older != null && older.total() == 0) {
       older = null;
     }
   }
@@ -229,8 +238,7 @@ final class Leaf extends Node {
   Leaf copy(long epoch) {
     Leaf copy = new Leaf(epoch, keys.copy(), numbers.clone());
     copy.leases = leases == null ? null : leases.clone();
-    copy.older = older == null ? null : older.clone();
-    copy.olderCount = olderCount;
+    copy.older = older == null ? null : older.copy();
     copy.live = live;
     copy.valueBytes = valueBytes;
     return copy;
@@ -242,9 +250,8 @@ final class Leaf extends Node {
     right.append(this, from);
     live -= right.live;
     valueBytes -= right.valueBytes;
-    olderCount -= right.olderCount;
     if (older != null) {
-      Arrays.fill(older, from, size(), null);
+      older.removeFrom(from);
     }
     right.keys = keys.split(from);
     return right;
@@ -264,7 +271,9 @@ final class Leaf extends Node {
     System.arraycopy(other.numbers, from * NUMBERS, numbers, size * NUMBERS, count * NUMBERS);
     for (int i = 0; i < count; i++) {
       setLease(size + i, other.lease(from + i));
-      setOlder(size + i, other.older(from + i));
+      if (other.age(from + i) > 0) {
+        older().set(size + i, Objects.requireNonNull(other.older), from + i);
+      }
       live += isLiving(size + i) ? 1 : 0;
       valueBytes += other.valueLength(from + i);
     }
@@ -286,6 +295,6 @@ final class Leaf extends Node {
     return MEMORY
         + keys.bytes()
         + (long) CAPACITY * perKey
-        + (long) OLDER_VERSION_MEMORY * olderCount;
+        + (long) OLDER_VERSION_MEMORY * (older == null ? 0 : older.total());
   }
 }

@@ -6,26 +6,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of a node in order, with a search that reads few of them.
 ///
-/// All keys have the first `shared` bytes in common. The eight bytes after them are stored as a
-/// number next to each key. A search compares these numbers, which are adjacent in memory. It reads
-/// a key only to check the common prefix and where numbers are equal. A key that ends within the
-/// eight bytes is padded with zeros; this keeps the order, and ties are decided by the keys
-/// themselves.
+/// All keys begin with the bytes in `shared`. The eight bytes after them are stored as a number
+/// next to each key. A search compares these numbers, which are adjacent in memory. It reads a key
+/// only where numbers are equal. A key that ends within the eight bytes is padded with zeros; this
+/// keeps the order, and ties are decided by the keys themselves.
 ///
-/// For example, for the keys `user/1`, `user/17` and `user/2`, `shared` is 5 and the numbers encode
-/// `1`, `17` and `2`.
+/// For example, for the keys `user/1`, `user/17` and `user/2`, `shared` is `user/` and the numbers
+/// encode `1`, `17` and `2`.
 final class SortedKeys {
   // Above `size` the array of keys holds null.
   private final @Nullable Bytes[] keys;
   private final long[] words;
   private int size;
-  private int shared;
+
+  // A copy, because reaching a key takes three loads from memory. It is never changed.
+  private byte[] shared;
 
   SortedKeys() {
-    this(new @Nullable Bytes[Node.CAPACITY], new long[Node.CAPACITY], 0, 0);
+    this(new @Nullable Bytes[Node.CAPACITY], new long[Node.CAPACITY], 0, new byte[0]);
   }
 
-  private SortedKeys(@Nullable Bytes[] keys, long[] words, int size, int shared) {
+  private SortedKeys(@Nullable Bytes[] keys, long[] words, int size, byte[] shared) {
     this.keys = keys;
     this.words = words;
     this.size = size;
@@ -47,11 +48,12 @@ final class SortedKeys {
     if (size == 0) {
       return -1;
     }
-    int beginning = key.comparePrefix(get(0), shared);
+    int beginning =
+        key.compareRange(0, Math.min(shared.length, key.length()), shared, 0, shared.length);
     if (beginning != 0) {
       return beginning < 0 ? -1 : -size - 1;
     }
-    long word = key.word(shared);
+    long word = key.word(shared.length);
     int low = 0;
     int high = size - 1;
     while (low <= high) {
@@ -75,7 +77,7 @@ final class SortedKeys {
     System.arraycopy(keys, at, keys, at + 1, size - at);
     System.arraycopy(words, at, words, at + 1, size - at);
     keys[at] = key;
-    words[at] = key.word(shared);
+    words[at] = key.word(shared.length);
     size++;
     if (at == 0 || at == size - 1) {
       share();
@@ -104,8 +106,7 @@ final class SortedKeys {
     int count = other.size - from;
     System.arraycopy(other.keys, from, keys, size, count);
     size += count;
-    shared = -1;
-    share();
+    share(commonPrefix());
   }
 
   SortedKeys copy() {
@@ -113,13 +114,23 @@ final class SortedKeys {
   }
 
   /// All keys between the first and the last share the common prefix of these two.
+  private byte[] commonPrefix() {
+    return size == 0
+        ? new byte[0]
+        : get(0).slice(0, get(0).commonPrefixLength(get(size - 1))).toArray();
+  }
+
   private void share() {
-    int common = size == 0 ? 0 : get(0).commonPrefixLength(get(size - 1));
-    if (common != shared) {
-      shared = common;
-      for (int i = 0; i < size; i++) {
-        words[i] = get(i).word(common);
-      }
+    byte[] common = commonPrefix();
+    if (!Arrays.equals(common, shared)) {
+      share(common);
+    }
+  }
+
+  private void share(byte[] common) {
+    shared = common;
+    for (int i = 0; i < size; i++) {
+      words[i] = get(i).word(common.length);
     }
   }
 }

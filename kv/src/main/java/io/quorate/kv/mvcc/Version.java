@@ -21,8 +21,7 @@ public final class Version {
 
   /// The newest version of the key at this position of a leaf.
   static Version newest(Leaf leaf, int at) {
-    OlderVersions older = leaf.older(at);
-    return new Version(leaf, at, older == null ? 0 : older.count());
+    return new Version(leaf, at, leaf.age(at));
   }
 
   public Bytes key() {
@@ -36,24 +35,26 @@ public final class Version {
 
   /// Whether this is the newest version of its key.
   public boolean isNewest() {
-    return olderVersions() == null;
-  }
-
-  /// The list that has this version; null if it is the newest one.
-  private @Nullable OlderVersions olderVersions() {
-    OlderVersions older = leaf.older(at);
-    return older == null || position == older.count() ? null : older;
+    return position == leaf.age(at);
   }
 
   private long place() {
-    OlderVersions older = olderVersions();
-    return older == null ? leaf.place(at) : older.place(position);
+    return place(position);
+  }
+
+  /// That of the version at another position; see [Leaf].
+  long place(int other) {
+    return leaf.place(at, other);
   }
 
   /// The revision of the change that has made this version.
   public long revision() {
-    OlderVersions older = olderVersions();
-    return older == null ? leaf.revision(at) : older.revision(position);
+    return revision(position);
+  }
+
+  /// That of the version at another position.
+  long revision(int other) {
+    return leaf.revision(at, other);
   }
 
   /// The position of this change among those of the same revision, from 0.
@@ -147,8 +148,7 @@ public final class Version {
     if (revision() <= revision) {
       return position;
     }
-    OlderVersions older = leaf.older(at);
-    return older == null ? -1 : Math.min(position, older.newestUpTo(revision));
+    return Math.min(position, leaf.olderUpTo(at, revision));
   }
 
   /// Returns the position of the oldest version that readers at `revision` and later need. All

@@ -27,7 +27,7 @@ final class RaftLog {
   private record WriteInFlight(long number, long lastIndex) {}
 
   private EntryId base;
-  private final ArrayList<Entry> entries;
+  private final Entries entries;
   private final ConfigurationHistory configurations;
   private final ArrayDeque<WriteInFlight> inFlight = new ArrayDeque<>();
   private long written;
@@ -41,7 +41,7 @@ final class RaftLog {
   /// @param snapshot what it covers is committed and applied already
   RaftLog(EntryId base, SnapshotHead snapshot, List<Entry> durableEntries) {
     this.base = base;
-    this.entries = new ArrayList<>(durableEntries);
+    this.entries = new Entries(durableEntries);
     this.configurations = new ConfigurationHistory(snapshot.index(), snapshot.configuration());
     durableEntries.forEach(this::followConfiguration);
     long expected = base.index();
@@ -67,7 +67,7 @@ final class RaftLog {
   }
 
   EntryId last() {
-    return entries.isEmpty() ? base : entries.getLast().id();
+    return idAt(lastIndex());
   }
 
   long lastIndex() {
@@ -169,7 +169,7 @@ final class RaftLog {
   private void truncateFrom(long index) {
     InvariantViolation.unless(
         index > commit, "cannot replace entry %d: the log is committed up to %d", index, commit);
-    entries.subList(position(index), entries.size()).clear();
+    entries.dropFrom(position(index));
     configurations.truncateFrom(index);
     written = Math.min(written, index - 1);
     durable = Math.min(durable, index - 1);
@@ -200,7 +200,7 @@ final class RaftLog {
     }
     if (end > base.index()) {
       EntryId newBase = idAt(end);
-      entries.subList(0, position(end + 1)).clear();
+      entries.dropBefore(position(end + 1));
       base = newBase;
     }
   }
@@ -211,7 +211,7 @@ final class RaftLog {
     InvariantViolation.unless(
         id.index() > commit, "a snapshot at %s for a log committed up to %d", id, commit);
     base = id;
-    entries.clear();
+    entries.dropBefore(entries.size());
     configurations.restartAt(id.index(), snapshot.configuration());
     inFlight.clear();
     written = id.index();
@@ -268,6 +268,7 @@ final class RaftLog {
       contents.add(entry(index).content());
     }
     reported = commit;
+    entries.packBefore(position(Math.min(reported, written) + 1));
     return contents;
   }
 
@@ -280,6 +281,6 @@ final class RaftLog {
   }
 
   private List<Entry> range(long fromInclusive, long toExclusive) {
-    return List.copyOf(entries.subList(position(fromInclusive), position(toExclusive)));
+    return entries.range(position(fromInclusive), position(toExclusive));
   }
 }

@@ -85,8 +85,9 @@ public final class StateFile {
     void visit(long offset, Bytes page, long endOfLast) throws IOException;
   }
 
-  /// The end of the file that is not written yet. It is replaced when it was written. Bytes that a
-  /// reader may know of do not change.
+  /// The end of the file that is not written yet. When it was written, the next one takes its
+  /// buffer, so readers hold the lock of the file. Until then, bytes that a reader may know of do
+  /// not change.
   private record Tail(long offset, ByteBuffer blocks) {}
 
   private final Disk disk;
@@ -233,7 +234,9 @@ public final class StateFile {
     Tail written = tail;
     if (written.blocks.position() > 0) {
       file.write(written.blocks.duplicate().flip(), written.offset);
-      tail = new Tail(length(), ByteBuffer.allocate(0));
+      synchronized (this) {
+        tail = new Tail(length(), written.blocks.duplicate().clear());
+      }
       if (length() - synced >= BYTES_PER_SYNC) {
         syncFile();
       }
@@ -278,6 +281,7 @@ public final class StateFile {
     var _ = room(0);
     write();
     syncFile();
+    tail = new Tail(tail.offset, ByteBuffer.allocate(0)); // nothing may follow for a long time
     return part(length(), digest);
   }
 
@@ -336,10 +340,15 @@ public final class StateFile {
 
   private ByteBuffer bytes(long offset, int length) throws IOException {
     try {
-      Tail unwritten = tail;
-      return offset < unwritten.offset
-          ? BlockFiles.read(file, path, offset, length)
-          : copy(unwritten, offset, length);
+      if (offset >= tail.offset) {
+        synchronized (this) {
+          Tail unwritten = tail;
+          if (offset >= unwritten.offset) {
+            return copy(unwritten, offset, length);
+          }
+        }
+      }
+      return BlockFiles.read(file, path, offset, length);
     } finally {
       Reference.reachabilityFence(this); // the file must not be closed meanwhile
     }
