@@ -11,7 +11,6 @@ module io.quorate.simulator {
   requires tools.jackson.databind;
 
   exports io.quorate.simulator;
-  exports io.quorate.simulator.broadcast;
   exports io.quorate.simulator.commit;
   exports io.quorate.simulator.event;
   exports io.quorate.simulator.fault;
