@@ -15,8 +15,6 @@ import io.quorate.client.ReadLevel;
 import io.quorate.client.Watch;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import io.quorate.server.flags.ServerOptions;
@@ -28,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
@@ -72,7 +69,7 @@ final class AotCacheCommand extends Subcommand {
         Quorate.cluster(folder, NODES, List.of("--engine=" + engine.word())).nodes();
     try {
       for (ServerProcess node : nodes) {
-        servers.add(EtcdServer.start(options(node.flags())));
+        servers.add(EtcdServer.start(ServerOptions.parse(node.flags())));
       }
       List<Endpoint> endpoints = nodes.stream().map(ServerProcess::endpoint).toList();
       for (Operation operation :
@@ -87,13 +84,6 @@ final class AotCacheCommand extends Subcommand {
       servers.forEach(EtcdServer::close);
       LocalCluster.delete(folder);
     }
-  }
-
-  private static ServerOptions options(List<String> flags) {
-    return switch (FlagParser.parse(flags, Map.of())) {
-      case Invocation.Serve(var parsed, _) -> ServerOptions.from(parsed);
-      case Invocation.Help _, Invocation.Version _ -> throw new IllegalStateException();
-    };
   }
 
   /// A lease with many keys, and a watcher of them. Otherwise the first one that ends on a new

@@ -18,8 +18,6 @@ import io.quorate.api.etcd.SnapshotResponse;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.cluster.RestoredFrom;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -91,10 +89,7 @@ class BackupTest {
   private static ServerOptions options(Path target, String... more) {
     List<String> flags = new ArrayList<>(List.of(more));
     flags.add("--data-dir=" + target);
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new IllegalArgumentException("flags that start no server");
-    }
-    return ServerOptions.from(serve.flags());
+    return ServerOptions.parse(flags);
   }
 
   private static long temporaryFiles(Path directory) throws IOException {

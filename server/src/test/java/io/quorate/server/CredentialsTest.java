@@ -23,8 +23,6 @@ import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -37,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -114,10 +111,7 @@ class CredentialsTest {
   }
 
   private static EtcdServer start(List<String> flags) {
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new AssertionError();
-    }
-    return EtcdServer.start(ServerOptions.from(serve.flags()));
+    return EtcdServer.start(ServerOptions.parse(flags));
   }
 
   private static Path write(Path folder, String name, String text) throws IOException {

@@ -28,8 +28,6 @@ import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.server.backup.Restore;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
@@ -39,7 +37,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -356,11 +353,8 @@ class LostSessionsTest {
             "--data-dir=" + folder.resolve(data),
             "--initial-advertise-peer-urls=" + peerUrl,
             "--initial-cluster=a=" + peerUrl);
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new IllegalArgumentException("flags that start no server");
-    }
     try (EtcdBackup backup = EtcdBackup.open(folder.resolve(file))) {
-      var _ = new Restore(backup, ServerOptions.from(serve.flags()), 0, _ -> {}).run();
+      var _ = new Restore(backup, ServerOptions.parse(flags), 0, _ -> {}).run();
     }
   }
 }

@@ -10,8 +10,6 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.protocol.EngineName;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
@@ -28,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -84,10 +81,7 @@ final class TestServer implements AutoCloseable {
     flags.add("--election-timeout=100");
     flags.add("--initial-cluster=a=" + url(ports.get(1)));
     flags.addAll(moreFlags);
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new IllegalArgumentException("these flags do not serve: " + flags);
-    }
-    this.server = EtcdServer.start(ServerOptions.from(serve.flags()), bounds);
+    this.server = EtcdServer.start(ServerOptions.parse(flags), bounds);
     this.channel = newChannel();
   }
 

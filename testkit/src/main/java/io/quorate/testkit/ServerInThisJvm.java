@@ -1,11 +1,8 @@
 package io.quorate.testkit;
 
 import io.quorate.server.EtcdServer;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// A server in the JVM of the tests. Only this class and [ServerMain] need the server's classes,
@@ -13,10 +10,7 @@ import java.util.concurrent.TimeUnit;
 record ServerInThisJvm(EtcdServer server) implements NodeServer {
   /// @param flags as for the command `quorate server`
   static NodeServer start(List<String> flags) {
-    if (FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve) {
-      return new ServerInThisJvm(EtcdServer.startWithoutSyncs(ServerOptions.from(serve.flags())));
-    }
-    throw new IllegalArgumentException("these flags start no server: " + flags);
+    return new ServerInThisJvm(EtcdServer.startWithoutSyncs(ServerOptions.parse(flags)));
   }
 
   @Override

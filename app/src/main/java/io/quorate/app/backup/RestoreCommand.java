@@ -8,8 +8,6 @@ import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -263,15 +261,12 @@ public final class RestoreCommand extends Subcommand {
     add(flags, "--initial-advertise-peer-urls", peerUrls);
     add(flags, "--engine", engine);
     try {
-      if (FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve) {
-        ServerOptions options = ServerOptions.from(serve.flags());
-        options.requireFounder();
-        return options;
-      }
+      ServerOptions options = ServerOptions.parse(flags);
+      options.requireFounder();
+      return options;
     } catch (FlagException e) {
       throw usageError(e.getMessage());
     }
-    throw new IllegalStateException("these flags do not serve: " + flags);
   }
 
   private static void add(List<String> flags, String flag, @Nullable String value) {

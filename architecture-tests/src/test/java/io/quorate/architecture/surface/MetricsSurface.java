@@ -3,8 +3,6 @@ package io.quorate.architecture.surface;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.server.EtcdServer;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,10 +34,7 @@ final class MetricsSurface {
             "--listen-peer-urls=" + peers,
             "--initial-advertise-peer-urls=" + peers,
             "--initial-cluster=a=" + peers);
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new IllegalStateException("these flags do not serve: " + flags);
-    }
-    try (EtcdServer _ = EtcdServer.start(ServerOptions.from(serve.flags()));
+    try (EtcdServer _ = EtcdServer.start(ServerOptions.parse(flags));
         InputStream page = URI.create(clients + "/metrics").toURL().openStream()) {
       Listing listing = new Listing();
       Matcher types = TYPE.matcher(new String(page.readAllBytes(), UTF_8));

@@ -4,6 +4,7 @@ import io.quorate.protocol.EngineName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -121,6 +122,17 @@ public record ServerOptions(
   /// @param pingTimeout time for answering a ping; zero means no limit
   public record KeepAlive(
       Duration clientPingIntervalMin, Duration pingInterval, Duration pingTimeout) {}
+
+  /// The settings of a command line, without environment variables.
+  ///
+  /// @throws FlagException if the flags are not valid
+  /// @throws IllegalArgumentException if they ask for the help or the version
+  public static ServerOptions parse(List<String> flags) {
+    if (FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve) {
+      return from(serve.flags());
+    }
+    throw new IllegalArgumentException("these flags start no server: " + flags);
+  }
 
   /// Creates the settings and checks the combination of all flags.
   ///

@@ -30,8 +30,6 @@ import io.quorate.kv.Command;
 import io.quorate.kv.random.RandomRequests;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -288,10 +286,7 @@ class BackupDifferentialTest {
 
   private static ServerOptions options(Path target, String engine) {
     List<String> flags = List.of("--data-dir=" + target, "--engine=" + engine);
-    if (!(FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve)) {
-      throw new IllegalArgumentException("flags that start no server");
-    }
-    return ServerOptions.from(serve.flags());
+    return ServerOptions.parse(flags);
   }
 
   private static EtcdLog restoreDirectory(Path source, Path target) throws IOException {

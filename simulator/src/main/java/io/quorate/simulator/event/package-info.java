@@ -1,6 +1,6 @@
 /// Discrete-event simulation, shared by all simulated worlds: whole clusters
-/// ([io.quorate.simulator.world]), one distributed transaction ([io.quorate.simulator.commit]) and the
-/// scaling measurements ([io.quorate.simulator.scaling]).
+/// ([io.quorate.simulator.world]), one distributed transaction ([io.quorate.simulator.commit]) and
+/// the scaling measurements ([io.quorate.simulator.scaling]).
 ///
 /// An [io.quorate.simulator.event.EventQueue] is the virtual time. A
 /// [io.quorate.simulator.event.Transport] delivers messages under

@@ -4,8 +4,6 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.ServerCore;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.inprocess.InProcessServer;
 import io.quorate.server.inprocess.NodeConnection;
@@ -86,11 +84,7 @@ final class SimulatedServer implements Scheduler {
   }
 
   static ServerOptions options(NodeId id, EngineName engine) {
-    if (FlagParser.parse(List.of("--name=n" + id.value(), "--engine=" + engine.word()), Map.of())
-        instanceof Invocation.Serve serve) {
-      return ServerOptions.from(serve.flags());
-    }
-    throw new AssertionError("no flags of a server");
+    return ServerOptions.parse(List.of("--name=n" + id.value(), "--engine=" + engine.word()));
   }
 
   static String url(long member) {
