@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -125,6 +126,18 @@ public abstract class Subcommand implements Callable<Integer> {
       return reader.apply(value);
     } catch (IllegalArgumentException e) {
       throw usageError("%s %s: %s".formatted(option, value, e.getMessage()));
+    }
+  }
+
+  /// Reads a part of the command line with a reader whose message names that part.
+  ///
+  /// @param reader throws an [IllegalArgumentException] if the part is invalid
+  /// @throws ParameterException with the reader's message
+  protected final <T> T requireValid(Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (IllegalArgumentException e) {
+      throw usageError(e.getMessage());
     }
   }
 

@@ -98,7 +98,7 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    LoadPlan plan = plan();
+    LoadPlan plan = requireValid(this::plan);
     ProgressDisplay display = new ProgressDisplay(progress());
     try (LoadGenerator load = LoadGenerator.connect(plan, display)) {
       load.prepare();
@@ -135,25 +135,21 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
     if (clients < connecting) {
       throw usageError("--clients %d is less than --connections %d".formatted(clients, connecting));
     }
-    try {
-      Operation operation = operation(valueSize);
-      return new LoadPlan(
-          parsedEndpoints(),
-          connecting,
-          clients,
-          operation,
-          new KeyPlan(KEY_SIZE, keySpace, false),
-          operation instanceof Operation.Range,
-          warmUp,
-          seconds == null
-              ? new Amount.Requests(total)
-              : new Amount.Lasting(Duration.ofSeconds(seconds)),
-          Duration.ofSeconds(timeout),
-          threads,
-          42);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    Operation operation = operation(valueSize);
+    return new LoadPlan(
+        parsedEndpoints(),
+        connecting,
+        clients,
+        operation,
+        new KeyPlan(KEY_SIZE, keySpace, false),
+        operation instanceof Operation.Range,
+        warmUp,
+        seconds == null
+            ? new Amount.Requests(total)
+            : new Amount.Lasting(Duration.ofSeconds(seconds)),
+        Duration.ofSeconds(timeout),
+        threads,
+        42);
   }
 
   @Command(

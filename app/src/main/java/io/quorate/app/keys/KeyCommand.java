@@ -79,10 +79,6 @@ public abstract class KeyCommand extends DataCommand {
 
   /// @throws picocli.CommandLine.ParameterException if the arguments are not valid
   final KeyRange range(RangeArguments arguments) {
-    try {
-      return arguments.range(this::key);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    return requireValid(() -> arguments.range(this::key));
   }
 }

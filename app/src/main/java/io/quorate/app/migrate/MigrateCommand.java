@@ -152,16 +152,10 @@ public final class MigrateCommand extends Subcommand {
     if (source != null || target != null || withoutHistory) {
       throw usageError("--from-zookeeper cannot be combined with --from, --to or --no-history");
     }
-    List<Endpoint> from;
-    List<Endpoint> to;
-    TreeMigration.Options options;
-    try {
-      from = flags.source();
-      to = flags.target();
-      options = new TreeMigration.Options(flags.authInfos(), overwrite, untilEqual);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    List<Endpoint> from = requireValid(flags::source);
+    List<Endpoint> to = requireValid(flags::target);
+    TreeMigration.Options options =
+        new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
     checkDifferent("--from-zookeeper", from, "--to-zookeeper", to);
     MigrationDisplay display = new MigrationDisplay(err(), progress());
     try (var _ = new InterruptOnExit();

@@ -163,15 +163,11 @@ public final class CommitCommand extends Subcommand {
     faults.addAll(faults("--cut", cuts, "0s", CommitFault.Cut::new));
     faults.addAll(faults("--pause", pauses, "1s", CommitFault.Pause::new));
     CommitScenario scenario =
-        CommitScenario.of(kind, ballots.size())
-            .withVotes(ballots)
-            .withSeed(seed == null ? 1 : seed);
-    try {
-      scenario = scenario.withFaults(faults);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
-    return seed == null ? scenario : scenario.withRandomFaults(RandomFaults.draw(seed));
+        requireValid(
+            () -> CommitScenario.of(kind, ballots.size()).withVotes(ballots).withFaults(faults));
+    return seed == null
+        ? scenario
+        : scenario.withSeed(seed).withRandomFaults(RandomFaults.draw(seed));
   }
 
   private List<PlannedVote> ballots() {

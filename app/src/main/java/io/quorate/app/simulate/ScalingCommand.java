@@ -123,14 +123,8 @@ public final class ScalingCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    List<Load> loads;
-    List<Deployment> idle;
-    try {
-      loads = loads();
-      idle = idle();
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    List<Load> loads = requireValid(this::loads);
+    List<Deployment> idle = requireValid(this::idle);
     List<Point> points = new ArrayList<>();
     for (Load load : loads) {
       Point point = measure(load, points);

@@ -230,11 +230,7 @@ public final class SimulateCommand extends Subcommand {
   private int campaign() throws InterruptedException {
     OptionText.Seeds range = range();
     LongFunction<Scenario> scenarios = scenarios();
-    try {
-      var _ = scenarios.apply(range.first());
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    var _ = requireValid(() -> scenarios.apply(range.first()));
     Optional<Duration> time = given("--time-limit", timeLimit, DurationText::parse);
     Campaign campaign = new Campaign(scenarios, range, time, verify, this::run);
     SimulationProgress progress =

@@ -119,7 +119,7 @@ public final class TimingCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    FaultLoad load = load();
+    FaultLoad load = requireValid(this::load);
     List<Integer> millis = millis();
     List<Availability> points = new ArrayList<>();
     for (int each : millis) {
@@ -137,19 +137,15 @@ public final class TimingCommand extends Subcommand {
   }
 
   private FaultLoad load() {
-    try {
-      return new FaultLoad(
-          parseName("--engine", curve.engine(), EngineName.values(), EngineName::word),
-          nodes,
-          parseOption("--one-way", oneWay, DurationText::parse),
-          parseName("--failure", failure, Failure.values(), Failure::word),
-          parseOption("--failure-interval", failureInterval, DurationText::parse),
-          parseOption("--failure-duration", failureDuration, DurationText::parse),
-          parseOption("--duration", duration, DurationText::parse),
-          curve.seed());
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    return new FaultLoad(
+        parseName("--engine", curve.engine(), EngineName.values(), EngineName::word),
+        nodes,
+        parseOption("--one-way", oneWay, DurationText::parse),
+        parseName("--failure", failure, Failure.values(), Failure::word),
+        parseOption("--failure-interval", failureInterval, DurationText::parse),
+        parseOption("--failure-duration", failureDuration, DurationText::parse),
+        parseOption("--duration", duration, DurationText::parse),
+        curve.seed());
   }
 
   private List<Integer> millis() {

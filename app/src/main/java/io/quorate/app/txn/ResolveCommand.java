@@ -56,7 +56,7 @@ final class ResolveCommand extends ClusterCommand {
 
   @Override
   public Integer call() {
-    TransactionName name = parsed();
+    TransactionName name = requireValid(() -> TransactionName.parse(transaction));
     Optional<Boolean> commit =
         outcome.map(chosen -> parseOption("--outcome", chosen, ResolveCommand::isCommit));
     try (Transactions transactions = Transactions.of(parsedEndpoints(), TIMEOUT)) {
@@ -79,13 +79,5 @@ final class ResolveCommand extends ClusterCommand {
       case "abort" -> false;
       default -> throw new IllegalArgumentException("expected commit or abort");
     };
-  }
-
-  private TransactionName parsed() {
-    try {
-      return TransactionName.parse(transaction);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
   }
 }

@@ -109,11 +109,7 @@ final class RunCommand extends ClusterCommand {
       throw usageError("missing STATEMENT or --file");
     }
     words.forEach(word -> requireUtf8(word, "only text is valid here"));
-    try {
-      return TransactionScript.parse(words);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    return requireValid(() -> TransactionScript.parse(words));
   }
 
   private int show(Outcome<TransactionScript.Result> outcome) {

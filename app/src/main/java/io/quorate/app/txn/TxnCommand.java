@@ -16,7 +16,6 @@ import java.io.InputStreamReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,7 +62,7 @@ public final class TxnCommand extends DataCommand {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     List<Map<String, Object>> conditions = new ArrayList<>();
     for (String line : section("compares:", input)) {
-      conditions.add(parseLine(line, Comparison::parse));
+      conditions.add(requireValid(() -> Comparison.parse(line)));
     }
     List<Map<String, Object>> success = requests("success requests (get, put, del):", input);
     List<Map<String, Object>> failure = requests("failure requests (get, put, del):", input);
@@ -96,7 +95,7 @@ public final class TxnCommand extends DataCommand {
   }
 
   private KeyRequest request(String line) throws IOException {
-    List<String> words = parseLine(line, QuotedWord::ofLine);
+    List<String> words = requireValid(() -> QuotedWord.ofLine(line));
     KeyCommand command =
         switch (words.getFirst()) {
           case "get" -> new GetCommand();
@@ -110,14 +109,6 @@ public final class TxnCommand extends DataCommand {
       return command.request();
     } catch (ParameterException e) {
       throw usageError("'%s' is invalid: %s".formatted(line.strip(), e.getMessage()));
-    }
-  }
-
-  private <T> T parseLine(String line, Function<String, T> parser) {
-    try {
-      return parser.apply(line);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
     }
   }
 }
