@@ -12,7 +12,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -55,7 +54,6 @@ import picocli.CommandLine.Option;
     })
 final class SupportCommand extends ClusterCommand {
   private static final int LOG_BYTES_MAX = 20 << 20;
-  private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(10);
   private static final Set<String> NOT_FOR_OTHERS =
       Set.of("--output", "--log", "--user", "--password", "--json");
 
@@ -155,7 +153,7 @@ final class SupportCommand extends ClusterCommand {
   private void addMetrics(Endpoint member) {
     String name = "metrics-%s.txt".formatted(member.toString().replaceAll("[^\\w.-]+", "-"));
     try {
-      files.put(name, MetricsPage.of(member, METRICS_TIMEOUT));
+      files.put(name, MetricsPage.of(member).text());
     } catch (IOException | IllegalArgumentException e) {
       files.put(name, e + "\n");
     }

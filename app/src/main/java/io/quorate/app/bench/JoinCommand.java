@@ -1,5 +1,6 @@
 package io.quorate.app.bench;
 
+import io.quorate.app.MetricsPage;
 import io.quorate.app.Table;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
@@ -103,7 +104,8 @@ final class JoinCommand extends LargeStoreCommand<JoinCommand.Report> {
         "a read by " + joining.name(),
         () -> answer(joining, client -> client.get(Bytes.utf8("k"), ReadLevel.LINEARIZABLE)));
     double read = secondsSince(begun);
-    long bytes = (long) ServerMetrics.of(joining).value("etcd_network_peer_received_bytes_total");
+    long bytes =
+        (long) MetricsPage.of(joining.endpoint()).value("etcd_network_peer_received_bytes_total");
     OpenLoopPuts.Result result = puts.end();
     requireTheSameKeys(cluster);
     return new Report(ready, voter, read, bytes, result.without(), result.during());

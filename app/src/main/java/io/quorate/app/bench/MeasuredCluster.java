@@ -1,5 +1,6 @@
 package io.quorate.app.bench;
 
+import io.quorate.app.MetricsPage;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -227,7 +228,7 @@ final class MeasuredCluster {
 
   private static OptionalDouble syncs(ServerProcess node) {
     try {
-      return ServerMetrics.of(node).find("etcd_disk_wal_fsync_duration_seconds_count");
+      return MetricsPage.of(node.endpoint()).find("etcd_disk_wal_fsync_duration_seconds_count");
     } catch (IOException e) {
       return OptionalDouble.empty();
     }

@@ -1,5 +1,6 @@
 package io.quorate.app.bench;
 
+import io.quorate.app.MetricsPage;
 import io.quorate.app.Subcommand;
 import io.quorate.app.Table;
 import io.quorate.app.process.Quorate;
@@ -97,7 +98,7 @@ final class TransferCommand extends Subcommand {
       double bytes = 0;
       double syncs = 0;
       for (ServerProcess node : nodes) {
-        ServerMetrics metrics = ServerMetrics.of(node);
+        MetricsPage metrics = MetricsPage.of(node.endpoint());
         frames += metrics.value("quorate_network_peer_sent_frames_total");
         bytes += metrics.value("etcd_network_peer_sent_bytes_total");
         syncs += metrics.value("etcd_disk_wal_fsync_duration_seconds_count");

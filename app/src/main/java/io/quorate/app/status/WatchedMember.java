@@ -1,10 +1,11 @@
 package io.quorate.app.status;
 
+import io.quorate.app.MetricsPage;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EventListener;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchedMember implements AutoCloseable {
   /// A busy member answers late. One that is down refuses the connection at once.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(2);
 
   /// Metrics are long if there are many keyspaces.
   private static final int REQUESTS_PER_METRICS = 10;
@@ -27,7 +30,7 @@ final class WatchedMember implements AutoCloseable {
 
   private int requests;
 
-  private volatile OptionalLong watchStreams = OptionalLong.empty();
+  private volatile @Nullable Long watchStreams; // null if the metrics were not available
   private volatile @Nullable Answer last; // null before the first answer
   private volatile @Nullable String problem; // null if the last request was answered
 
@@ -54,12 +57,20 @@ final class WatchedMember implements AutoCloseable {
     problem = report.problem();
     if (member != null) {
       if (requests++ % REQUESTS_PER_METRICS == 0) {
-        watchStreams = WatchStreams.of(endpoint);
+        watchStreams = countWatchStreams();
       }
       last = new Answer(member, System.nanoTime());
       if (eventStream.isDone()) {
         eventStream = client.watchEvents(events);
       }
+    }
+  }
+
+  private @Nullable Long countWatchStreams() {
+    try {
+      return MetricsPage.of(endpoint, METRICS_TIMEOUT).watchStreams();
+    } catch (IOException _) {
+      return null;
     }
   }
 
@@ -82,7 +93,7 @@ final class WatchedMember implements AutoCloseable {
             (System.nanoTime() - answer.atNanos) / 1_000_000,
             problem,
             answer.member,
-            watchStreams.isPresent() ? (Long) watchStreams.getAsLong() : null);
+            watchStreams);
   }
 
   /// @param name null if it is not known
