@@ -16,31 +16,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /// Clients delete a key, discard the history before that, and watch from there on. They must see
 /// the deletion.
-final class Compactions implements Workload {
+final class Compactions extends CheckedAnswers {
   private static final int ANSWER_SECONDS = 5;
 
   private final String prefix;
   private final AtomicLong keys = new AtomicLong();
-  private final AtomicLong answers = new AtomicLong();
-  private final AtomicReference<String> broken = new AtomicReference<>("");
 
   Compactions(String prefix) {
+    super("compactions", "no event is lost with the history");
     this.prefix = prefix;
-  }
-
-  @Override
-  public String name() {
-    return "compactions";
-  }
-
-  @Override
-  public String promise() {
-    return "no event is lost with the history";
   }
 
   @Override
@@ -89,17 +77,4 @@ final class Compactions implements Workload {
       return Optional.empty();
     }
   }
-
-  @Override
-  public long answers() {
-    return answers.get();
-  }
-
-  @Override
-  public Judgement judge() {
-    return Judgement.of(this, 0, broken.get());
-  }
-
-  @Override
-  public void close() {}
 }

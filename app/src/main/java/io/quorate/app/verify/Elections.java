@@ -8,14 +8,13 @@ import io.quorate.client.Leadership;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /// Clients become leaders, and others ask who leads. A client must not believe that it leads when
 /// another one does, and nobody may see an earlier leader after a later one.
 ///
 /// Later leaders have higher fencing tokens.
-final class Elections implements Workload {
+final class Elections extends CheckedAnswers {
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final int CHECKS = 5;
 
@@ -24,25 +23,13 @@ final class Elections implements Workload {
   private static final int PAUSE_MILLIS = 5;
 
   private final Bytes election;
-  private final AtomicLong answers = new AtomicLong();
 
   /// The token of the latest leader that was seen.
   private final AtomicLong latest = new AtomicLong();
 
-  private final AtomicReference<String> broken = new AtomicReference<>("");
-
   Elections(String prefix) {
+    super("elections", "one leader at a time");
     this.election = Bytes.utf8(prefix + "leader");
-  }
-
-  @Override
-  public String name() {
-    return "elections";
-  }
-
-  @Override
-  public String promise() {
-    return "one leader at a time";
   }
 
   @Override
@@ -85,17 +72,4 @@ final class Elections implements Workload {
       latest.accumulateAndGet(now, Math::max);
     });
   }
-
-  @Override
-  public long answers() {
-    return answers.get();
-  }
-
-  @Override
-  public Judgement judge() {
-    return Judgement.of(this, 0, broken.get());
-  }
-
-  @Override
-  public void close() {}
 }

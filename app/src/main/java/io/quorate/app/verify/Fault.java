@@ -1,28 +1,29 @@
 package io.quorate.app.verify;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Something that happens to a cluster and ends after a while.
 enum Fault {
-  KILL("kill", Need.NOTHING, ProcessFaults::kill),
-  PAUSE("pause", Need.NOTHING, ProcessFaults::pause),
-  RESTART("restart", Need.NOTHING, ProcessFaults::restart),
-  UPGRADE("upgrade", Need.NOTHING, ProcessFaults::upgrade),
-  MEMBERS("members", Need.ETCD_API, MemberFaults::replace),
-  DAMAGE("damage", Need.ETCD_API, MemberFaults::damage),
-  PARTITION("partition", Need.PROXY, NetworkFaults::partition),
-  BRIDGE("bridge", Need.PROXY, NetworkFaults::bridge),
-  ONE_WAY("one-way", Need.PROXY, NetworkFaults::oneWay),
-  SLOW("slow", Need.PROXY, NetworkFaults::slow),
-  POWER("power", Need.AGENT, MachineFaults::losePower),
-  SLOW_SYNCS("slow-syncs", Need.SYNCS, MachineFaults::slowSyncs),
-  FAILED_SYNCS("failed-syncs", Need.SYNCS, MachineFaults::failedSyncs),
-  FULL_DISK("full-disk", Need.AGENT, MachineFaults::fullDisk),
-  CLOCK("clock", Need.AGENT, MachineFaults::wrongTime),
+  KILL(Need.NOTHING, ProcessFaults::kill),
+  PAUSE(Need.NOTHING, ProcessFaults::pause),
+  RESTART(Need.NOTHING, ProcessFaults::restart),
+  UPGRADE(Need.NOTHING, ProcessFaults::upgrade),
+  MEMBERS(Need.ETCD_API, MemberFaults::replace),
+  DAMAGE(Need.ETCD_API, MemberFaults::damage),
+  PARTITION(Need.PROXY, NetworkFaults::partition),
+  BRIDGE(Need.PROXY, NetworkFaults::bridge),
+  ONE_WAY(Need.PROXY, NetworkFaults::oneWay),
+  SLOW(Need.PROXY, NetworkFaults::slow),
+  POWER(Need.AGENT, MachineFaults::losePower),
+  SLOW_SYNCS(Need.SYNCS, MachineFaults::slowSyncs),
+  FAILED_SYNCS(Need.SYNCS, MachineFaults::failedSyncs),
+  FULL_DISK(Need.AGENT, MachineFaults::fullDisk),
+  CLOCK(Need.AGENT, MachineFaults::wrongTime),
   /// No cluster survives it, so it shows that lost data are found.
-  LOST_SYNCS("lost-syncs", Need.AGENT, MachineFaults::lostSyncs);
+  LOST_SYNCS(Need.AGENT, MachineFaults::lostSyncs);
 
   /// What has begun.
   ///
@@ -55,21 +56,19 @@ enum Fault {
     }
   }
 
-  private final String word;
   private final Need need;
 
   @SuppressWarnings("ImmutableEnumChecker") // a method without state
   private final Function<FaultTarget, Happening> begin;
 
-  Fault(String word, Need need, Function<FaultTarget, Happening> begin) {
-    this.word = word;
+  Fault(Need need, Function<FaultTarget, Happening> begin) {
     this.need = need;
     this.begin = begin;
   }
 
   /// The name for `--faults`.
   String word() {
-    return word;
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   Need need() {

@@ -1,6 +1,7 @@
 package io.quorate.app.verify;
 
 import io.quorate.app.Json;
+import io.quorate.client.EtcdException;
 import io.quorate.client.Outcome;
 import java.io.BufferedWriter;
 import java.io.Closeable;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes what clients do to a file that `quorate check` reads, in the order in which it happens.
@@ -60,6 +62,21 @@ final class HistoryWriter implements Closeable {
   /// The request may have been executed, may be executed later, or never.
   private void unknown(long process, String name) {
     write(process, "info", name, null);
+  }
+
+  /// Sends a read, and writes its call and its end. Without an answer it has failed, since a read
+  /// has no effect.
+  ///
+  /// @return whether it was answered
+  boolean read(long process, Object argument, Supplier<@Nullable Object> request) {
+    call(process, "read", argument);
+    try {
+      ok(process, "read", request.get());
+      return true;
+    } catch (EtcdException _) {
+      failed(process, "read");
+      return false;
+    }
   }
 
   /// Writes how a request ended.

@@ -1,5 +1,7 @@
 package io.quorate.app.verify;
 
+import java.util.Locale;
+
 /// What became of a promise.
 ///
 /// @param answers how many requests succeeded
@@ -51,11 +53,7 @@ record Judgement(
     BROKEN;
 
     String word() {
-      return switch (this) {
-        case KEPT -> "kept";
-        case UNDECIDED -> "undecided";
-        case BROKEN -> "broken";
-      };
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 }

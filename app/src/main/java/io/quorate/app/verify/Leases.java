@@ -11,13 +11,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /// Clients keep keys with leases, and look whether they exist. While a client's last renewal is
 /// younger than the lease's time to live, its key must be there. Now and then a client disappears,
 /// and in the end all do. Then their keys must disappear, too.
-final class Leases implements Workload {
+final class Leases extends CheckedAnswers {
   private static final Duration TTL = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -33,23 +32,12 @@ final class Leases implements Workload {
   private final String prefix;
   private final List<EtcdClient> connections;
   private final AtomicLong keys = new AtomicLong();
-  private final AtomicLong answers = new AtomicLong();
-  private final AtomicReference<String> broken = new AtomicReference<>("");
 
   /// @param connections one to each node, which the caller closes after this workload
   Leases(String prefix, List<EtcdClient> connections) {
+    super("leases", "no lease ends early, or never");
     this.prefix = prefix;
     this.connections = connections;
-  }
-
-  @Override
-  public String name() {
-    return "leases";
-  }
-
-  @Override
-  public String promise() {
-    return "no lease ends early, or never";
   }
 
   @Override
@@ -102,11 +90,6 @@ final class Leases implements Workload {
   }
 
   @Override
-  public long answers() {
-    return answers.get();
-  }
-
-  @Override
   public Judgement judge() {
     Clock waiting = new Clock();
     Optional<String> left = left();
@@ -122,7 +105,7 @@ final class Leases implements Workload {
     left.ifPresent(key ->
         broken.compareAndSet(
             "", "%s still exists %d ms after its client".formatted(key, waiting.millis())));
-    return Judgement.of(this, 0, broken.get());
+    return super.judge();
   }
 
   /// A key that exists although all clients have gone, or that cannot be read.
@@ -139,7 +122,4 @@ final class Leases implements Workload {
     }
     return Optional.of(last);
   }
-
-  @Override
-  public void close() {}
 }

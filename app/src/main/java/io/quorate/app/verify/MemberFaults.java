@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -61,18 +62,12 @@ final class MemberFaults {
     change(through, "a member to leave", client -> client.removeMember(id), isRemoved);
   }
 
-  /// A change of members.
-  @FunctionalInterface
-  private interface Change {
-    void request(EtcdClient client);
-  }
-
   /// Requests a change until the members are as wanted. It may be refused for a while, such as
   /// after a restart, and may be made although its client got no answer.
   private static void change(
       List<ServerProcess> through,
       String what,
-      Change change,
+      Consumer<EtcdClient> change,
       Predicate<List<ClusterMember>> isMade) {
     var _ =
         LocalCluster.await(
@@ -81,7 +76,7 @@ final class MemberFaults {
               try (EtcdClient client =
                   EtcdClient.of(through.stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
                 if (!isMade.test(client.members())) {
-                  change.request(client);
+                  change.accept(client);
                 }
                 return Optional.of(client.members()).filter(isMade);
               } catch (EtcdException _) {

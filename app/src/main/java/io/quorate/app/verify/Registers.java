@@ -4,7 +4,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.checker.Nil;
 import io.quorate.client.Compare;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.EtcdException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Op;
 import io.quorate.client.Outcome;
@@ -14,6 +13,7 @@ import io.quorate.client.TxnResult;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Clients read, write, and compare and set a few keys.
 final class Registers extends Histories {
@@ -50,29 +50,22 @@ final class Registers extends Histories {
       String name = "r" + random.nextInt(KEYS);
       Bytes key = Bytes.utf8(prefix + name);
       return switch (random.nextInt(6)) {
-        case 0, 1, 2 -> read(name, key);
+        case 0, 1, 2 -> history.read(process, name, () -> read(key));
         case 3, 4 -> put(name, key);
         default -> compareAndSet(name, key);
       };
     }
 
-    private boolean read(String name, Bytes key) {
-      history.call(process, "read", name);
-      try {
-        String value =
-            connection
-                .get(key, ReadLevel.LINEARIZABLE)
-                .first()
-                .map(KeyValue::value)
-                .map(Bytes::toUtf8)
-                .orElse(null);
-        seen = value == null ? seen : value;
-        history.ok(process, "read", value);
-        return true;
-      } catch (EtcdException _) {
-        history.failed(process, "read"); // a read has no effect
-        return false;
-      }
+    private @Nullable String read(Bytes key) {
+      String value =
+          connection
+              .get(key, ReadLevel.LINEARIZABLE)
+              .first()
+              .map(KeyValue::value)
+              .map(Bytes::toUtf8)
+              .orElse(null);
+      seen = value == null ? seen : value;
+      return value;
     }
 
     private boolean put(String name, Bytes key) {

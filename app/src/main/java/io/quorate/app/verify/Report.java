@@ -3,6 +3,7 @@ package io.quorate.app.verify;
 import io.quorate.app.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// What a trial has shown.
@@ -39,15 +40,16 @@ record Report(
   }
 
   int exitCode() {
-    return workloads.stream()
-        .map(Judgement::verdict)
-        .mapToInt(verdict ->
-            switch (verdict) {
-              case KEPT -> 0;
-              case BROKEN -> 1;
-              case UNDECIDED -> 2;
-            })
-        .reduce(0, (one, other) -> one == 1 || other == 1 ? 1 : Math.max(one, other));
+    Judgement.Verdict worst =
+        workloads.stream()
+            .map(Judgement::verdict)
+            .max(Comparator.naturalOrder())
+            .orElse(Judgement.Verdict.KEPT);
+    return switch (worst) {
+      case KEPT -> 0;
+      case BROKEN -> 1;
+      case UNDECIDED -> 2;
+    };
   }
 
   void print(PrintWriter out) {

@@ -3,7 +3,6 @@ package io.quorate.app.verify;
 import io.quorate.bytes.Bytes;
 import io.quorate.checker.Nil;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.EtcdException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
@@ -52,17 +51,11 @@ final class SessionReads extends Histories {
       }
 
       private boolean read(EtcdClient node, String name, Bytes key) {
-        history.call(process, "read", name);
-        try {
-          history.ok(
-              process,
-              "read",
-              node.get(key, level).first().map(KeyValue::value).map(Bytes::toUtf8).orElse(null));
-          return true;
-        } catch (EtcdException _) {
-          history.failed(process, "read");
-          return false;
-        }
+        return history.read(
+            process,
+            name,
+            () ->
+                node.get(key, level).first().map(KeyValue::value).map(Bytes::toUtf8).orElse(null));
       }
 
       private boolean write(EtcdClient node, String name, Bytes key) {

@@ -2,7 +2,6 @@ package io.quorate.app.verify;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.EtcdException;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Written;
@@ -40,18 +39,17 @@ final class Sets extends Histories {
   }
 
   private boolean read(EtcdClient connection, long process, int set) {
-    history.call(process, "read", Arrays.asList(set, null));
-    try {
-      List<Integer> found =
-          connection.getPrefix(Bytes.utf8(folder(set)), ReadLevel.LINEARIZABLE).keyValues().stream()
-              .map(kv -> Integer.valueOf(kv.key().toUtf8().substring(folder(set).length())))
-              .toList();
-      history.ok(process, "read", List.of(set, found));
-      return true;
-    } catch (EtcdException _) {
-      history.failed(process, "read");
-      return false;
-    }
+    return history.read(
+        process, Arrays.asList(set, null), () -> List.of(set, elements(connection, set)));
+  }
+
+  private List<Integer> elements(EtcdClient connection, int set) {
+    return connection
+        .getPrefix(Bytes.utf8(folder(set)), ReadLevel.LINEARIZABLE)
+        .keyValues()
+        .stream()
+        .map(kv -> Integer.valueOf(kv.key().toUtf8().substring(folder(set).length())))
+        .toList();
   }
 
   @Override
