@@ -41,32 +41,28 @@ final class Backups {
             if (last.isPresent() && world.random().nextInt(RESTORES) == 0) {
               restore(last.get());
             } else {
-              save();
+              world.anyServer().ifPresent(this::save);
             }
             scheduleNext();
           }
         });
   }
 
-  private void save() {
-    List<SimulatedServer> servers = world.running();
-    if (!servers.isEmpty()) {
-      SimulatedServer server = servers.get(world.random().nextInt(servers.size()));
-      Path file = newFile();
-      KeyspaceHistory cluster = world.history();
-      server.execute(() ->
-          server
-              .core()
-              .saveOwnState(
-                  file,
-                  () -> {
-                    if (cluster == world.history()) {
-                      delete();
-                      last = Optional.of(file);
-                      world.count("backups");
-                    }
-                  }));
-    }
+  private void save(SimulatedServer server) {
+    Path file = newFile();
+    KeyspaceHistory cluster = world.history();
+    server.execute(() ->
+        server
+            .core()
+            .saveOwnState(
+                file,
+                () -> {
+                  if (cluster == world.history()) {
+                    delete();
+                    last = Optional.of(file);
+                    world.count("backups");
+                  }
+                }));
   }
 
   private static Path newFile() {
@@ -124,8 +120,8 @@ final class Backups {
     Map<Cell, String> values = new HashMap<>();
     backup.changes((change, _) ->
         values.put(
-            new Cell(SimulatedServer.DEFAULT_GROUP, KeyspaceClient.text(change.key())),
-            KeyspaceClient.text(change.value())));
+            new Cell(SimulatedServer.DEFAULT_GROUP, change.key().toUtf8()),
+            change.value().toUtf8()));
     return values;
   }
 }

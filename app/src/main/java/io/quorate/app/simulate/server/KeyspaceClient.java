@@ -1,14 +1,11 @@
 package io.quorate.app.simulate.server;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.client.Found;
 import io.quorate.server.inprocess.Reply;
 import io.quorate.server.inprocess.Request;
 import io.quorate.simulator.world.Rule;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A client that performs one action after another.
@@ -61,14 +58,6 @@ abstract class KeyspaceClient {
     }
   }
 
-  /// Any server that is running.
-  final Optional<SimulatedServer> anyServer() {
-    List<SimulatedServer> all = world.running();
-    return all.isEmpty()
-        ? Optional.empty()
-        : Optional.of(all.get(world.random().nextInt(all.size())));
-  }
-
   /// Starts no further actions.
   final void stop() {
     stopped = true;
@@ -88,11 +77,7 @@ abstract class KeyspaceClient {
 
   /// The value of the only key that was read; empty if there is none.
   static String value(Found found) {
-    return found.first().map(keyValue -> text(keyValue.value())).orElse("");
-  }
-
-  static String text(Bytes bytes) {
-    return new String(bytes.toArray(), StandardCharsets.UTF_8);
+    return found.first().map(keyValue -> keyValue.value().toUtf8()).orElse("");
   }
 
   final String anyKey() {

@@ -22,7 +22,7 @@ final class KeyspaceWatcher extends Watcher {
     private final Map<Long, Long> last = new HashMap<>();
 
     private void add(long group, WatchEvent event) {
-      Place place = new Place(group, event.revision(), text(event.key()));
+      Place place = new Place(group, event.revision(), event.key().toUtf8());
       WatchEvent known = events.putIfAbsent(place, event);
       SAME_CHANGES.require(
           known == null || known.equals(event), "%s is %s and %s", place, known, event);

@@ -67,7 +67,7 @@ final class LeaseClient extends KeyspaceClient {
   }
 
   private void renew() {
-    anyServer().ifPresent(this::renew);
+    world.anyServer().ifPresent(this::renew);
     scheduleNext();
   }
 

@@ -133,7 +133,8 @@ final class LockClient extends KeyspaceClient {
     }
 
     private void send() {
-      anyServer()
+      world
+          .anyServer()
           .map(server -> world.ask(server, request, KEYSPACE, Map.of(), this::answered))
           .ifPresent(calls::add);
     }

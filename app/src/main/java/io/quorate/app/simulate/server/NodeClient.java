@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 ///
 /// It sends several requests without waiting. If each of them takes effect in order and at most
 /// once, the number in its node is always the number of the node's changes.
-final class NodeClient extends KeyspaceClient implements NodeLink.Receiver {
+final class NodeClient extends KeyspaceClient {
   private static final Rule ONCE = new Rule("RequestsTakeEffectInOrderAndOnce");
   private static final Rule EVENTS = new Rule("EventsPrecedeTheirState");
   private static final Rule BACKWARDS = new Rule("ClientsNeverGoBackwards");
@@ -112,22 +112,20 @@ final class NodeClient extends KeyspaceClient implements NodeLink.Receiver {
     world.after(
         RECONNECT_MILLIS_MAX,
         () -> {
-          List<SimulatedServer> all = world.running();
-          if (link.isPresent() || isSilent) {
-            return;
+          if (link.isEmpty() && !isSilent) {
+            world.anyServer().ifPresentOrElse(this::connect, this::connectSoon);
           }
-          if (all.isEmpty()) {
-            connectSoon();
-            return;
-          }
-          NodeLink opened = new NodeLink(world, all.get(world.random().nextInt(all.size())), this);
-          opened.attach(session);
-          link = Optional.of(opened);
         });
   }
 
-  @Override
-  public void lost(NodeLink lost) {
+  private void connect(SimulatedServer server) {
+    NodeLink opened = new NodeLink(world, server, this);
+    opened.attach(session);
+    link = Optional.of(opened);
+  }
+
+  /// The server has closed the connection, or has died.
+  void lost(NodeLink lost) {
     if (link.filter(lost::equals).isPresent()) {
       disconnected();
       connectSoon();
@@ -152,8 +150,7 @@ final class NodeClient extends KeyspaceClient implements NodeLink.Receiver {
         });
   }
 
-  @Override
-  public void received(NodeLink from, NodeMessage message) {
+  void received(NodeLink from, NodeMessage message) {
     if (link.filter(from::equals).isEmpty()) {
       return;
     }

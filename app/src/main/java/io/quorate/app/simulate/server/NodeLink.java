@@ -1,46 +1,34 @@
 package io.quorate.app.simulate.server;
 
 import io.quorate.server.inprocess.NodeConnection;
-import io.quorate.server.inprocess.NodeMessage;
 import io.quorate.server.zookeeper.client.NodeRequest;
 import io.quorate.server.zookeeper.client.NodeSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A connection of one of ZooKeeper's clients to a server. What both sides send arrives in order,
 /// some milliseconds later.
 final class NodeLink {
-  /// Receives what arrives.
-  interface Receiver {
-    void received(NodeLink from, NodeMessage message);
-
-    /// The server has closed the connection, or has died.
-    void lost(NodeLink link);
-  }
 
   private static final int LATENCY_MILLIS_MAX = 12;
 
   private final ServerWorld world;
   private final SimulatedServer server;
-  private final Receiver receiver;
+  private final NodeClient client;
   private final Runnable exited = this::lose;
 
   /// What the server has not got yet.
-  private List<NodeAction> sent = new ArrayList<>();
+  private List<Consumer<NodeConnection>> sent = new ArrayList<>();
 
   private Optional<NodeConnection> connection = Optional.empty();
   private boolean isOver;
 
-  /// Something that arrives at the server.
-  private interface NodeAction {
-    void on(NodeConnection connection);
-  }
-
-  NodeLink(ServerWorld world, SimulatedServer server, Receiver receiver) {
+  NodeLink(ServerWorld world, SimulatedServer server, NodeClient client) {
     this.world = world;
     this.server = server;
-    this.receiver = receiver;
+    this.client = client;
     server.life().onExit(exited);
     exchangeSoon();
   }
@@ -69,7 +57,7 @@ final class NodeLink {
   private void lose() {
     if (!isOver) {
       isOver = true;
-      world.after(LATENCY_MILLIS_MAX, () -> receiver.lost(this));
+      world.after(LATENCY_MILLIS_MAX, () -> client.lost(this));
     }
   }
 
@@ -77,7 +65,7 @@ final class NodeLink {
     world.after(
         LATENCY_MILLIS_MAX,
         () -> {
-          List<NodeAction> arriving = sent;
+          List<Consumer<NodeConnection>> arriving = sent;
           sent = new ArrayList<>();
           if (!isOver) {
             server.execute(() -> world.reportViolation(() -> exchange(arriving)));
@@ -85,14 +73,14 @@ final class NodeLink {
         });
   }
 
-  private void exchange(List<NodeAction> arriving) {
+  private void exchange(List<Consumer<NodeConnection>> arriving) {
     if (isOver) {
       return;
     }
     NodeConnection present = connection.orElseGet(server::connectNodeClient);
     connection = Optional.of(present);
-    arriving.forEach(each -> each.on(present));
-    present.exchange(server.nanoTime()).forEach(message -> receiver.received(this, message));
+    arriving.forEach(each -> each.accept(present));
+    present.exchange(server.nanoTime()).forEach(message -> client.received(this, message));
     if (present.isOpen()) {
       exchangeSoon();
     } else {

@@ -261,6 +261,12 @@ final class ServerWorld implements Application {
     return servers.values().stream().filter(server -> !server.life().hasExited()).toList();
   }
 
+  /// A random one of the running servers.
+  Optional<SimulatedServer> anyServer() {
+    List<SimulatedServer> all = running();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
+  }
+
   void after(long millisMax, Runnable action) {
     world.after(random.nextLong(1, millisMax * 1_000_000), action);
   }
@@ -276,12 +282,9 @@ final class ServerWorld implements Application {
   /// As [#ask(Request, String, Consumer)], with metadata of the call.
   <A> boolean ask(
       Request<A> request, String keyspace, Map<String, String> headers, Consumer<Reply<A>> reply) {
-    List<SimulatedServer> all = running();
-    if (all.isEmpty()) {
-      return false;
-    }
-    ask(all.get(random.nextInt(all.size())), request, keyspace, headers, reply);
-    return true;
+    Optional<SimulatedServer> server = anyServer();
+    server.ifPresent(chosen -> ask(chosen, request, keyspace, headers, reply));
+    return server.isPresent();
   }
 
   /// @param headers metadata of the call

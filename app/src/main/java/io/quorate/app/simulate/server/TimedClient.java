@@ -61,8 +61,7 @@ final class TimedClient extends KeyspaceClient {
   }
 
   private <A> void send(Request<A> request, int commands, Consumer<Reply<A>> then) {
-    List<SimulatedServer> servers = world.running();
-    SimulatedServer server = servers.get(world.random().nextInt(servers.size()));
+    SimulatedServer server = world.anyServer().orElseThrow();
     Duration begun = world.world().time();
     List<Optional<Long>> terms = terms();
     Duration most = delays.ofRequest(server.life().id(), commands, others);

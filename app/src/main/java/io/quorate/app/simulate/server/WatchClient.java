@@ -17,7 +17,7 @@ final class WatchClient extends Watcher {
   @Override
   void received(long from, WatchEvent event) {
     events.add(event);
-    String key = text(event.key());
+    String key = event.key().toUtf8();
     if (event instanceof WatchEvent.Delete && key.startsWith("lease-")) {
       promises.ended(key, world.world().time());
     }

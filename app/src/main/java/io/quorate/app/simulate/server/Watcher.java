@@ -43,7 +43,7 @@ abstract class Watcher extends KeyspaceClient {
   /// Continues at another server.
   final void connect() {
     connection.ifPresent(Connection::cancel);
-    connection = anyServer().map(Connection::new);
+    connection = world.anyServer().map(Connection::new);
   }
 
   /// The group of its keyspace; 0 if it knows of none.
