@@ -38,15 +38,14 @@ import picocli.CommandLine.Command;
       "Exit codes: 0 all keyspaces have answered; 1 at least one has not; 64 invalid command line."
     })
 final class ListCommand extends ClusterCommand {
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(2);
 
   ListCommand() {}
 
   @Override
   public Integer call() {
-    try (Transactions transactions = Transactions.of(parsedEndpoints(), TIMEOUT);
-        EtcdClient client = EtcdClient.of(parsedEndpoints(), TIMEOUT)) {
+    try (Transactions transactions = Transactions.of(parsedEndpoints(), timeout());
+        EtcdClient client = connect()) {
       TransactionReport found = transactions.report();
       ListReport report =
           ListReport.of(found, DatabaseTransaction.list(client), memberNames(), Instant.now());

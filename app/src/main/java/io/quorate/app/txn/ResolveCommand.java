@@ -4,7 +4,6 @@ import io.quorate.app.ClusterCommand;
 import io.quorate.client.EtcdException;
 import io.quorate.client.TransactionName;
 import io.quorate.client.Transactions;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,7 +36,6 @@ import picocli.CommandLine.Parameters;
     })
 final class ResolveCommand extends ClusterCommand {
   private static final int COMMITTED = 2;
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   @Option(
       names = "--reason",
@@ -59,7 +57,7 @@ final class ResolveCommand extends ClusterCommand {
     TransactionName name = requireValid(() -> TransactionName.parse(transaction));
     Optional<Boolean> commit =
         outcome.map(chosen -> parseOption("--outcome", chosen, ResolveCommand::isCommit));
-    try (Transactions transactions = Transactions.of(parsedEndpoints(), TIMEOUT)) {
+    try (Transactions transactions = Transactions.of(parsedEndpoints(), timeout())) {
       String state =
           commit.isPresent()
               ? transactions.decide(name, commit.get(), reason)

@@ -16,57 +16,19 @@ record TransactionScript(List<Condition> conditions, List<Step> steps) {
   }
 
   /// A condition on the value of a key.
-  sealed interface Condition {
-    KeyReference operand();
-
-    boolean holdsFor(Optional<Bytes> value);
-
-    record Equal(KeyReference operand, Bytes value) implements Condition {
-      @Override
-      public boolean holdsFor(Optional<Bytes> found) {
-        return found.equals(Optional.of(value));
-      }
-
-      @Override
-      public String toString() {
-        return operand + " = " + value.toUtf8();
-      }
+  ///
+  /// @param value empty for a key that does not exist
+  /// @param equal whether the key must have this value, or must not
+  record Condition(KeyReference operand, Optional<Bytes> value, boolean equal) {
+    boolean holdsFor(Optional<Bytes> found) {
+      return found.equals(value) == equal;
     }
 
-    record Different(KeyReference operand, Bytes value) implements Condition {
-      @Override
-      public boolean holdsFor(Optional<Bytes> found) {
-        return !found.equals(Optional.of(value));
-      }
-
-      @Override
-      public String toString() {
-        return operand + " != " + value.toUtf8();
-      }
-    }
-
-    record Exists(KeyReference operand) implements Condition {
-      @Override
-      public boolean holdsFor(Optional<Bytes> found) {
-        return found.isPresent();
-      }
-
-      @Override
-      public String toString() {
-        return operand + " exists";
-      }
-    }
-
-    record Missing(KeyReference operand) implements Condition {
-      @Override
-      public boolean holdsFor(Optional<Bytes> found) {
-        return found.isEmpty();
-      }
-
-      @Override
-      public String toString() {
-        return operand + " missing";
-      }
+    @Override
+    public String toString() {
+      return value.isPresent()
+          ? operand + (equal ? " = " : " != ") + value.get().toUtf8()
+          : operand + (equal ? " missing" : " exists");
     }
   }
 
@@ -179,10 +141,10 @@ record TransactionScript(List<Condition> conditions, List<Step> steps) {
       KeyReference operand = operand(rest, "if", form);
       String relation = next(rest, "if", form);
       return switch (relation) {
-        case "=" -> new Condition.Equal(operand, value(rest, "if", form));
-        case "!=" -> new Condition.Different(operand, value(rest, "if", form));
-        case "exists" -> new Condition.Exists(operand);
-        case "missing" -> new Condition.Missing(operand);
+        case "=", "!=" ->
+            new Condition(operand, Optional.of(value(rest, "if", form)), relation.equals("="));
+        case "missing", "exists" ->
+            new Condition(operand, Optional.empty(), relation.equals("missing"));
         default ->
             throw new IllegalArgumentException(
                 operand.key().toUtf8().contains("=")
