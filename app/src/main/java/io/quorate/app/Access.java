@@ -47,6 +47,14 @@ public record Access(
     return named.stream().map(endpoint -> endpoint.withTls(tls)).toList();
   }
 
+  /// An address that a member advertises, with the user of an endpoint that the command line names,
+  /// and with its settings for TLS if the address needs that.
+  public static Endpoint advertised(String url, Endpoint named) {
+    Endpoint member = Endpoint.parse(url);
+    Optional<Tls> tls = member.tls().map(byJava -> named.tls().orElse(byJava));
+    return new Endpoint(member.host(), member.port(), tls, named.credentials());
+  }
+
   /// Reads a user as etcdctl does: with a separate password the whole text is the name, otherwise
   /// the password follows the first colon. Asks for a missing password on a terminal.
   ///

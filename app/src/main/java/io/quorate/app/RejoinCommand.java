@@ -91,13 +91,7 @@ final class RejoinCommand extends ClusterCommand {
   private static Stream<Endpoint> advertised(ClusterMember member, EtcdClient asked) {
     return member.clientUrls().stream()
         .filter(url -> url.startsWith("http")) // and not a Unix socket
-        .map(Endpoint::parse)
-        .map(endpoint ->
-            new Endpoint(
-                endpoint.host(),
-                endpoint.port(),
-                endpoint.tls().flatMap(byJava -> asked.endpoint().tls().or(endpoint::tls)),
-                asked.endpoint().credentials()));
+        .map(url -> Access.advertised(url, asked.endpoint()));
   }
 
   private static void refuseIfAlive(ClusterMember member, List<Endpoint> where) {

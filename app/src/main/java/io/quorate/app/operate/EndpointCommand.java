@@ -2,6 +2,7 @@ package io.quorate.app.operate;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.app.Access;
 import io.quorate.app.CommandGroup;
 import io.quorate.app.Concurrently;
 import io.quorate.bytes.Bytes;
@@ -55,13 +56,7 @@ public final class EndpointCommand extends CommandGroup {
         return client.members().stream()
             .map(ClusterMember::clientUrls)
             .flatMap(List::stream)
-            .map(Endpoint::parse)
-            .map(each ->
-                new Endpoint(
-                    each.host(),
-                    each.port(),
-                    each.tls().isPresent() ? given.getFirst().tls().or(each::tls) : each.tls(),
-                    given.getFirst().credentials()))
+            .map(url -> Access.advertised(url, given.getFirst()))
             .toList();
       }
     }
