@@ -21,8 +21,6 @@ abstract class OfflineCommand extends Subcommand {
       description = "Directory of the write-ahead log, if the server has this flag.")
   private @Nullable Path log;
 
-  OfflineCommand() {}
-
   final Path folder() {
     return folder;
   }

@@ -135,8 +135,6 @@ public final class RestoreCommand extends Subcommand {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  public RestoreCommand() {}
-
   /// What was restored, for output.
   record Report(
       String dataDir,

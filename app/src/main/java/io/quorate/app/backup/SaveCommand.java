@@ -46,8 +46,6 @@ final class SaveCommand extends ClusterCommand {
       description = "The keyspace to save (default: the one of etcd's clients).")
   private @Nullable String keyspace;
 
-  SaveCommand() {}
-
   @Override
   public Integer call() throws IOException {
     if (file.toString().equals("-")) {

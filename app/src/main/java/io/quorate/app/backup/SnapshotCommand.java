@@ -22,6 +22,4 @@ import picocli.CommandLine.Command;
       "  quorate snapshot save backup.db --endpoints 10.0.0.1:2379",
       "  quorate snapshot status backup.db"
     })
-public final class SnapshotCommand extends CommandGroup {
-  public SnapshotCommand() {}
-}
+public final class SnapshotCommand extends CommandGroup {}

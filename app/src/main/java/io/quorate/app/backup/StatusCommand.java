@@ -22,8 +22,6 @@ final class StatusCommand extends Subcommand {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  StatusCommand() {}
-
   @Override
   public Integer call() throws IOException {
     try (EtcdBackup backup = unverified ? EtcdBackup.openUnverified(file) : EtcdBackup.open(file)) {

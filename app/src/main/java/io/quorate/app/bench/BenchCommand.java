@@ -41,7 +41,6 @@ import picocli.CommandLine.Command;
       "  quorate bench failover --kills 10"
     })
 public final class BenchCommand extends Subcommand {
-  public BenchCommand() {}
 
   @Override
   public Integer call() {

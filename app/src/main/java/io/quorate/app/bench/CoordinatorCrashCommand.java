@@ -57,8 +57,6 @@ final class CoordinatorCrashCommand extends Subcommand {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  CoordinatorCrashCommand() {}
-
   /// The result of one crash.
   ///
   /// @param prepared the number of prepared transactions

@@ -63,8 +63,6 @@ final class GroupsCommand extends Subcommand {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  GroupsCommand() {}
-
   /// One measurement.
   ///
   /// @param electedMillis the time until each group had a leader

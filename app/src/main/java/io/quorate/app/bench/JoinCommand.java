@@ -48,8 +48,6 @@ final class JoinCommand extends LargeStoreCommand<JoinCommand.Report> {
           "Duration of the measurement before the server is added (default: ${DEFAULT-VALUE}).")
   private int secondsBefore = 60;
 
-  JoinCommand() {}
-
   /// The result.
   ///
   /// @param readySeconds the time from adding the server until it knew a leader

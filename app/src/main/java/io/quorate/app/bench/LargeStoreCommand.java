@@ -54,8 +54,6 @@ abstract sealed class LargeStoreCommand<R> extends Subcommand
   @Option(names = "--json", order = 100, description = "Print the result as JSON.")
   private boolean json;
 
-  LargeStoreCommand() {}
-
   /// Checks the options before anything starts.
   abstract void check();
 

@@ -177,9 +177,8 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
     @Option(
         names = "--keys",
         paramLabel = "N",
-        defaultValue = "1",
         description = "Adjacent keys that each request reads (default: ${DEFAULT-VALUE}).")
-    private int keys;
+    private int keys = 1;
 
     @Override
     Operation operation(int valueSize) {
@@ -200,9 +199,8 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
     @Option(
         names = "--puts",
         paramLabel = "N",
-        defaultValue = "1",
         description = "Keys that each Txn writes (default: ${DEFAULT-VALUE}).")
-    private int puts;
+    private int puts = 1;
 
     @Override
     Operation operation(int valueSize) {

@@ -36,8 +36,6 @@ final class SnapshotsCommand extends LargeStoreCommand<OpenLoopPuts.Result> {
       description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
   private int seconds = 300;
 
-  SnapshotsCommand() {}
-
   @Override
   void check() {
     requireAtLeast(1, "--interval", interval);

@@ -62,8 +62,6 @@ final class TransferCommand extends Subcommand {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  TransferCommand() {}
-
   /// The compared kinds of transfers.
   private enum Kind {
     ONE_KEYSPACE("one keyspace", false),

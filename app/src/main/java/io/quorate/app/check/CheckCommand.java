@@ -75,7 +75,6 @@ public final class CheckCommand extends Subcommand {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      defaultValue = ModelName.STRONGEST,
       description =
           "Consistency model, such as linearizable:register (default: ${DEFAULT-VALUE}, which"
               + " reports the strongest level that holds and the weakest one that does not).")
@@ -138,8 +137,6 @@ public final class CheckCommand extends Subcommand {
       paramLabel = "FILE",
       description = "A history. Each file is checked separately.")
   private List<Path> files = List.of();
-
-  public CheckCommand() {}
 
   /// The help lists the levels and objects that the command knows.
   @Spec

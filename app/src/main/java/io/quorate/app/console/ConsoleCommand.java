@@ -64,8 +64,6 @@ public final class ConsoleCommand extends Subcommand {
   @ArgGroup(exclusive = false, heading = "%nConnection:%n")
   private ConnectionFlags connection = new ConnectionFlags();
 
-  public ConsoleCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (port != null && (port < 0 || port > PORT_MAX)) {

@@ -40,8 +40,6 @@ public final class CompactCommand extends DataCommand {
   @Option(names = "--physical", description = "Wait until the memory of the history is free.")
   private boolean physical;
 
-  public CompactCommand() {}
-
   @Override
   public Integer call() {
     requireAtLeast(1, "REVISION", revision);

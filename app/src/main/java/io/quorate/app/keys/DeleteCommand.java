@@ -41,8 +41,6 @@ public final class DeleteCommand extends KeyCommand {
   @SuppressWarnings("UnusedVariable") // for picocli, which sets it
   private boolean range;
 
-  public DeleteCommand() {}
-
   @Override
   public Integer call() {
     if (expected == null) {

@@ -118,8 +118,6 @@ public final class GetCommand extends KeyCommand {
     VERSION
   }
 
-  public GetCommand() {}
-
   @Override
   public Integer call() {
     requireAtLeast(0, "--limit", limit);

@@ -71,8 +71,6 @@ public final class PutCommand extends KeyCommand {
   @Option(names = "--ignore-lease", description = "Keep the lease, and change only the value.")
   private boolean keepsLease;
 
-  public PutCommand() {}
-
   @Override
   public Integer call() throws IOException {
     if (expected == null) {

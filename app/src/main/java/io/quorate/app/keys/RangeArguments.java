@@ -24,8 +24,6 @@ final class RangeArguments {
 
   @ArgGroup private @Nullable OpenRange open;
 
-  RangeArguments() {}
-
   String key() {
     return key;
   }

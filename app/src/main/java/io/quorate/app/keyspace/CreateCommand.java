@@ -40,8 +40,6 @@ final class CreateCommand extends ClusterCommand {
       })
   private @Nullable String engine;
 
-  CreateCommand() {}
-
   @Override
   public Integer call() {
     KeyspaceSettings settings = settings();

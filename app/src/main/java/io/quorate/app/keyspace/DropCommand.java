@@ -14,8 +14,6 @@ final class DropCommand extends ClusterCommand {
   @Parameters(paramLabel = "NAME", description = "A keyspace other than 'default'.")
   private String keyspace = "";
 
-  DropCommand() {}
-
   @Override
   public Integer call() {
     return ask(

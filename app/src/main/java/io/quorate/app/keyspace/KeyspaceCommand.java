@@ -24,6 +24,4 @@ import picocli.CommandLine.Command;
       "  quorate keyspace list --json",
       "  quorate keyspace drop orders --endpoints 10.0.0.1:2379,10.0.0.2:2379"
     })
-public final class KeyspaceCommand extends CommandGroup {
-  public KeyspaceCommand() {}
-}
+public final class KeyspaceCommand extends CommandGroup {}

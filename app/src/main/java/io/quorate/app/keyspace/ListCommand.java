@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 /// `quorate keyspace list`.
 @Command(name = "list", header = "Lists keyspaces.")
 final class ListCommand extends ClusterCommand {
-  ListCommand() {}
 
   @Override
   public Integer call() {

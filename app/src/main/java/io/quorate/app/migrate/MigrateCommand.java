@@ -78,8 +78,6 @@ public final class MigrateCommand extends Subcommand {
               + " are deleted.")
   private boolean overwrite;
 
-  public MigrateCommand() {}
-
   @Override
   public Integer call() {
     try {

@@ -17,8 +17,6 @@ import tools.jackson.databind.JsonNode;
 public final class AlarmCommand extends CommandGroup {
   private static final List<String> TYPES = List.of("NONE", "NOSPACE", "CORRUPT");
 
-  public AlarmCommand() {}
-
   /// The alarms of all members.
   static JsonNode alarms(EtcdClient client) {
     return RequestCommand.call(client, "Alarm", Map.of());

@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
     description = {"", "While it is enabled, clients must log in. First create the user 'root'."},
     subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
 public final class AuthCommand extends CommandGroup {
-  public AuthCommand() {}
 
   @Command(
       name = "enable",

@@ -13,8 +13,6 @@ public final class DefragCommand extends RequestCommand {
   @SuppressWarnings("UnusedVariable") // for picocli, which sets it
   private boolean cluster;
 
-  public DefragCommand() {}
-
   @Override
   public Integer call() {
     out().println("nothing to do: the storage needs no defragmentation");

@@ -43,8 +43,6 @@ public final class ElectCommand extends HoldCommand {
       description = "Print the present leader, and each new one.")
   private boolean listens;
 
-  public ElectCommand() {}
-
   @Override
   public Integer call() throws IOException {
     if (listens == (value != null)) {

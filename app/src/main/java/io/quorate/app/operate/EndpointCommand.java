@@ -39,7 +39,6 @@ import tools.jackson.databind.JsonNode;
       "  quorate endpoint status --cluster -w table"
     })
 public final class EndpointCommand extends CommandGroup {
-  public EndpointCommand() {}
 
   /// The base of commands that ask each endpoint.
   abstract static class EachEndpoint extends KeyspaceRequestCommand {
@@ -228,10 +227,9 @@ public final class EndpointCommand extends CommandGroup {
     @Option(
         names = "--rev",
         paramLabel = "REVISION",
-        defaultValue = "0",
         description =
             "The last revision that counts; 0 for the latest (default: ${DEFAULT-VALUE}).")
-    private long revision;
+    private long revision = 0;
 
     @Override
     public Integer call() {

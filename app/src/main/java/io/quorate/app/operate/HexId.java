@@ -5,7 +5,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /// Parses the ID of a lease or a member as commands print it: in hexadecimal digits.
 public final class HexId implements ITypeConverter<Long> {
-  public HexId() {}
 
   @Override
   public Long convert(String text) {

@@ -25,8 +25,6 @@ abstract class HoldCommand extends KeyspaceRequestCommand {
               + " ${DEFAULT-VALUE}).")
   private int ttl = 10;
 
-  HoldCommand() {}
-
   final Bytes subject() {
     return Bytes.utf8(name);
   }

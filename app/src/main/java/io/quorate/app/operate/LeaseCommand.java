@@ -32,7 +32,6 @@ import tools.jackson.databind.JsonNode;
       "  quorate lease keep-alive 694d71ddacfda227"
     })
 public final class LeaseCommand extends CommandGroup {
-  public LeaseCommand() {}
 
   /// etcdctl prints the fields of the header beside those of a lease.
   private static Answer answer(JsonNode response, Map<String, ?> lease, List<String> sentences) {

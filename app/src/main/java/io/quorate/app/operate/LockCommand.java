@@ -41,8 +41,6 @@ public final class LockCommand extends HoldCommand {
       description = "A program and its arguments.")
   private List<String> command = List.of();
 
-  public LockCommand() {}
-
   @Override
   public Integer call() throws IOException {
     return UntilSignal.run(this::lock);

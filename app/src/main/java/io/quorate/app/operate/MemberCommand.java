@@ -28,7 +28,6 @@ import tools.jackson.databind.JsonNode;
       "  quorate member remove 8e9e05c52164694d"
     })
 public final class MemberCommand extends CommandGroup {
-  public MemberCommand() {}
 
   @Command(name = "list", header = "Lists the members.")
   static final class ListMembers extends RequestCommand {

@@ -25,8 +25,6 @@ public final class MoveLeaderCommand extends RequestCommand {
       description = "The new leader, as 'quorate member list' shows it.")
   private long target;
 
-  public MoveLeaderCommand() {}
-
   @Override
   public Integer call() {
     for (Endpoint endpoint : parsedEndpoints()) {

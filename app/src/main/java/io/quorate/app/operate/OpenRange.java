@@ -15,8 +15,6 @@ public final class OpenRange {
   @SuppressWarnings("UnusedVariable") // the alternative to the other option
   private boolean fromKey;
 
-  public OpenRange() {}
-
   /// The range that a command line describes.
   ///
   /// @param open null without these options

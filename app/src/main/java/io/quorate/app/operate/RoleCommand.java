@@ -35,8 +35,6 @@ import tools.jackson.databind.JsonNode;
 public final class RoleCommand extends CommandGroup {
   private static final List<String> ACCESS = List.of("read", "write", "readwrite");
 
-  public RoleCommand() {}
-
   /// The permissions of a role, for people.
   static List<String> text(String role, JsonNode response) {
     JsonNode permissions = response.path("perm");

@@ -26,7 +26,6 @@ import tools.jackson.databind.JsonNode;
     },
     footer = {"", "Examples:", "  quorate user add ann", "  quorate user grant-role ann shop"})
 public final class UserCommand extends CommandGroup {
-  public UserCommand() {}
 
   /// The base of commands for one user.
   abstract static class OneUser extends RequestCommand {

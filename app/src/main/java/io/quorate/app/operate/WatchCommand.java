@@ -81,8 +81,6 @@ public final class WatchCommand extends KeyspaceRequestCommand {
   /// Whether the interactive input has ended, and with it all that it has begun.
   private volatile boolean ended;
 
-  public WatchCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (!interactive) {

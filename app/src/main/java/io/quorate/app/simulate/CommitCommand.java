@@ -59,7 +59,6 @@ public final class CommitCommand extends Subcommand {
   @Option(
       names = "--protocol",
       paramLabel = "NAME",
-      defaultValue = "register",
       description = "2pc, 3pc, e3pc, paxos-commit or register (default: ${DEFAULT-VALUE}).")
   private String protocol = "register";
 
@@ -119,8 +118,6 @@ public final class CommitCommand extends Subcommand {
 
   @Option(names = "--json", description = "Print the report as JSON.")
   private boolean json;
-
-  public CommitCommand() {}
 
   /// The result, for `--json`.
   ///

@@ -12,16 +12,14 @@ final class CurveOptions {
   @Option(
       names = "--engine",
       paramLabel = "NAME",
-      defaultValue = "raft",
       description = "Replication protocol: raft or multi-paxos (default: ${DEFAULT-VALUE}).")
   private String engine = "raft";
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      defaultValue = "1",
       description = "Random seed (default: ${DEFAULT-VALUE}).")
-  private long seed;
+  private long seed = 1;
 
   @Option(
       names = "--svg",
@@ -31,8 +29,6 @@ final class CurveOptions {
 
   @Option(names = "--json", description = "Print the report as JSON.")
   private boolean json;
-
-  CurveOptions() {}
 
   String engine() {
     return engine;

@@ -51,54 +51,47 @@ public final class ScalingCommand extends Subcommand {
   @Option(
       names = "--nodes",
       paramLabel = "N,...",
-      defaultValue = "3,6,9,12,15",
       description = "Cluster sizes, ascending, up to 100 (default: ${DEFAULT-VALUE}).")
-  private String nodes = "";
+  private String nodes = "3,6,9,12,15";
 
   @Option(
       names = "--groups-per-node",
       paramLabel = "N,...",
-      defaultValue = "1,4,16",
       description =
           "Groups that each node leads, ascending. It hosts --replicas times as many (default:"
               + " ${DEFAULT-VALUE}).")
-  private String groupsPerNode = "";
+  private String groupsPerNode = "1,4,16";
 
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      defaultValue = "3",
       description = "Members of each group, odd, 1 to 9 (default: ${DEFAULT-VALUE}).")
-  private int replicas;
+  private int replicas = 3;
 
   @Option(
       names = "--outstanding",
       paramLabel = "N",
-      defaultValue = "8",
       description = "Outstanding commands per group (default: ${DEFAULT-VALUE}).")
-  private int outstanding;
+  private int outstanding = 8;
 
   @Option(
       names = "--idle-groups",
       paramLabel = "N,...",
-      defaultValue = "0,100,1000",
       description =
           "Numbers of idle groups, ascending, in the smallest cluster (default: ${DEFAULT-VALUE}).")
-  private String idleGroups = "";
+  private String idleGroups = "0,100,1000";
 
   @Option(
       names = "--one-way",
       paramLabel = "DURATION",
-      defaultValue = "250us",
       description = "Mean delay of a message, up to 100ms (default: ${DEFAULT-VALUE}).")
-  private String oneWay = "";
+  private String oneWay = "250us";
 
   @Option(
       names = "--duration",
       paramLabel = "DURATION",
-      defaultValue = "500ms",
       description = "Virtual duration of the measurement (default: ${DEFAULT-VALUE}).")
-  private String duration = "";
+  private String duration = "500ms";
 
   @Mixin private CurveOptions curve = new CurveOptions();
 
@@ -118,8 +111,6 @@ public final class ScalingCommand extends Subcommand {
       long seed,
       List<Point> points,
       List<IdleCost> idle) {}
-
-  public ScalingCommand() {}
 
   @Override
   public Integer call() throws IOException {

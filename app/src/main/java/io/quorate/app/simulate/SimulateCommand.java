@@ -118,7 +118,6 @@ public final class SimulateCommand extends Subcommand {
   @Option(
       names = "--engine",
       paramLabel = "NAME",
-      defaultValue = "raft",
       description = "Replication protocol: raft or multi-paxos (default: ${DEFAULT-VALUE}).")
   private String engine = "raft";
 
@@ -136,7 +135,6 @@ public final class SimulateCommand extends Subcommand {
   @Option(
       names = "--faults",
       paramLabel = "NAME,...",
-      defaultValue = "all",
       description =
           "Kinds of faults that may occur: all, none, or some of ${COMPLETION-CANDIDATES}.",
       completionCandidates = FaultNames.class)
@@ -157,9 +155,8 @@ public final class SimulateCommand extends Subcommand {
   @Option(
       names = "--threads",
       paramLabel = "N",
-      defaultValue = "1",
       description = "Number of simultaneous runs (default: ${DEFAULT-VALUE}).")
-  private int threads;
+  private int threads = 1;
 
   @Option(
       names = "--time-limit",

@@ -48,21 +48,18 @@ public final class TimingCommand extends Subcommand {
   @Option(
       names = "--timeouts",
       paramLabel = "DURATION,...",
-      defaultValue = "5ms,10ms,20ms,30ms,50ms,100ms,200ms,500ms,1s,2s,5s,10s",
       description = "Election timeouts, ascending (default: ${DEFAULT-VALUE}).")
-  private String timeouts = "";
+  private String timeouts = "5ms,10ms,20ms,30ms,50ms,100ms,200ms,500ms,1s,2s,5s,10s";
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      defaultValue = "5",
       description = "Number of nodes, 3 to 9 (default: ${DEFAULT-VALUE}).")
-  private int nodes;
+  private int nodes = 5;
 
   @Option(
       names = "--one-way",
       paramLabel = "DURATION",
-      defaultValue = "5ms",
       description =
           "Mean delay of a message; each delay varies by up to a half (default: ${DEFAULT-VALUE}).")
   private String oneWay = "5ms";
@@ -70,7 +67,6 @@ public final class TimingCommand extends Subcommand {
   @Option(
       names = "--failure",
       paramLabel = "KIND",
-      defaultValue = "silence",
       description =
           "How leaders fail: crash (connections close), silence (messages are lost in both"
               + " directions), deafness or muteness (in one direction), bridge (all nodes reach"
@@ -81,7 +77,6 @@ public final class TimingCommand extends Subcommand {
   @Option(
       names = "--failure-interval",
       paramLabel = "DURATION",
-      defaultValue = "20s",
       description =
           "Mean time from the end of a failure to the next one (default: ${DEFAULT-VALUE}).")
   private String failureInterval = "20s";
@@ -89,14 +84,12 @@ public final class TimingCommand extends Subcommand {
   @Option(
       names = "--failure-duration",
       paramLabel = "DURATION",
-      defaultValue = "10s",
       description = "Duration of a failure (default: ${DEFAULT-VALUE}).")
   private String failureDuration = "10s";
 
   @Option(
       names = "--duration",
       paramLabel = "DURATION",
-      defaultValue = "5m",
       description = "Virtual time for each timeout (default: ${DEFAULT-VALUE}).")
   private String duration = "5m";
 
@@ -114,8 +107,6 @@ public final class TimingCommand extends Subcommand {
       double durationMillis,
       long seed,
       List<Availability> points) {}
-
-  public TimingCommand() {}
 
   @Override
   public Integer call() throws IOException {

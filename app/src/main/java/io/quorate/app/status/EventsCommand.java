@@ -75,8 +75,6 @@ public final class EventsCommand extends ClusterCommand {
   private long shown;
   private @Nullable OutputFailedException outputFailure;
 
-  public EventsCommand() {}
-
   @Override
   public Integer call() throws InterruptedException {
     requireAtLeast(1, "--count", count);

@@ -17,8 +17,6 @@ final class KnownNames {
   private volatile Map<Long, String> keyspaces = Map.of();
   private volatile boolean complete;
 
-  KnownNames() {}
-
   /// Asks the cluster if an event had a group without a name, or if nothing is known yet. Names
   /// only help to read the output, so errors are ignored.
   void refresh(EtcdClient client) {

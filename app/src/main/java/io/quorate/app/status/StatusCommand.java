@@ -58,11 +58,8 @@ public final class StatusCommand extends ClusterCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace to show (default: ${DEFAULT-VALUE}).",
-      defaultValue = "default")
+      description = "Keyspace to show (default: ${DEFAULT-VALUE}).")
   private String keyspace = "default";
-
-  public StatusCommand() {}
 
   @Override
   public Integer call() {

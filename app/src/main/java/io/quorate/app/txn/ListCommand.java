@@ -40,8 +40,6 @@ import picocli.CommandLine.Command;
 final class ListCommand extends ClusterCommand {
   private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(2);
 
-  ListCommand() {}
-
   @Override
   public Integer call() {
     try (Transactions transactions = Transactions.of(parsedEndpoints(), timeout());

@@ -50,8 +50,6 @@ final class ResolveCommand extends ClusterCommand {
   @Parameters(paramLabel = "TRANSACTION", description = "The name that 'quorate txn list' prints.")
   private String transaction = "";
 
-  ResolveCommand() {}
-
   @Override
   public Integer call() {
     TransactionName name = requireValid(() -> TransactionName.parse(transaction));

@@ -84,8 +84,6 @@ final class RunCommand extends ClusterCommand {
   @Parameters(paramLabel = "STATEMENT", arity = "0..*", description = "See above.")
   private List<String> words = new ArrayList<>();
 
-  RunCommand() {}
-
   @Override
   public Integer call() throws IOException {
     requireAtLeast(1, "--timeout", timeoutSeconds);

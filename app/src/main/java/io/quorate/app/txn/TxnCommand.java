@@ -52,8 +52,6 @@ public final class TxnCommand extends DataCommand {
       description = "Ask for the conditions and requests.")
   private boolean interactive;
 
-  public TxnCommand() {}
-
   @Override
   public Integer call() throws IOException {
     if (!interactive && StandardStream.INPUT.isTerminal()) {

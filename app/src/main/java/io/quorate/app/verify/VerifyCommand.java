@@ -151,8 +151,6 @@ public final class VerifyCommand extends Subcommand {
 
   @Mixin private ConnectionFlags connection = new ConnectionFlags();
 
-  public VerifyCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     Plan plan = plan();

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 
 /// Gives the simulator the servers of this program.
 public final class WholeServers implements ServerSimulation {
-  public WholeServers() {}
 
   @Override
   public SimulationResult run(
