@@ -218,7 +218,12 @@ public final class RestoreCommand extends Subcommand {
         others.put(
             each.getKey(), unverified ? EtcdBackup.openUnverified(path) : EtcdBackup.open(path));
       }
-      restore(main, later, others, options, hash);
+      if (Stream.concat(main.stream(), others.values().stream())
+          .anyMatch(backup -> addedRevisions > REVISIONS_MAX - backup.revision())) {
+        throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
+      }
+      RestoreProgress observer = new RestoreProgress(progress(), hash);
+      show(new Restore(main, later, others, options, addedRevisions, observer).run());
     } finally {
       for (EtcdBackup backup : others.values()) {
         backup.close();
@@ -226,20 +231,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private void restore(
-      Optional<EtcdBackup> main,
-      Optional<LaterChanges> later,
-      Map<String, EtcdBackup> others,
-      ServerOptions options,
-      Optional<HashCheck> hash)
-      throws IOException {
-    if (Stream.concat(main.stream(), others.values().stream())
-        .anyMatch(backup -> addedRevisions > REVISIONS_MAX - backup.revision())) {
-      throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
-    }
-    RestoreProgress observer = new RestoreProgress(progress(), hash);
-    Restore.Result result =
-        new Restore(main, later, others, options, addedRevisions, observer).run();
+  private void show(Restore.Result result) {
     show(json, report(result), RestoreCommand::print);
     if (result.missingLeases() > 0) {
       err()

@@ -3,7 +3,7 @@ package io.quorate.app.bench;
 /// Remembers whether an activity is running, and when it last ended. One thread writes, any thread
 /// may read.
 final class ActivityPeriods {
-  private volatile boolean setActive;
+  private volatile boolean active;
   private volatile long endedNanos;
 
   /// @param nowNanos the value of `System.nanoTime`
@@ -13,14 +13,14 @@ final class ActivityPeriods {
 
   /// Sets whether the activity is running from now on. At first it is not.
   void setActive(boolean now, long nowNanos) {
-    if (setActive) {
+    if (active) {
       endedNanos = nowNanos;
     }
-    setActive = now;
+    active = now;
   }
 
   /// Whether the activity is running now, or was running at any time since then.
   boolean activeSince(long thenNanos) {
-    return setActive || endedNanos - thenNanos > 0;
+    return active || endedNanos - thenNanos > 0;
   }
 }

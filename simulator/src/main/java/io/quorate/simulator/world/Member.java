@@ -4,6 +4,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.protocol.raft.EntryId;
+import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.simulator.event.TraceEvent.Kind;
 import java.util.ArrayDeque;
@@ -174,7 +175,7 @@ public final class Member {
     observers.tell(each -> each.onExit(this, orderly));
   }
 
-  void onRun(io.quorate.runtime.ReplicaStatus before, io.quorate.runtime.ReplicaStatus after) {
+  void onRun(ReplicaStatus before, ReplicaStatus after) {
     if (!before.engine().role().equals(after.engine().role())
         || before.engine().epoch() != after.engine().epoch()) {
       machine.addTrace(
