@@ -8,8 +8,6 @@ import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
-import io.quorate.server.flags.FlagParser;
-import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -137,8 +135,6 @@ public final class RestoreCommand extends Subcommand {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  public RestoreCommand() {}
-
   /// What was restored, for output.
   record Report(
       String dataDir,
@@ -222,7 +218,12 @@ public final class RestoreCommand extends Subcommand {
         others.put(
             each.getKey(), unverified ? EtcdBackup.openUnverified(path) : EtcdBackup.open(path));
       }
-      restore(main, later, others, options, hash);
+      if (Stream.concat(main.stream(), others.values().stream())
+          .anyMatch(backup -> addedRevisions > REVISIONS_MAX - backup.revision())) {
+        throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
+      }
+      RestoreProgress observer = new RestoreProgress(progress(), hash);
+      show(new Restore(main, later, others, options, addedRevisions, observer).run());
     } finally {
       for (EtcdBackup backup : others.values()) {
         backup.close();
@@ -230,20 +231,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private void restore(
-      Optional<EtcdBackup> main,
-      Optional<LaterChanges> later,
-      Map<String, EtcdBackup> others,
-      ServerOptions options,
-      Optional<HashCheck> hash)
-      throws IOException {
-    if (Stream.concat(main.stream(), others.values().stream())
-        .anyMatch(backup -> addedRevisions > REVISIONS_MAX - backup.revision())) {
-      throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
-    }
-    RestoreProgress observer = new RestoreProgress(progress(), hash);
-    Restore.Result result =
-        new Restore(main, later, others, options, addedRevisions, observer).run();
+  private void show(Restore.Result result) {
     show(json, report(result), RestoreCommand::print);
     if (result.missingLeases() > 0) {
       err()
@@ -263,15 +251,12 @@ public final class RestoreCommand extends Subcommand {
     add(flags, "--initial-advertise-peer-urls", peerUrls);
     add(flags, "--engine", engine);
     try {
-      if (FlagParser.parse(flags, Map.of()) instanceof Invocation.Serve serve) {
-        ServerOptions options = ServerOptions.from(serve.flags());
-        options.requireFounder();
-        return options;
-      }
+      ServerOptions options = ServerOptions.parse(flags);
+      options.requireFounder();
+      return options;
     } catch (FlagException e) {
       throw usageError(e.getMessage());
     }
-    throw new IllegalStateException("these flags do not serve: " + flags);
   }
 
   private static void add(List<String> flags, String flag, @Nullable String value) {

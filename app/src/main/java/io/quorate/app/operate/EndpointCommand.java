@@ -2,6 +2,7 @@ package io.quorate.app.operate;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.app.Access;
 import io.quorate.app.CommandGroup;
 import io.quorate.app.Concurrently;
 import io.quorate.bytes.Bytes;
@@ -38,7 +39,6 @@ import tools.jackson.databind.JsonNode;
       "  quorate endpoint status --cluster -w table"
     })
 public final class EndpointCommand extends CommandGroup {
-  public EndpointCommand() {}
 
   /// The base of commands that ask each endpoint.
   abstract static class EachEndpoint extends KeyspaceRequestCommand {
@@ -55,13 +55,7 @@ public final class EndpointCommand extends CommandGroup {
         return client.members().stream()
             .map(ClusterMember::clientUrls)
             .flatMap(List::stream)
-            .map(Endpoint::parse)
-            .map(each ->
-                new Endpoint(
-                    each.host(),
-                    each.port(),
-                    each.tls().isPresent() ? given.getFirst().tls().or(each::tls) : each.tls(),
-                    given.getFirst().credentials()))
+            .map(url -> Access.advertised(url, given.getFirst()))
             .toList();
       }
     }
@@ -233,10 +227,9 @@ public final class EndpointCommand extends CommandGroup {
     @Option(
         names = "--rev",
         paramLabel = "REVISION",
-        defaultValue = "0",
         description =
             "The last revision that counts; 0 for the latest (default: ${DEFAULT-VALUE}).")
-    private long revision;
+    private long revision = 0;
 
     @Override
     public Integer call() {

@@ -59,7 +59,6 @@ public final class CommitCommand extends Subcommand {
   @Option(
       names = "--protocol",
       paramLabel = "NAME",
-      defaultValue = "register",
       description = "2pc, 3pc, e3pc, paxos-commit or register (default: ${DEFAULT-VALUE}).")
   private String protocol = "register";
 
@@ -120,8 +119,6 @@ public final class CommitCommand extends Subcommand {
   @Option(names = "--json", description = "Print the report as JSON.")
   private boolean json;
 
-  public CommitCommand() {}
-
   /// The result, for `--json`.
   ///
   /// @param steps the number of steps of each process
@@ -163,15 +160,11 @@ public final class CommitCommand extends Subcommand {
     faults.addAll(faults("--cut", cuts, "0s", CommitFault.Cut::new));
     faults.addAll(faults("--pause", pauses, "1s", CommitFault.Pause::new));
     CommitScenario scenario =
-        CommitScenario.of(kind, ballots.size())
-            .withVotes(ballots)
-            .withSeed(seed == null ? 1 : seed);
-    try {
-      scenario = scenario.withFaults(faults);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
-    return seed == null ? scenario : scenario.withRandomFaults(RandomFaults.draw(seed));
+        requireValid(
+            () -> CommitScenario.of(kind, ballots.size()).withVotes(ballots).withFaults(faults));
+    return seed == null
+        ? scenario
+        : scenario.withSeed(seed).withRandomFaults(RandomFaults.draw(seed));
   }
 
   private List<PlannedVote> ballots() {

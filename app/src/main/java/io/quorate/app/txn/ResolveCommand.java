@@ -4,7 +4,6 @@ import io.quorate.app.ClusterCommand;
 import io.quorate.client.EtcdException;
 import io.quorate.client.TransactionName;
 import io.quorate.client.Transactions;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,7 +36,6 @@ import picocli.CommandLine.Parameters;
     })
 final class ResolveCommand extends ClusterCommand {
   private static final int COMMITTED = 2;
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   @Option(
       names = "--reason",
@@ -52,14 +50,12 @@ final class ResolveCommand extends ClusterCommand {
   @Parameters(paramLabel = "TRANSACTION", description = "The name that 'quorate txn list' prints.")
   private String transaction = "";
 
-  ResolveCommand() {}
-
   @Override
   public Integer call() {
-    TransactionName name = parsed();
+    TransactionName name = requireValid(() -> TransactionName.parse(transaction));
     Optional<Boolean> commit =
         outcome.map(chosen -> parseOption("--outcome", chosen, ResolveCommand::isCommit));
-    try (Transactions transactions = Transactions.of(parsedEndpoints(), TIMEOUT)) {
+    try (Transactions transactions = Transactions.of(parsedEndpoints(), timeout())) {
       String state =
           commit.isPresent()
               ? transactions.decide(name, commit.get(), reason)
@@ -79,13 +75,5 @@ final class ResolveCommand extends ClusterCommand {
       case "abort" -> false;
       default -> throw new IllegalArgumentException("expected commit or abort");
     };
-  }
-
-  private TransactionName parsed() {
-    try {
-      return TransactionName.parse(transaction);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
   }
 }

@@ -84,8 +84,6 @@ final class RunCommand extends ClusterCommand {
   @Parameters(paramLabel = "STATEMENT", arity = "0..*", description = "See above.")
   private List<String> words = new ArrayList<>();
 
-  RunCommand() {}
-
   @Override
   public Integer call() throws IOException {
     requireAtLeast(1, "--timeout", timeoutSeconds);
@@ -109,11 +107,7 @@ final class RunCommand extends ClusterCommand {
       throw usageError("missing STATEMENT or --file");
     }
     words.forEach(word -> requireUtf8(word, "only text is valid here"));
-    try {
-      return TransactionScript.parse(words);
-    } catch (IllegalArgumentException e) {
-      throw usageError(e.getMessage());
-    }
+    return requireValid(() -> TransactionScript.parse(words));
   }
 
   private int show(Outcome<TransactionScript.Result> outcome) {
