@@ -133,8 +133,7 @@ public final class Wal implements AutoCloseable {
   public static void replace(
       Disk disk, Identity identity, WalOptions options, List<LogRecord> records) {
     try {
-      List<Long> numbers = Segment.numbers(disk);
-      long number = numbers.isEmpty() ? 1 : numbers.getLast() + 1;
+      long number = lastSegment(disk) + 1;
       Position start = new Position(number, Segment.HEADER_BYTES);
       long length = records.stream().mapToLong(LogRecord::storedLength).sum();
       ByteBuffer batch = ByteBuffer.allocate(Math.toIntExact(length + BatchHeader.OVERHEAD));
@@ -150,6 +149,20 @@ public final class Wal implements AutoCloseable {
       ManifestFile.replace(disk, manifest).close();
     } catch (IOException e) {
       throw new DiskFailureException(disk.path(""), "cannot replace the log", e);
+    }
+  }
+
+  /// The highest number of a segment, present or missing. A blank one in the place of a missing one
+  /// would look like the end of the log.
+  private static long lastSegment(Disk disk) throws IOException {
+    List<Long> numbers = Segment.numbers(disk);
+    long present = numbers.isEmpty() ? 0 : numbers.getLast();
+    try {
+      ManifestFile.Loaded loaded = ManifestFile.load(disk);
+      loaded.file().close();
+      return Math.max(present, loaded.manifest().last());
+    } catch (DamagedLogException _) {
+      return present;
     }
   }
 

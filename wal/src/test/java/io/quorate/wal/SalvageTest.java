@@ -10,6 +10,7 @@ import io.quorate.wal.memory.PowerLoss;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /// What can be had of a log that is damaged, and how another takes its place.
@@ -101,6 +102,41 @@ class SalvageTest {
       }
     }
     assertThat(replaced).isPositive();
+  }
+
+  /// A blank segment in its place would look like the end of the log.
+  @Test
+  void a_new_log_does_not_take_the_name_of_a_missing_segment() {
+    MemoryDisk running = new MemoryDisk();
+    AtomicBoolean hasRoom = new AtomicBoolean(true);
+    WalOptions options =
+        new WalOptions(
+            2048,
+            1024,
+            work -> {
+              if (hasRoom.getAndSet(false)) {
+                work.run(); // only one spare is created
+              }
+            });
+    TestLog.create(running, options).append(30).appendIntoNextSegment();
+    LogRecord only = TestLog.record(77, 40);
+    boolean isReplaced = false;
+    for (int step = 0; !isReplaced; step++) {
+      MemoryDisk disk = running.copy();
+      disk.remove(Segment.name(2));
+      disk.plan(FaultPlan.losePowerAfter(step));
+      try {
+        Wal.replace(disk, TestLog.IDENTITY, TestLog.OPTIONS, List.of(only));
+        isReplaced = true;
+      } catch (PowerLoss | DiskFailureException _) {
+        // The log is opened with what is left.
+      }
+      try {
+        assertThat(opened(disk.afterCrash(CrashOutcome.LOSE_ALL))).containsExactly(only);
+      } catch (DamagedLogException _) {
+        assertThat(isReplaced).isFalse();
+      }
+    }
   }
 
   private static List<LogRecord> opened(MemoryDisk disk) {
