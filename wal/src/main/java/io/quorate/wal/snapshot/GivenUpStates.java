@@ -91,14 +91,22 @@ final class GivenUpStates {
     return "%016x-%016x.given-up".formatted(group, index);
   }
 
-  /// Nothing is left of this state, or another one has taken its place.
+  /// Nothing is left of this state, or another one has taken its place. It has several files if
+  /// snapshots were finished after it was given up.
   void remove(long group, State state) throws IOException {
     if (!state.equals(states.get(group))) {
       return; // it went with the snapshot of that state
     }
     try {
-      disk.delete(name(group, state.index));
-      disk.sync();
+      for (String name : disk.list()) { // the one that counts comes last
+        Matcher matcher = NAME.matcher(name);
+        if (matcher.matches()
+            && SnapshotStore.parse(matcher.group(1)) == group
+            && SnapshotStore.parse(matcher.group(2)) <= state.index) {
+          disk.delete(name);
+          disk.sync();
+        }
+      }
       states.remove(group, state);
     } catch (DiskFullException _) {
       // The next start may fetch the state again.

@@ -418,7 +418,12 @@ public final class SnapshotStore {
     if (state.isPresent() && state.get().isNew()) {
       giveUp(group, state.get().why());
     } else if (state.isPresent() && index >= state.get().index()) {
-      var _ = keepOnly(group, index);
+      for (Snapshot snapshot : list()) {
+        if (snapshot.group() == group && snapshot.index() < index) {
+          delete(snapshot); // or it would count again
+        }
+      }
+      givenUp.remove(group, state.get());
     }
   }
 
@@ -439,7 +444,7 @@ public final class SnapshotStore {
     if (isNewest && state.isPresent()) {
       givenUp.remove(group, state.get());
     }
-    return isNewest;
+    return isNewest && givenUp.of(group).filter(left -> left.index() >= index).isEmpty();
   }
 
   private String unfinished(String name) {

@@ -550,6 +550,34 @@ class SnapshotWithFilesTest {
     assertDamaged(late.finish(), "its state was given up by a test");
   }
 
+  /// A state is given up once more for each snapshot that is finished afterwards.
+  @Test
+  void an_older_snapshot_takes_the_place_of_a_state_that_was_given_up_twice() throws IOException {
+    write(store, 5);
+    store.giveUp(GROUP, "by a test");
+    write(store, 6);
+    SnapshotStore later = SnapshotStore.open(disk);
+    Snapshot older = write(later, 4);
+    assertThat(later.keepOnly(GROUP, 4)).isTrue();
+    assertThat(SnapshotStore.open(disk).newest()).containsExactly(older);
+  }
+
+  /// A node's own snapshot may be finished after a later one of another member.
+  @Test
+  void no_snapshot_deletes_a_later_one_because_a_state_was_given_up_before() throws IOException {
+    write(store, 5);
+    store.giveUp(GROUP, "by a test");
+    SnapshotStore later = SnapshotStore.open(disk);
+    disk.plan(operation ->
+        operation.kind() == Operation.Kind.DELETE
+            ? FaultPlan.Fault.NO_SPACE
+            : FaultPlan.Fault.NONE);
+    Snapshot newest = write(later, 30);
+    disk.plan(FaultPlan.NONE);
+    write(later, 20);
+    assertThat(later.newest()).containsExactly(newest);
+  }
+
   /// A start with many groups must not become slower.
   @Test
   void snapshots_without_files_are_not_read_to_list_them() throws IOException {
