@@ -78,6 +78,16 @@ public final class MultiPaxosStateBuilder {
         snapshot, configurationIndex != snapshot.configurationIndex());
   }
 
+  /// The last slot that only the snapshot has, or 0. With an older snapshot that reaches it, the
+  /// node forgets no value that it has accepted.
+  public long lastMissingSlot() {
+    long slot = snapshot.index();
+    while (slots.containsKey(slot)) {
+      slot--;
+    }
+    return slot;
+  }
+
   public long lastSlot() {
     return slots.isEmpty() ? snapshot.index() : Math.max(snapshot.index(), slots.lastKey());
   }

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// *A snapshot is damaged.* The log is intact, and with it all votes and promises. The node fetches
 /// another snapshot from which the log goes on. That may be older: the others may have no quorum
-/// without this node, and then they take no later one.
+/// without this node, and then they take no later one. For the same reason it sends its own
+/// [IntactSnapshots] to peers that rebuild their disks.
 ///
 /// *The log is damaged.* Votes and acknowledged entries may be lost, in every group, and a lost
 /// record leaves no trace. So nothing in the log counts any more, and the node rejoins each group
@@ -83,6 +84,7 @@ public final class DiskRebuild {
   private final RebuildGroups groups;
   private final SnapshotFetcher snapshots;
   private final StoredStates states;
+  private final IntactSnapshots intact;
 
   /// Questions of other members that wait until the one before is answered: each may load a whole
   /// state. A member asks for one part of a group after the other, so only its last question
@@ -142,6 +144,9 @@ public final class DiskRebuild {
     this.peers = new RebuildPeers(self, damage, peers, salvaged);
     this.groups = new RebuildGroups(damage, salvaged, options.engine().name());
     this.states = new StoredStates(store, stateMachines);
+    this.intact =
+        new IntactSnapshots(
+            damage, store, options.engineOptions().maxMessageBytes(), this::send, this::background);
     this.snapshots =
         new SnapshotFetcher(
             groups,
@@ -182,6 +187,7 @@ public final class DiskRebuild {
   public void connected(NodeId peer) {
     versions.connected(peer);
     peers.connected(peer);
+    intact.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
 
@@ -190,13 +196,16 @@ public final class DiskRebuild {
     try {
       for (PeerMessage message : PeerCodec.decode(frame)) {
         switch (message) {
-          case PeerMessage.DiskRebuildRequest(var asked) ->
-              send(from, DiskRebuildResponse.rebuilding(asked));
+          case PeerMessage.DiskRebuildRequest(var asked) -> {
+            intact.rebuilds(from);
+            send(from, DiskRebuildResponse.rebuilding(asked));
+          }
           case DiskRebuildResponse answer when answer.number() == number ->
               peers.answered(from, answer);
           case PeerMessage.RejoinResponse answer when answer.number() == number ->
               groups.rejoined(answer);
-          case PeerMessage.SnapshotRequest request -> send(from, request.refusal());
+          case PeerMessage.SnapshotRequest request ->
+              intact.requested(from, versions.of(from), request);
           case PeerMessage.StatePartRequest request -> {
             questions.put(new Asker(from, request.group()), request);
             answerNext();

@@ -56,10 +56,9 @@ final class PaxosGroupLog implements GroupLog {
     }
   }
 
-  /// A record in each log names the newest snapshot, and slots before its end do not count.
   @Override
   public long baseIndex() {
-    return head.index();
+    return memory.lastMissingSlot();
   }
 
   @Override

@@ -203,10 +203,11 @@ public final class FaultyDisk {
     return alter(false);
   }
 
-  /// Alters a byte in each snapshot and its copy.
-  void damageSnapshots() {
+  /// Alters a byte in each snapshot of a group, and in its copy.
+  void damageSnapshots(ReplicatedGroup group) {
+    String prefix = "%016x-".formatted(group.number());
     content.list().stream()
-        .filter(file -> file.contains(".snapshot"))
+        .filter(file -> file.startsWith(prefix) && file.contains(".snapshot"))
         .forEach(file -> undamagedByte(file).ifPresent(this::damage));
   }
 

@@ -12,6 +12,8 @@ import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damage of bytes on a disk.
 class DamageTest {
@@ -171,9 +173,10 @@ class DamageTest {
   }
 
   /// The third has no quorum without them, so it can take no later snapshot than it has.
-  @Test
-  void two_members_with_damaged_snapshots_start_again_after_a_power_failure() {
-    World world = new World(1, 3, Settings.TIGHT, false, List.of());
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void two_members_with_damaged_snapshots_start_again_after_a_power_failure(EngineName engine) {
+    World world = new World(1, 3, Settings.TIGHT.withEngine(engine), false, List.of());
     world.start();
     world.await("ReplicasCatchUp", Duration.ofSeconds(3), world::isConverged);
     for (int i = 0; i < 392; i++) {
@@ -185,13 +188,36 @@ class DamageTest {
     world.advance(Duration.ofSeconds(57)); // the others check their files, and take snapshots
     List<Machine> machines = List.of(world.machine(1), world.machine(2), world.machine(3));
     machines.forEach(Machine::losePower);
-    world.machine(1).disk().damageSnapshots();
-    world.machine(2).disk().damageSnapshots();
+    world.machine(1).disk().damageSnapshots(world.group());
+    world.machine(2).disk().damageSnapshots(world.group());
     machines.forEach(Machine::start);
     assertThat(machines).filteredOn(Machine::isRebuilding).hasSize(2);
     world.await(
         "the disks are rebuilt",
         Duration.ofSeconds(10),
         () -> machines.stream().noneMatch(Machine::isRebuilding) && world.isConverged());
+  }
+
+  /// No member runs, and each has the snapshot that another one needs.
+  @Test
+  void members_that_rebuild_their_disks_send_each_other_their_intact_snapshots() {
+    World world = worldWithValues();
+    ReplicatedGroup other = world.create(EngineName.RAFT, 3, List.of());
+    world.advance(Duration.ofSeconds(1));
+    for (int i = 0; i < VALUES; i++) {
+      Command.Put put = new Command.Put(Bytes.utf8("key " + i), Bytes.utf8("value " + i));
+      var outcome = other.leader().flatMap(Member::replica).orElseThrow().group().submit(put);
+      world.await("the put is done", Duration.ofSeconds(3), outcome::isDone);
+    }
+    world.machines().forEach(Machine::losePower);
+    world.machine(1).disk().damageSnapshots(world.group());
+    world.machine(2).disk().damageSnapshots(world.group());
+    world.machine(3).disk().damageSnapshots(other);
+    world.machines().forEach(Machine::start);
+    assertThat(world.rebuilding()).hasSize(3);
+    world.await(
+        "the disks are rebuilt",
+        Duration.ofSeconds(10),
+        () -> world.rebuilding().isEmpty() && world.isConverged());
   }
 }
