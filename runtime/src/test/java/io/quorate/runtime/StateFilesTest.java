@@ -560,6 +560,72 @@ class StateFilesTest {
     assertThat(texts(node.crash()).get(damaged)).isEqualTo("cannot be read");
   }
 
+  /// It would get the part with the log, and execute later commands differently from the others.
+  @Test
+  void a_new_member_does_not_get_a_lost_part_from_the_log() {
+    TestNode node =
+        TestNode.of(
+                3,
+                NodeOptions.DEFAULT.withSnapshots(SnapshotOptions.DEFAULT.withEveryCommands(30)),
+                () -> {
+                  states.add(new NotesInFiles());
+                  return states.getLast();
+                })
+            .asLeader()
+            .receive(TWO, PRESENT)
+            .receive(THREE, PRESENT);
+    submit(node, 1, 30);
+    assertThat(node.status().baseIndex()).as("the log is kept for members that are behind").isZero();
+    flipLastByte(node, states.getLast().fileNames().getFirst());
+    int damaged = texts(node).indexOf("cannot be read");
+    while (!texts(node).get(damaged).equals(NotesInFiles.LOST)) {
+      answer(node, TWO, Bytes.EMPTY);
+      answer(node, THREE, Bytes.EMPTY);
+    }
+    assertThat(node.status().baseIndex()).as("an empty log needs a snapshot").isPositive();
+    assertThat(node.crash().status().baseIndex()).as("also after a restart").isPositive();
+  }
+
+  /// Member 2 has sent the part and lost it since. Its answer is overtaken by its own question.
+  @Test
+  void a_member_that_lacks_a_part_for_good_does_not_take_it_from_an_earlier_answer() {
+    TestNode node = nodeWithDamagedNote();
+    StatePartRequest request = nextRequest(node, TWO);
+    appliedWithout(node, request.question());
+    assertThat(appliedWithout(node, request.question())).isPositive();
+    answer(node, TWO, request, Bytes.utf8("the damaged note"));
+    assertThat(texts(node)).doesNotContain("the damaged note");
+    nobodyHasIt(node);
+    assertThat(texts(node)).endsWith(NotesInFiles.LOST, "note 32", "note 33");
+  }
+
+  /// Otherwise two members that lack it could make each other ignore all answers of a slow third.
+  @Test
+  void a_member_that_has_ignored_a_part_takes_it_from_the_next_answer() {
+    TestNode node = nodeWithDamagedNote();
+    StatePartRequest request = nextRequest(node, TWO);
+    appliedWithout(node, request.question());
+    assertThat(appliedWithout(node, request.question())).isPositive();
+    answer(node, TWO, request, Bytes.utf8("the damaged note"));
+    StatePartRequest next = node.sentTo(TWO, StatePartRequest.class).getLast();
+    assertThat(appliedWithout(node, request.question())).isZero();
+    answer(node, TWO, next, Bytes.utf8("the damaged note"));
+    assertThat(texts(node)).endsWith("the damaged note", "note 32", "note 33");
+  }
+
+  @Test
+  void a_member_does_not_lack_a_part_for_good_that_arrives_while_it_answers() {
+    TestNode node = nodeWithDamagedNote();
+    StatePartRequest request = nextRequest(node, TWO);
+    appliedWithout(node, request.question());
+    node.receiveInOneRun(THREE, new StatePartRequest(GROUP, 1, request.question()));
+    node.runWithoutWorks();
+    node.receiveInOneRun(TWO, new StatePart(GROUP, request.number(), 1, Bytes.utf8("the damaged note")));
+    node.runWithoutWorks();
+    node.run();
+    assertThat(node.sentTo(THREE, StatePart.class).getLast().appliedIndex()).isZero();
+  }
+
   /// The disk may also read the part again after a restart.
   @Test
   void a_part_is_lost_when_a_snapshot_says_so() {

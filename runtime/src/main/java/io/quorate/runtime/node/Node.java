@@ -211,6 +211,7 @@ public final class Node {
     recovery.hosted(group);
     writes.addAll(beginning);
     replicas.add(replica);
+    replica.snapshots.dropFirstEntry();
     events.accept(new NodeEvent.GroupHosted(group));
     Engine.Status begun = engine.status();
     if (!begun.configuration().equals(Configuration.UNKNOWN)) {

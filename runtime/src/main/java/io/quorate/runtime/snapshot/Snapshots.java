@@ -275,9 +275,11 @@ public final class Snapshots implements SnapshotFetch.Client {
 
   /// Whether a start begins with the state after this entry or a later one, and with what the state
   /// machine has requested a snapshot for. If not, that will soon be so. Not while another member's
-  /// snapshot arrives, which may have what is missing here.
+  /// snapshot arrives, which may have what is missing here, and not while a new member could get
+  /// that with the log.
   boolean covers(long index) {
     endFetchIf(current -> current.isStuck(node.now()));
+    dropFirstEntry();
     if (index() < index) {
       shortenLog();
     } else if (metRequests < requests && !taking) {
@@ -285,7 +287,23 @@ public final class Snapshots implements SnapshotFetch.Client {
     }
     return index() >= index
         && metRequests == requests
-        && fetch.filter(current -> current.index() > 0).isEmpty();
+        && fetch.filter(current -> current.index() > 0).isEmpty()
+        && !keepsFirstEntry();
+  }
+
+  /// Makes new members begin with a snapshot. With the whole log they would get values that the
+  /// others have lost, and execute later commands differently. To be called at a start, too, which
+  /// finds the entry again.
+  public void dropFirstEntry() {
+    if (keepsFirstEntry()) {
+      node.writes.whenDurable(() -> replica.input(new Input.Snapshotted(1, 0, 0)));
+    }
+  }
+
+  private boolean keepsFirstEntry() {
+    return files.newest().filter(snapshot -> !snapshot.files().isEmpty()).isPresent()
+        && replica.state.appliedIndex() > 0
+        && replica.engine.status().baseIndex() == 0;
   }
 
   private void request() {

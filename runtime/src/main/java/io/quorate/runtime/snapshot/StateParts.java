@@ -59,6 +59,10 @@ import org.slf4j.LoggerFactory;
 /// part with its log. A member that has lost its log cannot. Nobody waits for a new member that was
 /// never started ([#mayHaveState]).
 ///
+/// *A part may be under way* while its last holder loses it and all members say that they lack it.
+/// So a member that has said so for good takes nothing from the answers to its earlier requests. It
+/// asks again, and says so no more until it has the next answer.
+///
 /// If an answer is late, the next member is asked. An answer to any request with the same question
 /// counts: the network may always be slower than the node asks. When there is another question, a
 /// late answer can still [repair][MissingParts#answeredLate] something, but says nothing about what
@@ -103,6 +107,15 @@ public final class StateParts {
 
   private long firstNumber;
   private long firstOfState;
+
+  /// The first request since this replica has said that it lacks a part for good.
+  private long firstSinceLack;
+
+  /// The members that have answered an earlier one with a part, and have not answered since.
+  private final Set<NodeId> ignored = new TreeSet<>();
+
+  /// How many answers had something that was not ignored.
+  private long partsTaken;
 
   /// Whether all members have answered once that they do not have the part.
   private boolean wereAllWithout;
@@ -152,6 +165,7 @@ public final class StateParts {
     this.node = node;
     this.snapshots = snapshots;
     this.number = node.origin;
+    this.firstSinceLack = number + 1;
   }
 
   void fetch(MissingParts parts) {
@@ -237,12 +251,14 @@ public final class StateParts {
     asked = Optional.empty();
     dueAt = Long.MAX_VALUE;
     reportAt = Long.MAX_VALUE;
+    ignored.clear();
   }
 
   private void askAll() {
     left.clear();
     left.addAll(replica.members.members());
     left.remove(node.self);
+    ignored.retainAll(left);
     silent.clear();
     undecided.clear();
     mostAdvanced = Optional.empty();
@@ -331,6 +347,13 @@ public final class StateParts {
     if (!isOfState(part)) {
       return;
     }
+    if (part.number() - firstSinceLack >= 0) {
+      ignored.remove(from);
+      partsTaken += part.content().isEmpty() ? 0 : 1;
+    } else if (!part.content().isEmpty()) {
+      ignore(from, part);
+      return;
+    }
     if (isLate(part)) {
       missing.ifPresent(parts -> parts.answeredLate(part.content()));
       return;
@@ -350,6 +373,15 @@ public final class StateParts {
       mostAdvanced = Optional.of(from);
     }
     if (isAsked(from)) {
+      askNext();
+    }
+  }
+
+  /// The others may have taken this part for lost since it was sent. If not, it is sent again.
+  private void ignore(NodeId from, StatePart part) {
+    ignored.add(from);
+    if (isAsked(from) && !isLate(part)) {
+      left.addFirst(from);
       askNext();
     }
   }
@@ -437,13 +469,21 @@ public final class StateParts {
         return;
       }
       long appliedIndex = replica.state.appliedIndex();
+      long takenBefore = partsTaken;
       node.background(
           () -> ifAvailable(answer),
           found ->
               found.ifPresentOrElse(
                   part -> {
-                    boolean isFinal = !part.isEmpty() || isGone(request.question(), appliedIndex);
-                    answer(from, request, isFinal ? appliedIndex : 0, part);
+                    if (!part.isEmpty()) {
+                      answer(from, request, appliedIndex, part);
+                    } else if (isGone(request.question(), appliedIndex)
+                        && partsTaken == takenBefore) {
+                      firstSinceLack = number + 1;
+                      answer(from, request, appliedIndex, part);
+                    } else {
+                      answerLater(from, request);
+                    }
                   },
                   () -> answerLater(from, request)));
     });
@@ -473,7 +513,7 @@ public final class StateParts {
     if (missed.size() >= QUESTIONS_MAX && !missed.containsKey(hash)) {
       missed.remove(missed.keySet().iterator().next());
     }
-    return snapshots.covers(missed.computeIfAbsent(hash, _ -> appliedIndex));
+    return snapshots.covers(missed.computeIfAbsent(hash, _ -> appliedIndex)) && ignored.isEmpty();
   }
 
   private static Bytes hash(Bytes question) {
