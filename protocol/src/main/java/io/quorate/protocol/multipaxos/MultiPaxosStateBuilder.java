@@ -3,6 +3,7 @@ package io.quorate.protocol.multipaxos;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -86,6 +87,11 @@ public final class MultiPaxosStateBuilder {
       slot--;
     }
     return slot;
+  }
+
+  /// The value with the last configuration that is known to be chosen, if the records have it.
+  public Optional<Accepted> lastConfiguration() {
+    return Optional.ofNullable(slots.get(configurationIndex));
   }
 
   public long lastSlot() {

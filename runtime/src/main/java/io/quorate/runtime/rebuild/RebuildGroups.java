@@ -11,6 +11,7 @@ import io.quorate.runtime.codec.PeerMessage.RejoinResponse;
 import io.quorate.runtime.codec.PeerMessage.ReplicaSummary;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.recovery.Damage;
+import io.quorate.runtime.recovery.LoggedMembers;
 import io.quorate.runtime.recovery.SalvagedMetadata;
 import io.quorate.wal.LogRecord;
 import java.util.ArrayList;
@@ -72,6 +73,9 @@ final class RebuildGroups {
   /// The intact snapshots on the disk, by group.
   private final Map<Long, SnapshotHead> snapshots;
 
+  /// What an intact log says of the groups with damaged snapshots.
+  private final Map<Long, LoggedMembers> members = new TreeMap<>();
+
   /// @param engine the node's own
   RebuildGroups(Damage damage, SalvagedMetadata salvaged, EngineName engine) {
     this.logIsDamaged = damage.log().isPresent();
@@ -83,6 +87,7 @@ final class RebuildGroups {
     } else {
       known = true;
       for (Damage.DamagedSnapshot each : damage.damagedSnapshots()) {
+        members.put(each.stored().group(), each.members());
         needs.put(
             each.stored().group(),
             new Need(engine, new Engine.Epoch(0), OptionalLong.of(each.baseIndex())));
@@ -120,6 +125,13 @@ final class RebuildGroups {
     } else {
       needs.computeIfPresent(answer.group(), (_, need) -> need.reaching(answer.index()));
     }
+  }
+
+  /// Whether a peer's snapshot may replace a damaged one. That of a removed member may have a value
+  /// which the others have given up since. May be called by any thread.
+  boolean accepts(long group, NodeId source, SnapshotHead head) {
+    LoggedMembers logged = members.get(group);
+    return logged == null || logged.isMember(source, head);
   }
 
   /// A snapshot is durable. The entries that it covers were committed in this epoch or before. The

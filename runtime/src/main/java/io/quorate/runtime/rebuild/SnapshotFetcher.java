@@ -1,6 +1,7 @@
 package io.quorate.runtime.rebuild;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.SnapshotMetadata;
@@ -15,8 +16,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -46,6 +49,12 @@ final class SnapshotFetcher {
 
   /// How many of them were stuck since the last snapshot arrived.
   private int timeouts;
+
+  /// The indexes of snapshots that were not [accepted][RebuildGroups#accepts]. Their sources are
+  /// asked for later ones: a new member may still have a snapshot from before it was added.
+  private final Map<Source, Long> refused = new ConcurrentHashMap<>();
+
+  private record Source(NodeId peer, long group) {}
 
   /// @param groups are told which snapshots have arrived, and so are `states`
   /// @param network returns false if a message was certainly not sent
@@ -144,9 +153,12 @@ final class SnapshotFetcher {
     Fetch(MissingSnapshot missing, NodeId source, long now) {
       this.missing = missing;
       this.source = source;
+      long atLeast =
+          Math.max(
+              missing.atLeast(),
+              refused.getOrDefault(new Source(source, missing.group()), -1L) + 1);
       this.blocks =
-          new SnapshotFetch(
-              this, store, options, rateLimit, source, missing.atLeast(), timeouts, now);
+          new SnapshotFetch(this, store, options, rateLimit, source, atLeast, timeouts, now);
     }
 
     void arrived(NodeId from, PeerMessage.SnapshotBlock block) {
@@ -192,6 +204,15 @@ final class SnapshotFetcher {
     @Override
     public <T> void background(Callable<T> work, Consumer<T> done) {
       background.run(work, done);
+    }
+
+    @Override
+    public Optional<String> objectionTo(SnapshotHead head) {
+      if (groups.accepts(group(), source, head)) {
+        return Optional.empty();
+      }
+      refused.put(new Source(source, group()), head.index());
+      return Optional.of("that node is not known to be a member");
     }
 
     /// The state is not needed here: the node reads the snapshot when it starts.

@@ -30,7 +30,9 @@ public record Damage(
 
   /// @param stored as its name says
   /// @param baseIndex the log goes on from each snapshot that reaches this entry
-  public record DamagedSnapshot(Snapshot stored, DamagedSnapshotException why, long baseIndex) {}
+  /// @param members of its group, as far as an intact log tells
+  public record DamagedSnapshot(
+      Snapshot stored, DamagedSnapshotException why, long baseIndex, LoggedMembers members) {}
 
   /// An exception for the operator, if no peer can help.
   public RuntimeException unrecoverable() {

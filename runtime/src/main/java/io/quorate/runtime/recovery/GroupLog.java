@@ -18,6 +18,9 @@ public sealed interface GroupLog permits RaftGroupLog, PaxosGroupLog {
   /// The log goes on from each snapshot that reaches this entry.
   long baseIndex();
 
+  /// The last configuration after [#baseIndex], or an earlier one that the records still have.
+  LoggedMembers lastMembers();
+
   /// Whether entries are missing, because the log continues from a later snapshot than the one that
   /// is there.
   boolean hasGap();

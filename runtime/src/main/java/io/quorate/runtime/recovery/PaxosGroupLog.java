@@ -62,6 +62,17 @@ final class PaxosGroupLog implements GroupLog {
   }
 
   @Override
+  public LoggedMembers lastMembers() {
+    return memory
+        .lastConfiguration()
+        .map(last ->
+            last.value().content() instanceof Content.Membership(_, var configuration)
+                ? new LoggedMembers(last.slot(), configuration)
+                : LoggedMembers.NONE)
+        .orElse(LoggedMembers.NONE);
+  }
+
+  @Override
   public boolean hasGap() {
     return memory.lacksChosen();
   }

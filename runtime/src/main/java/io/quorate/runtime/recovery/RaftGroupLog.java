@@ -71,6 +71,16 @@ final class RaftGroupLog implements GroupLog {
     return hasGap() ? head.index() : base.map(EntryId::index).orElse(head.index());
   }
 
+  @Override
+  public LoggedMembers lastMembers() {
+    for (Entry entry : entries.reversed()) {
+      if (entry.content() instanceof Content.Membership(_, var configuration)) {
+        return new LoggedMembers(entry.index(), configuration);
+      }
+    }
+    return LoggedMembers.NONE;
+  }
+
   /// The log begins, for the first time or again.
   void begin(SnapshotHead after) {
     if (base.isPresent() && after.index() == 0) {

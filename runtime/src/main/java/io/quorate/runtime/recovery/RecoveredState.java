@@ -119,6 +119,12 @@ public final class RecoveredState {
         found.goesOnFrom, found.log.map(GroupLog::baseIndex).orElse(found.head.index()));
   }
 
+  /// All records were added. See [GroupLog#lastMembers].
+  LoggedMembers lastMembers(long group) {
+    Found found = Optional.ofNullable(groups.get(group)).orElseThrow();
+    return found.log.map(GroupLog::lastMembers).orElse(LoggedMembers.NONE);
+  }
+
   /// Reads the metadata of a snapshot.
   ///
   /// @throws IOException if it cannot be read; the message says which snapshot

@@ -97,7 +97,7 @@ public sealed interface Storage {
           store.renewCopy(snapshot);
         }
       } catch (DamagedSnapshotException e) {
-        damaged.add(new DamagedSnapshot(snapshot, e, snapshot.index()));
+        damaged.add(new DamagedSnapshot(snapshot, e, snapshot.index(), LoggedMembers.NONE));
       }
     }
     if (!damaged.isEmpty()) {
@@ -153,7 +153,10 @@ public sealed interface Storage {
     return damaged.stream()
         .map(each ->
             new DamagedSnapshot(
-                each.stored(), each.why(), recovery.baseIndex(each.stored().group())))
+                each.stored(),
+                each.why(),
+                recovery.baseIndex(each.stored().group()),
+                recovery.lastMembers(each.stored().group())))
         .toList();
   }
 

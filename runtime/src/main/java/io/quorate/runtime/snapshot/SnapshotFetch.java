@@ -3,6 +3,7 @@ package io.quorate.runtime.snapshot;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
+import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.PeerMessage;
@@ -55,6 +56,11 @@ public final class SnapshotFetch {
     void send(NodeId to, PeerMessage message);
 
     <T> void background(Callable<T> work, Consumer<T> done);
+
+    /// Why the snapshot that has arrived must not be used. Called by another thread.
+    default Optional<String> objectionTo(SnapshotHead head) {
+      return Optional.empty();
+    }
 
     /// See [io.quorate.runtime.StateMachine#load].
     Runnable load(InputStream content, List<StateFile.Part> files) throws IOException;
@@ -234,6 +240,10 @@ public final class SnapshotFetch {
     Runnable state;
     try (InputStream content = store.content(file)) {
       facts = SnapshotMetadata.decode(store.head(file));
+      Optional<String> objection = client.objectionTo(facts.head());
+      if (objection.isPresent()) {
+        return new Stored.Failed(objection.get());
+      }
       state = client.load(content, file.files());
     } catch (IOException | MalformedException e) {
       store.distrustFiles(client.group());

@@ -9,6 +9,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
+import io.quorate.protocol.EngineName;
 import io.quorate.protocol.Event.ChangeRefused.Reason;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -79,6 +80,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 1 of three finds its disk damaged; the test plays the others.
@@ -755,6 +757,65 @@ class DiskRebuildTest {
     assertThat(requests()).isEqualTo(List.of(new SnapshotRequest(GROUP, 2, 0, 0)));
     give(new SnapshotHead(5, 1, MEMBERS), "one");
     assertThat(current().isComplete()).isFalse();
+  }
+
+  /// Member 2 does not know that entry 2 has removed it. Its snapshot may have a value that the
+  /// others have given up since.
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void a_removed_member_does_not_replace_a_damaged_snapshot(EngineName name) throws IOException {
+    Content removal =
+        new Content.Membership(RequestId.NONE, Configuration.of(List.of(SELF, THREE)));
+    Ballot ballot = new Ballot(5, THREE);
+    writeSnapshot(GROUP);
+    writeLog(
+        name == EngineName.RAFT
+            ? new RaftWrite(
+                Optional.of(new HardState(5, Optional.of(THREE))),
+                Optional.of(EMPTY),
+                List.of(
+                    new Entry(5, 1, command(1)),
+                    new Entry(5, 2, removal),
+                    new Entry(5, 3, command(3))))
+            : new MultiPaxosWrite(
+                List.of(
+                    new MultiPaxosRecord.LogStarted(EMPTY, false),
+                    new MultiPaxosRecord.AcceptedValues(
+                        List.of(
+                            new Accepted(1, ballot, new Value(5, command(1))),
+                            new Accepted(2, ballot, new Value(5, removal)),
+                            new Accepted(3, ballot, new Value(5, command(3))))),
+                    new MultiPaxosRecord.Chosen(3, 2, false))));
+    flip(snapshots().getFirst(), 500);
+    begin(((Storage.Damaged) open()).damage());
+    later();
+    assertThat(sent).contains(new Sent(TWO, new SnapshotRequest(GROUP, 0, 0, 0)));
+    give(new SnapshotHead(5, 1, MEMBERS), "with the value");
+    assertThat(current().isComplete()).isFalse();
+    assertThat(snapshots()).hasSize(1);
+    afterFailedFetch();
+    give(new SnapshotHead(5, 1, MEMBERS), "without it");
+    assertThat(current().isComplete()).isTrue();
+  }
+
+  /// It may have been removed, or added after its last snapshot. Then it takes another one.
+  @Test
+  void a_peer_that_is_no_member_in_its_snapshot_is_asked_for_a_later_one() throws IOException {
+    begin(withDamagedSnapshot());
+    later();
+    give(new SnapshotHead(5, 6, Configuration.of(List.of(SELF, THREE))), "one");
+    assertThat(current().isComplete()).isFalse();
+    afterFailedFetch();
+    receive(THREE, new SnapshotUnavailable(GROUP, 0));
+    later();
+    assertThat(sent).contains(new Sent(TWO, new SnapshotRequest(GROUP, 7, 0, 0)));
+    give(new SnapshotHead(5, 7, MEMBERS), "two");
+    assertThat(current().isComplete()).isTrue();
+  }
+
+  private void afterFailedFetch() {
+    now += 5 * NodeOptions.DEFAULT.engineOptions().electionTimeout().toNanos();
+    later();
   }
 
   @Test
