@@ -3,6 +3,7 @@ package io.quorate.protocol.multipaxos;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -76,6 +77,21 @@ public final class MultiPaxosStateBuilder {
   public MultiPaxosRecord.LogStarted restartRecord() {
     return new MultiPaxosRecord.LogStarted(
         snapshot, configurationIndex != snapshot.configurationIndex());
+  }
+
+  /// The last slot that only the snapshot has, or 0. With an older snapshot that reaches it, the
+  /// node forgets no value that it has accepted.
+  public long lastMissingSlot() {
+    long slot = snapshot.index();
+    while (slots.containsKey(slot)) {
+      slot--;
+    }
+    return slot;
+  }
+
+  /// The value with the last configuration that is known to be chosen, if the records have it.
+  public Optional<Accepted> lastConfiguration() {
+    return Optional.ofNullable(slots.get(configurationIndex));
   }
 
   public long lastSlot() {

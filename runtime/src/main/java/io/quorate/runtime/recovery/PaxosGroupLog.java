@@ -56,10 +56,20 @@ final class PaxosGroupLog implements GroupLog {
     }
   }
 
-  /// A record in each log names the newest snapshot, and slots before its end do not count.
   @Override
   public long baseIndex() {
-    return head.index();
+    return memory.lastMissingSlot();
+  }
+
+  @Override
+  public LoggedMembers lastMembers() {
+    return memory
+        .lastConfiguration()
+        .map(last ->
+            last.value().content() instanceof Content.Membership(_, var configuration)
+                ? new LoggedMembers(last.slot(), configuration)
+                : LoggedMembers.NONE)
+        .orElse(LoggedMembers.NONE);
   }
 
   @Override
