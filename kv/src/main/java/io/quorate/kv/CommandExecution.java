@@ -196,6 +196,7 @@ final class CommandExecution {
     if (session == null || !writer.hasTree() || leases.keyCount(session.id()) <= keysMax) {
       return end(session);
     }
+    leases.endInPart(session);
     leases.firstKeysOf(session.id(), keysMax).forEach(tree::deleteOwned);
     return new KvResponse.RevokeLease(revisions.last());
   }

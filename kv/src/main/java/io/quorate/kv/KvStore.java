@@ -91,6 +91,9 @@ public final class KvStore {
         new NeededValues(
             keys, log::view, version -> log.isInMemory(version.revision(), version.sub()));
     this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
+    if (writer.hasTree()) {
+      leases.findPartlyEnded();
+    }
   }
 
   /// Restores the store from which [KvView#writeTo] wrote `chunks`. They may be divided
@@ -338,8 +341,7 @@ public final class KvStore {
   /// As [#lease], but empty if the session of a tree has ended and only some of its nodes are left
   /// ([Command.EndTreeSession]).
   public Optional<Lease> livingLease(long id) {
-    return lease(id)
-        .filter(_ -> !hasTree() || leases.firstKeysOf(id, 1).stream().noneMatch(Tree::isNode));
+    return leases.hasEndedInPart(id) ? Optional.empty() : lease(id);
   }
 
   /// The leases with a higher [number][Lease#number], in order.

@@ -3,6 +3,7 @@ package io.quorate.kv;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.Version;
+import io.quorate.kv.tree.Tree;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -25,6 +26,10 @@ final class Leases {
   /// The keys of each lease that has some, by its id.
   private final TreeMap<Long, NavigableSet<Bytes>> keys = new TreeMap<>();
 
+  /// The ids of the sessions of a tree of which only nodes are left. Unlike [#keys], it does not
+  /// change while another thread executes a command.
+  private final TreeSet<Long> partlyEnded = new TreeSet<>();
+
   /// The number of leases that were ever granted.
   private long granted;
 
@@ -35,6 +40,9 @@ final class Leases {
 
   /// The lease that the current command ends.
   private @Nullable Lease ended;
+
+  /// The session of which the current command deletes some keys.
+  private @Nullable Lease endedInPart;
 
   Leases() {}
 
@@ -98,9 +106,32 @@ final class Leases {
     }
   }
 
+  /// Notes that the current command deletes the key of a session, but not all its nodes.
+  void endInPart(Lease session) {
+    endedInPart = session;
+  }
+
+  boolean hasEndedInPart(long id) {
+    return partlyEnded.contains(id);
+  }
+
+  /// Finds the sessions of a restored tree that have lost their own key, which is their first one.
+  void findPartlyEnded() {
+    keys.forEach((id, attached) -> {
+      if (Tree.isNode(attached.first())) {
+        partlyEnded.add(id);
+      }
+    });
+  }
+
   /// Ends the current command.
   void complete() {
+    if (endedInPart != null) {
+      partlyEnded.add(endedInPart.id());
+      endedInPart = null;
+    }
     if (ended != null) {
+      partlyEnded.remove(ended.id());
       byId.remove(ended.id());
       byNumber.remove(ended.number());
       ended = null;

@@ -171,6 +171,35 @@ class TreeTest {
     assertThat(tree.apply(end)).isEqualTo(KvError.LEASE_NOT_FOUND);
   }
 
+  /// Renewals ask while another thread executes a command, and must not read what that changes.
+  @Test
+  void a_session_lives_until_the_first_part_of_its_end_is_complete() {
+    tree.run(create("/a", Mode.EPHEMERAL), create("/b", Mode.EPHEMERAL));
+    var _ = tree.store.execute(new Command.EndTreeSession(TestTree.SESSION, 0, 2));
+    assertThat(tree.store.livingLease(TestTree.SESSION)).isPresent();
+    tree.store.complete();
+    assertThat(tree.store.livingLease(TestTree.SESSION)).isEmpty();
+
+    tree.apply(new Command.EndTreeSession(TestTree.SESSION, 0, 2));
+    var _ = attach(TestTree.SESSION, "password", 10, true);
+    assertThat(tree.store.livingLease(TestTree.SESSION)).as("a new session").isPresent();
+  }
+
+  @Test
+  void a_restored_store_knows_which_sessions_have_ended_in_part() throws Exception {
+    tree.run(create("/a", Mode.EPHEMERAL), create("/b", Mode.EPHEMERAL));
+    assertThat(restored().livingLease(TestTree.SESSION)).isPresent();
+    tree.apply(new Command.EndTreeSession(TestTree.SESSION, 0, 2));
+    assertThat(restored().lease(TestTree.SESSION)).isPresent();
+    assertThat(restored().livingLease(TestTree.SESSION)).isEmpty();
+  }
+
+  private KvStore restored() throws Exception {
+    List<Bytes> chunks = new ArrayList<>();
+    tree.store.snapshot().writeTo(chunk -> chunks.add(Bytes.copyOf(chunk, chunk.remaining())));
+    return KvStore.restore(chunks);
+  }
+
   @Test
   void old_versions_are_dropped() {
     tree.run(create("/a"));
