@@ -89,7 +89,7 @@ public final class InterruptedTransactions {
   }
 
   private final SortedMap<TransactionId, Found> found = new TreeMap<>();
-  private final Map<String, NodeId> keyspaces = new LinkedHashMap<>();
+  private final Map<String, ReplayedKeyspace> keyspaces = new LinkedHashMap<>();
 
   public InterruptedTransactions() {}
 
@@ -99,20 +99,32 @@ public final class InterruptedTransactions {
   ///
   /// @param group the number of its group
   public Sessions<?, KvResult> replay(String keyspace, long group) {
-    keyspaces.put(keyspace, new NodeId(group));
+    ReplayedKeyspace replayed = new ReplayedKeyspace(keyspace, new NodeId(group));
+    keyspaces.put(keyspace, replayed);
     return new KvStateMachine(
-            StoreOptions.DEFAULT,
-            new PageCache(PageCache.DEFAULT_BYTES),
-            new ReplayedKeyspace(keyspace))
+            StoreOptions.DEFAULT, new PageCache(PageCache.DEFAULT_BYTES), replayed)
         .withSessions();
   }
 
   private final class ReplayedKeyspace implements KvStateMachine.Listener {
     private final String keyspace;
+    private final NodeId group;
     private final Map<Bytes, Command.Prepare> prepared = new HashMap<>();
+    private boolean hasSnapshot;
 
-    ReplayedKeyspace(String keyspace) {
+    /// The first transaction of each coordinator that was prepared after the snapshot.
+    private final Map<NodeId, TransactionId> firstInLog = new HashMap<>();
+
+    ReplayedKeyspace(String keyspace, NodeId group) {
       this.keyspace = keyspace;
+      this.group = group;
+    }
+
+    /// Whether the snapshot may contain a transaction that the log lacks. A coordinator submits its
+    /// transactions in the order of their ids.
+    boolean snapshotMayContain(TransactionId id) {
+      TransactionId first = firstInLog.get(id.owner());
+      return hasSnapshot && (first == null || id.compareTo(first) < 0);
     }
 
     @Override
@@ -126,11 +138,16 @@ public final class InterruptedTransactions {
       if (decoded instanceof Command.Prepare prepare
           && keys.store().isPrepared(prepare.transaction())) {
         add(prepare);
+        TransactionId id = TransactionMetadata.decodeId(prepare.transaction());
+        if (id.epoch() >= 0) { // not a KeyspaceLock
+          firstInLog.putIfAbsent(id.owner(), id);
+        }
       }
     }
 
     @Override
     public void onLoaded(KvStateMachine keys) {
+      hasSnapshot = true;
       prepared.clear();
       keys.store().prepared().forEach(this::add);
     }
@@ -195,8 +212,10 @@ public final class InterruptedTransactions {
       if (isForgotten && !isCommitted && each.has(PartState.PREPARED)) {
         interrupted.add(new Interrupted(withoutCoordinator(id), Status.IN_DOUBT, parts));
       } else if (each.has(PartState.PREPARED)
-          || (!isKnownToBeOver
-              && parts.stream().anyMatch(part -> part.state == PartState.MISSING))) {
+          || parts.stream()
+              .anyMatch(part ->
+                  part.state == PartState.MISSING
+                      && (!isKnownToBeOver || endsBefore(part.keyspace, id)))) {
         interrupted.add(
             new Interrupted(
                 id,
@@ -205,6 +224,13 @@ public final class InterruptedTransactions {
       }
     });
     return interrupted;
+  }
+
+  /// Whether the log of a keyspace ends before a transaction that it lacks, and that a majority has
+  /// finished. Most such transactions are only older than the snapshot.
+  private boolean endsBefore(String keyspace, TransactionId id) {
+    ReplayedKeyspace replayed = keyspaces.get(keyspace);
+    return replayed != null && !replayed.snapshotMayContain(id);
   }
 
   /// The id that a transaction gets if its decision was deleted. It looks like one by classic
@@ -216,7 +242,7 @@ public final class InterruptedTransactions {
 
   private List<String> names(List<NodeId> concerned) {
     return keyspaces.entrySet().stream()
-        .filter(each -> concerned.contains(each.getValue()))
+        .filter(each -> concerned.contains(each.getValue().group))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -237,10 +263,10 @@ public final class InterruptedTransactions {
   public Map<Long, List<Bytes>> completions(List<Interrupted> interrupted) {
     Map<Long, List<Bytes>> commands = new TreeMap<>();
     for (Interrupted each : interrupted) {
-      TransactionId former = withoutCoordinator(each.id);
       if (each.status != Status.IN_DOUBT) {
         finish(each.id, each.parts, each.status == Status.COMMITTED, commands);
-      } else if (found.containsKey(former)) {
+      } else if (!found.containsKey(each.id)) { // it gets this id now
+        TransactionId former = withoutCoordinator(each.id);
         finish(former, each.parts, false, commands);
         prepareAgain(each, Objects.requireNonNull(found.get(former)), commands);
       }
@@ -280,10 +306,10 @@ public final class InterruptedTransactions {
   private void addWherePrepared(
       Collection<Part> parts, Function<String, Command> command, Map<Long, List<Bytes>> commands) {
     for (Part part : parts) {
-      NodeId group = keyspaces.get(part.keyspace);
-      if (part.state == PartState.PREPARED && group != null) {
+      ReplayedKeyspace replayed = keyspaces.get(part.keyspace);
+      if (part.state == PartState.PREPARED && replayed != null) {
         commands
-            .computeIfAbsent(group.value(), _ -> new ArrayList<>())
+            .computeIfAbsent(replayed.group.value(), _ -> new ArrayList<>())
             .add(KvGroup.encode(command.apply(part.keyspace)));
       }
     }

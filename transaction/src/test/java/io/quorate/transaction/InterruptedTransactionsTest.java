@@ -77,10 +77,8 @@ class InterruptedTransactionsTest {
 
   private List<Command.Prepare> southPrepared() {
     Sessions<KvStateMachine, KvResult> copy = new KvStateMachine().withSessions();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      south.view().writeTo(out);
-      copy.load(new ByteArrayInputStream(out.toByteArray())).run();
+      load(south, copy);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -156,10 +154,7 @@ class InterruptedTransactionsTest {
   @Test
   void an_operator_chooses_the_outcome_if_the_decision_was_deleted() {
     prepare(1, south);
-    for (DecisionLogCommand command :
-        List.of(new DecisionLogCommand.Fence(OWNER, 6), new DecisionLogCommand.Prune(OWNER, 6))) {
-      var _ = decisions.apply(1, DecisionCommand.encode(command));
-    }
+    deleteDecisions();
     List<Interrupted> found = transactions.list(decisions);
     assertThat(found).extracting(Interrupted::status).containsExactly(Status.IN_DOUBT);
     complete(found);
@@ -173,6 +168,74 @@ class InterruptedTransactionsTest {
     assertThat(transactions.list(decisions)).as("after another loss").isEqualTo(found);
     complete(found);
     assertThat(southPrepared()).containsExactly(prepared);
+  }
+
+  /// The first recovery has made one keyspace take a snapshot, so only the other knows the former
+  /// id.
+  @Test
+  void a_transaction_stays_in_doubt_after_another_loss() throws IOException {
+    prepare(1, north);
+    prepare(1, south);
+    deleteDecisions();
+    List<Interrupted> found = transactions.list(decisions);
+    complete(found);
+
+    InterruptedTransactions second = new InterruptedTransactions();
+    load(north, second.replay("north", 10));
+    StateMachine<?> replayed = second.replay("south", SOUTH);
+    prepare(1, replayed);
+    finish(1, replayed, false);
+    apply(replayed, southPrepared().getFirst());
+    assertThat(second.list(decisions)).isEqualTo(found);
+    assertThat(second.completions(found)).isEmpty();
+  }
+
+  /// A majority had finished it, but the log of one keyspace ends earlier on this member.
+  @Test
+  void a_finished_transaction_is_listed_if_a_complete_log_lacks_it() {
+    write(1, north);
+    deleteDecisions();
+    assertThat(transactions.list(decisions))
+        .containsExactly(
+            new Interrupted(
+                id(1),
+                Status.COMMITTED,
+                List.of(
+                    part("north", PartState.WRITTEN, 1),
+                    new Part("south", PartState.MISSING, List.of()))));
+  }
+
+  @Test
+  void a_finished_transaction_is_listed_if_it_is_later_than_the_snapshot() throws IOException {
+    StateMachine<?> earlier = new KvStateMachine().withSessions();
+    prepare(1, earlier);
+    write(2, earlier);
+    load(earlier, south);
+    finish(1, south, true);
+    write(3, south);
+    for (long sequence = 1; sequence <= 4; sequence++) {
+      write(sequence, north);
+    }
+    deleteDecisions();
+    assertThat(transactions.list(decisions)).extracting(Interrupted::id).containsExactly(id(4));
+  }
+
+  private static void write(long sequence, StateMachine<?> keyspace) {
+    prepare(sequence, keyspace);
+    finish(sequence, keyspace, true);
+  }
+
+  private static void load(StateMachine<?> source, StateMachine<?> target) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    source.view().writeTo(out);
+    target.load(new ByteArrayInputStream(out.toByteArray())).run();
+  }
+
+  private void deleteDecisions() {
+    for (DecisionLogCommand command :
+        List.of(new DecisionLogCommand.Fence(OWNER, 6), new DecisionLogCommand.Prune(OWNER, 6))) {
+      var _ = decisions.apply(1, DecisionCommand.encode(command));
+    }
   }
 
   private void complete(List<Interrupted> found) {
