@@ -2,22 +2,14 @@ package io.quorate.jta.database;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.sql.XADataSource;
 
 /// A bounded pool of connections to one database. Thread-safe.
@@ -28,7 +20,7 @@ final class ConnectionPool implements AutoCloseable {
   private static final int TEST_SECONDS = 5;
 
   private final String name;
-  private final XADataSource source;
+  private final Connector connector;
   private final Branches branches;
   private final PoolOptions options;
   private final Semaphore free;
@@ -37,30 +29,14 @@ final class ConnectionPool implements AutoCloseable {
   /// Sessions that may still exist in the database, without a client.
   private final Queue<Session> abandoned = new ConcurrentLinkedQueue<>();
 
-  /// Opens connections. A driver may wait for ever if the database accepts a connection and then
-  /// does not answer.
-  private final Executor connector;
-
   private volatile boolean isClosed;
 
   ConnectionPool(String name, XADataSource source, Branches branches, PoolOptions options) {
     this.name = name;
-    this.source = source;
     this.branches = branches;
     this.options = options;
     this.free = new Semaphore(options.connections());
-    this.connector =
-        new ThreadPoolExecutor(
-            0,
-            2 * options.connections(),
-            1,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "quorate-connect-" + name);
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.connector = new Connector(name, source, options);
   }
 
   PoolOptions options() {
@@ -78,7 +54,7 @@ final class ConnectionPool implements AutoCloseable {
         }
         session.abort();
       }
-      return connect(branches::describe, options.longestWait());
+      return connector.connect(branches::describe, options.longestWait());
     } catch (SQLException | RuntimeException e) {
       free.release();
       throw e;
@@ -106,37 +82,7 @@ final class ConnectionPool implements AutoCloseable {
 
   /// A new connection that does not belong to the pool, and has no branches. Close it afterwards.
   Session open() throws SQLException {
-    return connect(connection -> "", options.answerTimeout());
-  }
-
-  private Session connect(Session.Description description, Duration atMost) throws SQLException {
-    CompletableFuture<Session> opened = new CompletableFuture<>();
-    try {
-      connector.execute(() -> connect(description, opened));
-      return opened.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof SQLException
-          ? (SQLException) e.getCause()
-          : new SQLException("the driver has failed", e.getCause());
-    } catch (RejectedExecutionException | TimeoutException | InterruptedException e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      throw new SQLTimeoutException("database %s does not answer".formatted(name), e);
-    } finally {
-      opened.cancel(false); // closes a connection that comes later
-    }
-  }
-
-  private void connect(Session.Description description, CompletableFuture<Session> opened) {
-    try {
-      Session session = Session.open(source, description);
-      if (!opened.complete(session)) {
-        session.close();
-      }
-    } catch (Throwable e) {
-      opened.completeExceptionally(e);
-    }
+    return connector.connect(connection -> "", options.answerTimeout());
   }
 
   /// Ends sessions whose connections are lost, so that their work is rolled back and its locks are

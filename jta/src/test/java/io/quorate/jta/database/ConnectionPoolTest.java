@@ -1,41 +1,99 @@
 package io.quorate.jta.database;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.XAConnection;
 import javax.sql.XADataSource;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Timeout(20)
 class ConnectionPoolTest {
   private static final Duration SHORT = Duration.ofMillis(1);
 
+  private final CountDownLatch end = new CountDownLatch(1);
+  private final AtomicInteger attempts = new AtomicInteger();
+  private volatile boolean hangs = true;
+
   /// Drivers wait without a limit for a database that accepts a connection and does not answer.
+  private final XADataSource source =
+      fake(
+          XADataSource.class,
+          (proxy, method, arguments) -> {
+            attempts.incrementAndGet();
+            if (hangs) {
+              end.await();
+            }
+            return connection();
+          });
+
+  private static XAConnection connection() {
+    Connection connection =
+        fake(
+            Connection.class,
+            (proxy, method, arguments) -> method.getReturnType() == int.class ? 0 : null);
+    return fake(XAConnection.class, (proxy, method, arguments) -> connection);
+  }
+
+  private static <T> T fake(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            ConnectionPoolTest.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private ConnectionPool pool(int connections, Duration answerTimeout) {
+    return new ConnectionPool(
+        "stock",
+        source,
+        new PostgresBranches(),
+        new PoolOptions(connections, SHORT, answerTimeout));
+  }
+
+  @AfterEach
+  void endThreads() {
+    end.countDown();
+  }
+
   @Test
-  @Timeout(20)
   void nobody_waits_for_ever_for_a_connection() {
-    CountDownLatch end = new CountDownLatch(1);
-    XADataSource hanging =
-        (XADataSource)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {XADataSource.class},
-                (source, method, arguments) -> {
-                  end.await();
-                  throw new SQLTimeoutException();
-                });
-    PoolOptions options = new PoolOptions(2, SHORT, SHORT);
-    try (ConnectionPool pool =
-        new ConnectionPool("stock", hanging, new PostgresBranches(), options)) {
+    try (ConnectionPool pool = pool(2, SHORT)) {
       for (int i = 0; i < 10; i++) { // also when many connections are being opened
         assertThrows(SQLTimeoutException.class, pool::open);
         assertThrows(SQLTimeoutException.class, pool::take);
       }
-    } finally {
-      end.countDown();
+    }
+  }
+
+  @Test
+  void few_threads_wait_for_a_database_that_hangs() {
+    try (ConnectionPool pool = pool(2, Duration.ofHours(1))) {
+      for (int i = 0; i < 20; i++) {
+        assertThrows(SQLTimeoutException.class, pool::take);
+      }
+      assertTrue(attempts.get() <= 4, attempts::toString);
+    }
+  }
+
+  /// Its machine was replaced, so nothing ends the connections that it had accepted.
+  @Test
+  void a_database_is_used_again_although_earlier_connections_hang() throws Exception {
+    try (ConnectionPool pool = pool(1, Duration.ofSeconds(1))) {
+      while (attempts.get() < 2) {
+        assertThrows(SQLTimeoutException.class, pool::open);
+      }
+      hangs = false;
+      for (int i = 0; i < 5; i++) {
+        pool.open().close();
+      }
     }
   }
 }
