@@ -54,6 +54,9 @@ public final class KvStore {
   private final NeededValues valuesInMemory;
   private final LongCommands longCommands;
 
+  /// As of the last complete command. The keys cannot tell while another thread changes them.
+  private boolean hasNodeQuotas;
+
   // Reused until something changes.
   private @Nullable KvView view;
 
@@ -93,6 +96,7 @@ public final class KvStore {
     this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
     if (writer.hasTree()) {
       leases.findPartlyEnded();
+      hasNodeQuotas = tree.hasQuotas();
     }
   }
 
@@ -213,8 +217,9 @@ public final class KvStore {
     return longCommands.contains(command);
   }
 
-  /// The first part of [#apply]. Until [#complete] is called, only the leases and the revision may
-  /// be asked for, by any thread, and they are those before the command.
+  /// The first part of [#apply]. Until [#complete] is called, only the revision, the leases without
+  /// their keys, [#hasTree] and [#hasNodeQuotas] may be asked for, by any thread. The answers are
+  /// those before the command.
   ///
   /// @throws UnavailableValueException if a value that it needs cannot be read at present. Nothing
   ///   has changed, and the command has to be executed later
@@ -241,6 +246,7 @@ public final class KvStore {
     leases.complete();
     if (revisions.last() > revision()) {
       view = null; // it would keep what the command has replaced
+      hasNodeQuotas = hasTree() && tree.hasQuotas();
     }
     revisions.complete();
   }
@@ -326,7 +332,7 @@ public final class KvStore {
 
   /// Whether a node of a [Tree] has a quota.
   public boolean hasNodeQuotas() {
-    return tree.hasQuotas();
+    return hasNodeQuotas;
   }
 
   /// Whether there was ever a lease.

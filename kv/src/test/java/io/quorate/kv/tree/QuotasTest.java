@@ -6,6 +6,8 @@ import static io.quorate.kv.tree.TestTree.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.Command;
+import io.quorate.kv.KvStore;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +73,32 @@ class QuotasTest {
             TreeError.OK,
             TreeError.OK);
     assertThat(usage("/a")).isEqualTo("count=4,bytes=16");
+  }
+
+  /// A server asks several times a second, also while another thread executes a command.
+  @Test
+  void the_store_has_quotas_when_the_command_is_complete() throws Exception {
+    tree.run(create("/zookeeper/quota/a"));
+    TreeRequest limits = new TreeRequest(List.of(create("/zookeeper/quota/a/zookeeper_limits")));
+    var _ =
+        tree.store.execute(
+            new Command.ChangeTree(
+                tree.session, tree.attachment, tree.time, tree.identities, List.of(limits), true));
+    assertThat(tree.store.hasNodeQuotas()).isFalse();
+    tree.store.complete();
+    assertThat(tree.store.hasNodeQuotas()).isTrue();
+    assertThat(tree.restored().hasNodeQuotas()).isTrue();
+
+    tree.run(delete("/zookeeper/quota/a/zookeeper_limits"));
+    assertThat(tree.store.hasNodeQuotas()).isFalse();
+  }
+
+  /// Otherwise a server would conclude that all members know quotas.
+  @Test
+  void a_key_of_a_store_without_a_tree_is_no_quota() {
+    KvStore store = new KvStore();
+    var _ = store.apply(new Command.Put(TreeKeys.QUOTAS, Bytes.EMPTY));
+    assertThat(store.hasNodeQuotas()).isFalse();
   }
 
   @Test

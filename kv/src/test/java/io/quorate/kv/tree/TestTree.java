@@ -6,6 +6,7 @@ import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +48,13 @@ final class TestTree {
     Command change =
         new Command.ChangeTree(session, attachment, time, identities, requests, hasQuotas);
     return ((KvResponse.ChangeTree) apply(change)).answers();
+  }
+
+  /// Another store from a snapshot of this one.
+  KvStore restored() throws Exception {
+    List<Bytes> chunks = new ArrayList<>();
+    store.snapshot().writeTo(chunk -> chunks.add(Bytes.copyOf(chunk, chunk.remaining())));
+    return KvStore.restore(chunks);
   }
 
   // ---- requests

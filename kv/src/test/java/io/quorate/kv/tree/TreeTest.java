@@ -188,16 +188,10 @@ class TreeTest {
   @Test
   void a_restored_store_knows_which_sessions_have_ended_in_part() throws Exception {
     tree.run(create("/a", Mode.EPHEMERAL), create("/b", Mode.EPHEMERAL));
-    assertThat(restored().livingLease(TestTree.SESSION)).isPresent();
+    assertThat(tree.restored().livingLease(TestTree.SESSION)).isPresent();
     tree.apply(new Command.EndTreeSession(TestTree.SESSION, 0, 2));
-    assertThat(restored().lease(TestTree.SESSION)).isPresent();
-    assertThat(restored().livingLease(TestTree.SESSION)).isEmpty();
-  }
-
-  private KvStore restored() throws Exception {
-    List<Bytes> chunks = new ArrayList<>();
-    tree.store.snapshot().writeTo(chunk -> chunks.add(Bytes.copyOf(chunk, chunk.remaining())));
-    return KvStore.restore(chunks);
+    assertThat(tree.restored().lease(TestTree.SESSION)).isPresent();
+    assertThat(tree.restored().livingLease(TestTree.SESSION)).isEmpty();
   }
 
   @Test
