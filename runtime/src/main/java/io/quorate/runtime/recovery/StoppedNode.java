@@ -37,7 +37,9 @@ import java.util.TreeSet;
 ///
 /// If the log or a snapshot is damaged, this is what is left ([SalvagedLog]).
 public final class StoppedNode implements AutoCloseable {
-  private static final WalOptions OPTIONS = new WalOptions(Runnable::run);
+  /// A batch may fill a segment, so that a crash leaves all of [#makeOnlyMember] or nothing.
+  private static final WalOptions OPTIONS =
+      new WalOptions(Runnable::run).withBatchBytesMax(64 << 20);
 
   private final Identity identity;
   private final SnapshotStore snapshots;
@@ -239,7 +241,8 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   /// Makes this node the only member of all groups. That decides all entries that its logs have,
-  /// and entries that they lack are lost.
+  /// and entries that they lack are lost. This is atomic if the commands fit into a segment of the
+  /// log.
   ///
   /// @param commands to add after them, by group
   /// @param missing groups that are not on this disk, and start anew and empty, with their engines

@@ -36,8 +36,11 @@ import io.quorate.wal.Identity;
 import io.quorate.wal.Wal;
 import io.quorate.wal.WalOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +88,11 @@ class StoppedNodeTest {
   }
 
   private void write(Write log) throws IOException {
-    WalOptions options = new WalOptions(Runnable::run).withSegmentBytes(1 << 20);
+    write(log, 1 << 20);
+  }
+
+  private void write(Write log, int segmentBytes) throws IOException {
+    WalOptions options = new WalOptions(Runnable::run).withSegmentBytes(segmentBytes);
     Wal wal = Wal.create(FileDisk.open(directory), new Identity(77, 1, 5), options);
     RecordCodec codec = new RecordCodec();
     if (log instanceof RaftWrite) {
@@ -200,6 +207,38 @@ class StoppedNodeTest {
           .as("a group of which nothing was there")
           .isInstanceOf(Outcome.Done.class);
     }
+  }
+
+  /// The commands are longer than a usual batch of the log. Some of them abort a transaction in one
+  /// keyspace after another, and others prepare it again.
+  @Test
+  void a_crash_leaves_none_of_the_commands() throws IOException {
+    write(raftLog(), 8 << 20);
+    Path manifest = directory.resolve("manifest");
+    byte[] manifestBefore;
+    try (StoppedNode node = StoppedNode.open(directory)) {
+      manifestBefore = Files.readAllBytes(manifest);
+      Bytes command = Bytes.utf8("x".repeat(1 << 20));
+      node.makeOnlyMember(Map.of(GROUP, Collections.nCopies(6, command)), new TreeMap<>());
+    }
+    Files.write(manifest, manifestBefore);
+    loseLastSectors(directory.resolve("%016x.wal".formatted(2)));
+
+    try (StoppedNode node = StoppedNode.open(directory)) {
+      assertThat(node.damage()).isEmpty();
+      assertThat(node.groups())
+          .containsExactly(Map.entry(GROUP, new GroupExtent(5, 2, 0, EMPTY.configuration())));
+    }
+  }
+
+  private static void loseLastSectors(Path segment) throws IOException {
+    byte[] content = Files.readAllBytes(segment);
+    int end = content.length;
+    while (content[end - 1] == 0) {
+      end--;
+    }
+    Arrays.fill(content, (end / 512 - 2) * 512, end, (byte) 0);
+    Files.write(segment, content);
   }
 
   @Test
