@@ -54,6 +54,9 @@ public final class KvStore {
   private final NeededValues valuesInMemory;
   private final LongCommands longCommands;
 
+  /// As of the last complete command. The keys cannot tell while another thread changes them.
+  private boolean hasNodeQuotas;
+
   // Reused until something changes.
   private @Nullable KvView view;
 
@@ -91,6 +94,10 @@ public final class KvStore {
         new NeededValues(
             keys, log::view, version -> log.isInMemory(version.revision(), version.sub()));
     this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
+    if (writer.hasTree()) {
+      leases.findPartlyEnded();
+      hasNodeQuotas = tree.hasQuotas();
+    }
   }
 
   /// Restores the store from which [KvView#writeTo] wrote `chunks`. They may be divided
@@ -210,8 +217,9 @@ public final class KvStore {
     return longCommands.contains(command);
   }
 
-  /// The first part of [#apply]. Until [#complete] is called, only the leases and the revision may
-  /// be asked for, by any thread, and they are those before the command.
+  /// The first part of [#apply]. Until [#complete] is called, only the revision, the leases without
+  /// their keys, [#hasTree] and [#hasNodeQuotas] may be asked for, by any thread. The answers are
+  /// those before the command.
   ///
   /// @throws UnavailableValueException if a value that it needs cannot be read at present. Nothing
   ///   has changed, and the command has to be executed later
@@ -238,6 +246,7 @@ public final class KvStore {
     leases.complete();
     if (revisions.last() > revision()) {
       view = null; // it would keep what the command has replaced
+      hasNodeQuotas = hasTree() && tree.hasQuotas();
     }
     revisions.complete();
   }
@@ -323,7 +332,7 @@ public final class KvStore {
 
   /// Whether a node of a [Tree] has a quota.
   public boolean hasNodeQuotas() {
-    return tree.hasQuotas();
+    return hasNodeQuotas;
   }
 
   /// Whether there was ever a lease.
@@ -338,8 +347,7 @@ public final class KvStore {
   /// As [#lease], but empty if the session of a tree has ended and only some of its nodes are left
   /// ([Command.EndTreeSession]).
   public Optional<Lease> livingLease(long id) {
-    return lease(id)
-        .filter(_ -> !hasTree() || leases.firstKeysOf(id, 1).stream().noneMatch(Tree::isNode));
+    return leases.hasEndedInPart(id) ? Optional.empty() : lease(id);
   }
 
   /// The leases with a higher [number][Lease#number], in order.
