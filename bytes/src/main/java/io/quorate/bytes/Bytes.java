@@ -159,7 +159,18 @@ public final class Bytes implements Comparable<Bytes> {
   /// [#compareTo].
   public int compareRange(int from, int to, byte[] other, int otherFrom, int otherTo) {
     Objects.checkFromToIndex(from, to, length);
-    return Arrays.compareUnsigned(array, offset + from, offset + to, other, otherFrom, otherTo);
+    Objects.checkFromToIndex(otherFrom, otherTo, other.length);
+    // Most searches are decided by the first bytes, sooner than the JDK's method has begun.
+    int common = Math.min(to - from, otherTo - otherFrom);
+    for (int i = 0; i < Math.min(common, Long.BYTES); i++) {
+      int difference = (array[offset + from + i] & 0xff) - (other[otherFrom + i] & 0xff);
+      if (difference != 0) {
+        return difference;
+      }
+    }
+    return common <= Long.BYTES
+        ? (to - from) - (otherTo - otherFrom)
+        : Arrays.compareUnsigned(array, offset + from, offset + to, other, otherFrom, otherTo);
   }
 
   /// Copies `count` bytes from `from` on into `target` at `index`.

@@ -23,7 +23,7 @@ public final class Encoder {
   /// The size of the longest varint.
   public static final int MAX_VARINT_BYTES = 10;
 
-  private static final int INITIAL_CAPACITY = 1024;
+  private static final int INITIAL_CAPACITY = 64;
   private static final int MAX_TEXT_BYTES = 0xffff;
 
   private final boolean hasExactLength;

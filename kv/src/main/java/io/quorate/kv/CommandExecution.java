@@ -163,8 +163,8 @@ final class CommandExecution {
   /// ZooKeeper has no old versions, and its clients never ask for a compaction. Since that takes a
   /// pass over all keys, it waits for many changes if there are many keys.
   private void dropHistoryOfTree() {
-    int count = keys.count(Bytes.EMPTY, Bytes.EMPTY);
-    if (revisions.present() - revisions.compacted() >= Math.max(2 * TREE_HISTORY, count / 4)) {
+    long history = revisions.present() - revisions.compacted();
+    if (history >= 2 * TREE_HISTORY && history >= keys.count(Bytes.EMPTY, Bytes.EMPTY) / 4) {
       var _ = apply(new Command.Compact(revisions.present() - TREE_HISTORY, false));
     }
   }

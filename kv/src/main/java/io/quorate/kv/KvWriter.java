@@ -62,16 +62,16 @@ final class KvWriter implements TxnPlan.Target {
     isChanging = true;
     Bytes value = put.value();
     long lease = put.lease();
-    if (put.ignoreValue() || put.ignoreLease() || !leases.isEmpty()) {
+    if (put.ignoreValue() || put.ignoreLease()) {
       Version old = keys.living(put.key());
       if (old != null) {
         value = put.ignoreValue() ? log.view().read(old).value() : value;
         lease = put.ignoreLease() ? old.lease() : lease;
       }
-      leases.changed(put.key(), old == null ? 0 : old.lease(), lease);
     }
     List<KeyValue> previous = put.prevKv() ? living(put.key(), Bytes.EMPTY) : List.of();
     append(keys.put(put.key(), value.length(), lease, revisions.next(), revisions.sub()), value);
+    leases.changed(put.key(), keys.replacedLease(), lease);
     return new KvResponse.Put(revisions.next(), previous);
   }
 

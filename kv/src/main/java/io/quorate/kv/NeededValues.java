@@ -5,6 +5,7 @@ import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.mvcc.Version;
 import io.quorate.kv.tree.TreeChange;
+import io.quorate.kv.tree.TreeRequest;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,10 +49,14 @@ final class NeededValues {
 
   /// Only a change of permissions needs a value, for its answer.
   boolean allMatch(Command.ChangeTree change) {
-    return change.requests().stream()
-        .flatMap(request -> request.changes().stream())
-        .filter(TreeChange.SetAcl.class::isInstance)
-        .allMatch(each -> matches(Bytes.utf8(each.path())));
+    for (TreeRequest request : change.requests()) {
+      for (TreeChange each : request.changes()) {
+        if (each instanceof TreeChange.SetAcl && !matches(Bytes.utf8(each.path()))) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /// @param deletedMax so many keys may have been deleted before. Then a range with a limit can

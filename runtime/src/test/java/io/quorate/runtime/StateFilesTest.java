@@ -575,7 +575,9 @@ class StateFilesTest {
             .receive(TWO, PRESENT)
             .receive(THREE, PRESENT);
     submit(node, 1, 30);
-    assertThat(node.status().baseIndex()).as("the log is kept for members that are behind").isZero();
+    assertThat(node.status().baseIndex())
+        .as("the log is kept for members that are behind")
+        .isZero();
     flipLastByte(node, states.getLast().fileNames().getFirst());
     int damaged = texts(node).indexOf("cannot be read");
     while (!texts(node).get(damaged).equals(NotesInFiles.LOST)) {
@@ -620,7 +622,8 @@ class StateFilesTest {
     appliedWithout(node, request.question());
     node.receiveInOneRun(THREE, new StatePartRequest(GROUP, 1, request.question()));
     node.runWithoutWorks();
-    node.receiveInOneRun(TWO, new StatePart(GROUP, request.number(), 1, Bytes.utf8("the damaged note")));
+    node.receiveInOneRun(
+        TWO, new StatePart(GROUP, request.number(), 1, Bytes.utf8("the damaged note")));
     node.runWithoutWorks();
     node.run();
     assertThat(node.sentTo(THREE, StatePart.class).getLast().appliedIndex()).isZero();

@@ -37,6 +37,7 @@ public final class KeyTree extends KeyMap {
   private long footprint;
   private long memory;
   private boolean hadLeases;
+  private long replacedLease;
   private final HeldViews readers = new HeldViews();
   private final HeldViews copies = new HeldViews();
 
@@ -106,8 +107,14 @@ public final class KeyTree extends KeyMap {
     boolean isNew = at < 0 || !leaf.isLiving(at);
     long createRevision = isNew ? revision : leaf.createRevision(at);
     long version = isNew ? 1 : leaf.version(at) + 1;
+    replacedLease = isNew ? 0 : leaf.lease(at);
     long place = Leaf.place(sub, key.length() + valueLength, false);
     return push(leaf, at, key, revision, place, createRevision, version, lease);
+  }
+
+  /// The lease that the key of the last [#put] had before it; 0 for none. Saves a second search.
+  public long replacedLease() {
+    return replacedLease;
   }
 
   /// Adds a deletion to `key`, which must be in the tree.

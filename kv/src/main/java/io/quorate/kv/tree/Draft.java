@@ -22,13 +22,16 @@ final class Draft {
   private final TreeStore store;
   private final Command.ChangeTree client;
   private final long zxid;
+  private final boolean mayHaveQuotas;
 
   /// The nodes that were looked for; without a value if they do not exist.
   private final TreeMap<String, Optional<Node>> nodes = new TreeMap<>();
 
   private final List<Runnable> writes = new ArrayList<>();
 
-  Draft(TreeStore store, Command.ChangeTree client) {
+  /// @param mayHaveQuotas false if no quota has an effect
+  Draft(TreeStore store, Command.ChangeTree client, boolean mayHaveQuotas) {
+    this.mayHaveQuotas = mayHaveQuotas;
     this.store = store;
     this.client = client;
     this.zxid = store.nextRevision();
@@ -74,11 +77,9 @@ final class Draft {
         : failed(TreeError.NO_AUTH);
   }
 
-  /// @param bytes asked for only if there are quotas
+  /// @param bytes asked for only if there may be quotas
   private boolean exceedsQuota(String path, int nodes, LongSupplier bytes) {
-    return client.hasQuotas()
-        && Quotas.exist(store)
-        && Quotas.forbid(path, nodes, bytes.getAsLong(), store);
+    return mayHaveQuotas && Quotas.forbid(path, nodes, bytes.getAsLong(), store);
   }
 
   // ---- creations

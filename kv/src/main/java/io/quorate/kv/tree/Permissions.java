@@ -46,6 +46,9 @@ final class Permissions {
   /// Returns the permissions that a client gives a node, with its own identities instead of `auth`.
   /// Empty if they are invalid.
   static Optional<List<Acl>> resolve(List<Acl> given, List<Identity> identities) {
+    if (given.size() == 1 && isEverybody(given.getFirst())) {
+      return Optional.of(given); // the usual case
+    }
     List<Acl> resolved =
         given.stream()
             .distinct()

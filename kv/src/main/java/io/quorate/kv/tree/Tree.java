@@ -116,16 +116,17 @@ public final class Tree {
       return KvError.TREE_SESSION_ENDED;
     }
     List<TreeAnswer> answers = new ArrayList<>();
+    boolean mayHaveQuotas = change.hasQuotas() && Quotas.exist(store);
     for (TreeRequest request : change.requests()) {
-      List<TreeResult> results = execute(request, change);
+      List<TreeResult> results = execute(request, new Draft(store, change, mayHaveQuotas));
+      mayHaveQuotas |= change.hasQuotas() && Quotas.mayBeSetBy(request);
       store.finishRevision();
       answers.add(new TreeAnswer(store.lastRevision(), results));
     }
     return new KvResponse.ChangeTree(store.lastRevision(), answers);
   }
 
-  private List<TreeResult> execute(TreeRequest request, Command.ChangeTree client) {
-    Draft draft = new Draft(store, client);
+  private static List<TreeResult> execute(TreeRequest request, Draft draft) {
     List<TreeResult> results = new ArrayList<>();
     for (TreeChange change : request.changes()) {
       TreeResult result = draft.execute(change);
