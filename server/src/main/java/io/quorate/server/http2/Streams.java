@@ -22,7 +22,8 @@ final class Streams {
   private final Runnable flushSoon;
   private final Runnable onEmpty;
 
-  /// By half of their ids, which are all odd.
+  /// By their ids. These are odd, so the map has free places between them. Consecutive keys would
+  /// form one run, which the map searches to its end for each removal.
   private final IntObjectHashMap<Stream> open = new IntObjectHashMap<>();
 
   private final ArrayDeque<Stream> line = new ArrayDeque<>();
@@ -46,7 +47,7 @@ final class Streams {
   }
 
   @Nullable Stream get(int id) {
-    return id % 2 == 0 ? null : open.get(id / 2);
+    return open.get(id);
   }
 
   /// A copy, so that they can be closed meanwhile.
@@ -56,12 +57,12 @@ final class Streams {
 
   Stream add(int id) {
     Stream stream = new Stream(id, this, writer, firstWindow);
-    open.put(id / 2, stream);
+    open.put(id, stream);
     return stream;
   }
 
   void remove(Stream stream) {
-    open.remove(stream.id / 2);
+    open.remove(stream.id);
     if (stream.isInLine) {
       line.remove(stream);
     }
