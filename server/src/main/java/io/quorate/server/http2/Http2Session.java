@@ -212,7 +212,10 @@ public final class Http2Session {
 
   /// Further headers of a request are its trailers (§8.1), which nobody needs.
   private void receiveTrailers(int id, boolean isLast) throws Http2Exception {
-    Stream stream = requireOpen(id);
+    Stream stream = find(id);
+    if (stream == null) {
+      throw streamError(id, Http2Error.STREAM_CLOSED, "the stream is closed");
+    }
     if (!isLast || headers.mistake() != null) {
       throw streamError(id, PROTOCOL_ERROR, "invalid trailers");
     }
@@ -224,19 +227,12 @@ public final class Http2Session {
     return hasEnded || (isFinishing && id > lastStream);
   }
 
-  /// Returns null if the stream is closed or ignored.
+  /// Returns null if the stream is closed or ignored. That is no mistake of the client, whose
+  /// frames may have been on their way when the server closed the stream (§5.1).
   private @Nullable Stream find(int id) throws Http2Exception {
     Stream stream = streams.get(id);
     if (stream == null && (id > lastStream || id % 2 == 0) && !isIgnored(id)) {
       throw connectionError(PROTOCOL_ERROR, "stream %d has not begun", id);
-    }
-    return stream;
-  }
-
-  private Stream requireOpen(int id) throws Http2Exception {
-    Stream stream = find(id);
-    if (stream == null) {
-      throw streamError(id, Http2Error.STREAM_CLOSED, "the stream is closed");
     }
     return stream;
   }
@@ -283,8 +279,9 @@ public final class Http2Session {
       if (!hasEnded) {
         streams.received(data.readableBytes() + padding);
       }
-      if (!isIgnored(id)) {
-        requireOpen(id).receive(data, padding, isLast);
+      Stream stream = find(id);
+      if (stream != null) {
+        stream.receive(data, padding, isLast);
       }
       return 0;
     }

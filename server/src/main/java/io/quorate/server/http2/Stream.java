@@ -61,9 +61,6 @@ public final class Stream {
   /// Whether the end of the answer waits, was written, or was sent.
   private boolean isEnding;
 
-  /// Whether it was sent.
-  private boolean isAnswered;
-
   private boolean isClosed;
 
   /// Whether the stream waits for its turn.
@@ -93,7 +90,6 @@ public final class Stream {
     }
     hasReceivedAll = isLast;
     consumed(padding + listener.onData(data, isLast));
-    closeIfComplete();
   }
 
   /// Allows the client to send so many more bytes. It is told when that is half of the window.
@@ -212,10 +208,14 @@ public final class Stream {
     writer.whenSent(this::answered);
   }
 
+  /// The rest of the request is not needed any more (§8.1). Otherwise a client could keep any
+  /// number of streams open that belong to no call.
   private void answered() {
-    isAnswered = true;
     listener.onAnswered();
-    closeIfComplete();
+    if (!hasReceivedAll && !isClosed) {
+      writer.reset(id, Http2Error.NO_ERROR);
+    }
+    close();
   }
 
   /// @param bytes negative if the client has reduced the windows of all streams
@@ -230,12 +230,6 @@ public final class Stream {
   }
 
   // ---- the end
-
-  private void closeIfComplete() {
-    if (hasReceivedAll && isAnswered) {
-      close();
-    }
-  }
 
   void close() {
     if (isClosed) {
