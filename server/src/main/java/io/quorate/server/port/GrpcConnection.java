@@ -51,6 +51,9 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   private static final Status CANCELLED =
       Status.CANCELLED.withDescription("the client has cancelled the call");
 
+  private static final Status DISCONNECTED =
+      Status.UNAVAILABLE.withDescription("the client has disconnected");
+
   private static final AsciiString POST = AsciiString.cached(GrpcUtil.HTTP_METHOD);
 
   private final GrpcConnections server;
@@ -109,10 +112,13 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     session.read(in);
   }
 
+  /// The inherited method would go on reading when [StalledClientHandler] has stopped that, because
+  /// this decoder passes no messages on.
   @Override
-  public void channelReadComplete(ChannelHandlerContext sender) throws Exception {
+  public void channelReadComplete(ChannelHandlerContext sender) {
     keepAlive.onDataReceived();
-    super.channelReadComplete(sender);
+    discardSomeReadBytes();
+    sender.fireChannelReadComplete();
   }
 
   @Override
@@ -297,6 +303,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   /// Usually the client has broken the connection.
   @Override
   public void exceptionCaught(ChannelHandlerContext sender, Throwable cause) {
+    reasonToCancel = DISCONNECTED;
     session.fail(
         Http2Exception.connectionError(Http2Error.INTERNAL_ERROR, cause, "%s", cause.getMessage()));
   }
@@ -324,7 +331,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     if (shutdown != null) {
       shutdown.cancel(false);
     }
-    reasonToCancel = Status.UNAVAILABLE.withDescription("the client has disconnected");
+    reasonToCancel = DISCONNECTED;
     session.closed();
     super.channelInactive(sender);
   }

@@ -1,0 +1,104 @@
+package io.quorate.server.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.StringValue;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoUtils;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.quorate.server.memory.ClientMemory;
+import io.quorate.server.metrics.CallCounts;
+import io.quorate.server.metrics.MetricsText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// How a connection reacts to the events of its channel.
+class GrpcConnectionTest {
+  private static final MethodDescriptor.Marshaller<StringValue> TEXT =
+      ProtoUtils.marshaller(StringValue.getDefaultInstance());
+
+  private static final MethodDescriptor<StringValue, StringValue> WAIT =
+      MethodDescriptor.newBuilder(TEXT, TEXT)
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName("test.Texts/Wait")
+          .build();
+
+  private final CallCounts counts = new CallCounts(List.of(WAIT));
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private int reads;
+
+  @BeforeEach
+  void connect() {
+    Duration time = Duration.ofMinutes(1);
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder("test.Texts")
+            .addMethod(WAIT, (_, _) -> new ServerCall.Listener<StringValue>() {})
+            .build();
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void read(ChannelHandlerContext context) {
+                reads++;
+              }
+            });
+    new GrpcConnections(
+            new GrpcMethods(List.of(service), List.of()),
+            new ClientPort.Limits(1_000, time, time, time, 10, time, time),
+            new ClientMemory(1 << 20),
+            counts,
+            false)
+        .take(channel.pipeline());
+  }
+
+  @AfterEach
+  void close() {
+    channel.finishAndReleaseAll();
+  }
+
+  private void beginCall() {
+    EmbeddedChannel client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
+    ChannelHandlerContext to = client.pipeline().firstContext();
+    try (DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter()) {
+      var _ = to.write(Http2CodecUtil.connectionPrefaceBuf());
+      var _ = writer.writeSettings(to, new Http2Settings(), to.newPromise());
+      var _ =
+          writer.writeHeaders(
+              to, 1, FrameClient.call(WAIT.getFullMethodName()), 0, false, to.newPromise());
+    }
+    client.flush();
+    channel.writeInbound(client.outboundMessages().toArray());
+  }
+
+  @Test
+  void nothing_more_is_read_while_the_client_does_not_take_its_answers() {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    channel.runPendingTasks();
+    beginCall();
+    assertThat(reads).isZero();
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+    channel.runPendingTasks();
+    assertThat(reads).isPositive();
+  }
+
+  @Test
+  void the_calls_of_a_broken_connection_count_as_unavailable() {
+    beginCall();
+    channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+    MetricsText text = new MetricsText();
+    counts.writeTo(text);
+    assertThat(text.toString()).containsPattern("grpc_code=\"Unavailable\".* 1\n");
+  }
+}
