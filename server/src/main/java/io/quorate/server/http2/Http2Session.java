@@ -251,8 +251,6 @@ public final class Http2Session {
         } else {
           receiveTrailers(id, isLast);
         }
-      } catch (StreamException e) {
-        refuse(e); // the reader would go on waiting for the rest of these headers
       } finally {
         headers.clear();
       }
