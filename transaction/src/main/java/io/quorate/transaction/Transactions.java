@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,6 +44,8 @@ public final class Transactions {
 
   /// Longer ranges are refused: the commit validates each of their keys.
   private static final int RANGE_KEYS_MAX = ReadAgainHandler.RANGE_KEYS_MAX;
+
+  private static final Bytes NO_END = Bytes.wrap(new byte[1]);
 
   /// An attempt that reads no more keys mostly takes as long as those that it conflicts with, and
   /// begins again without a reservation.
@@ -148,7 +151,18 @@ public final class Transactions {
       final List<ReadSetEntry> readSet = new ArrayList<>();
       Optional<NodeId> readIn = Optional.empty();
       final SortedMap<Bytes, Optional<Bytes>> values = new TreeMap<>();
-      final SortedMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
+      final NavigableMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
+
+      /// @param end as for [Attempt#range]
+      SortedMap<Bytes, Optional<Bytes>> writesIn(Bytes key, Bytes end) {
+        if (end.isEmpty()) {
+          return writes.subMap(key, true, key, true);
+        }
+        if (end.equals(NO_END)) {
+          return writes.tailMap(key);
+        }
+        return writes.subMap(key, end.compareTo(key) > 0 ? end : key);
+      }
 
       TransactionPart part() {
         List<KvOperation.Write> all = new ArrayList<>();
@@ -243,6 +257,7 @@ public final class Transactions {
     /// The keys from `key` up to, but without, `end`, and their values, as this transaction sees
     /// them.
     ///
+    /// @param end as in etcd: empty for `key` alone, one zero byte for all keys from `key` on
     /// @throws IllegalArgumentException if these are more than a thousand
     public SortedMap<Bytes, Bytes> range(String keyspace, Bytes key, Bytes end) {
       Accesses accesses = accesses(keyspace);
@@ -257,7 +272,7 @@ public final class Transactions {
       accesses.readSet.add(new ReadSetEntry(key, end, found.revision(), found.count()));
       SortedMap<Bytes, Bytes> values = new TreeMap<>();
       found.kvs().forEach(kv -> values.put(kv.key(), kv.value()));
-      for (Map.Entry<Bytes, Optional<Bytes>> each : accesses.writes.subMap(key, end).entrySet()) {
+      for (Map.Entry<Bytes, Optional<Bytes>> each : accesses.writesIn(key, end).entrySet()) {
         each.getValue()
             .ifPresentOrElse(
                 value -> values.put(each.getKey(), value), () -> values.remove(each.getKey()));

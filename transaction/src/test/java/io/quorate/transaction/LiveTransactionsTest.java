@@ -88,6 +88,27 @@ class LiveTransactionsTest {
   }
 
   @Test
+  void a_range_has_the_own_writes_whatever_its_end_is() {
+    Bytes zero = Bytes.wrap(new byte[1]);
+    transactions.run(attempt -> {
+      attempt.put(NORTH, A, number(1));
+      attempt.put(NORTH, B, number(1));
+      return true;
+    });
+    transactions.run(attempt -> {
+      attempt.delete(NORTH, A);
+      attempt.put(NORTH, B, number(2));
+      attempt.put(NORTH, C, number(3));
+      assertThat(attempt.range(NORTH, zero, zero)).as("all keys").hasToString("{b=2, c=3}");
+      assertThat(attempt.range(NORTH, C, zero)).as("no end").hasToString("{c=3}");
+      assertThat(attempt.range(NORTH, B, Bytes.EMPTY)).as("one key").hasToString("{b=2}");
+      assertThat(attempt.range(NORTH, B, C)).hasToString("{b=2}");
+      assertThat(attempt.range(NORTH, C, A)).as("the end is before the key").isEmpty();
+      return true;
+    });
+  }
+
+  @Test
   void the_next_attempt_reads_the_changed_value() {
     List<String> attempts = new ArrayList<>();
     transactions.run(attempt -> {
