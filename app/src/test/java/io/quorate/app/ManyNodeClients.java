@@ -224,6 +224,15 @@ final class ManyNodeClients implements AutoCloseable {
     }
   }
 
+  /// All clients close their connections and keep their sessions. They come back with the next
+  /// [#run].
+  void leave() throws IOException {
+    for (Client each : all) {
+      each.lose();
+    }
+    var _ = selector.selectNow(); // releases the file descriptors
+  }
+
   boolean areAttached() {
     return all.stream().allMatch(each -> each.isAttached);
   }

@@ -18,15 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Servers with very many of ZooKeeper's sessions and watches. The tests print what they measure.
 /// `-Dquorate.zookeeper.sessions=N` and `-Dquorate.zookeeper.watches=N` change the size; each
-/// session needs a file descriptor of the server and one of the test.
+/// session needs a file descriptor of the server and one of the test. One test has
+/// `-Dquorate.zookeeper.turns=N` times as many sessions, whose clients take turns.
 @EnabledIfSystemProperty(named = "quorate.processes", matches = "all")
 @Timeout(1200)
 class ZooKeeperScaleProcessTest {
   private static final int SESSIONS = Integer.getInteger("quorate.zookeeper.sessions", 10_000);
   private static final int WATCHES = Integer.getInteger("quorate.zookeeper.watches", 1_000_000);
+  private static final int TURNS = Integer.getInteger("quorate.zookeeper.turns", 2);
   private static final String HEAP = "-Xmx" + System.getProperty("quorate.zookeeper.heap", "3g");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT_MAX = Duration.ofSeconds(60);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   @TempDir private Path folder;
@@ -66,6 +69,44 @@ class ZooKeeperScaleProcessTest {
       assertThat(clients.run(() -> false, TIMEOUT)).isFalse();
       assertThat(clients.areAttached()).isTrue();
       assertThat(clients.expired()).isZero();
+    }
+  }
+
+  /// For more sessions than a process may have connections.
+  @Test
+  void one_member_keeps_many_sessions_whose_clients_take_turns() throws Exception {
+    List<Integer> ports = LocalCluster.freePorts(1);
+    List<ManyNodeClients> groups = new ArrayList<>();
+    try (LocalCluster cluster = cluster(1, ports)) {
+      ServerProcess server = cluster.nodes().getFirst();
+      long empty = liveBytes(server);
+      for (int i = 0; i < TURNS; i++) {
+        groups.add(new ManyNodeClients(SESSIONS, TIMEOUT_MAX));
+      }
+      long start = System.nanoTime();
+      takeTurns(groups, ports);
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      System.out.printf(
+          "%d sessions were opened in %d s; without a connection: %d bytes of heap each; %s%n",
+          TURNS * SESSIONS,
+          took.toSeconds(),
+          (liveBytes(server) - empty) / (TURNS * SESSIONS),
+          resident(server));
+      takeTurns(groups, ports);
+      assertThat(groups).allSatisfy(clients -> assertThat(clients.expired()).isZero());
+    } finally {
+      for (ManyNodeClients clients : groups) {
+        clients.close();
+      }
+    }
+  }
+
+  private static void takeTurns(List<ManyNodeClients> groups, List<Integer> ports)
+      throws IOException {
+    for (ManyNodeClients clients : groups) {
+      clients.use(ports);
+      assertThat(clients.run(clients::areAttached, PATIENCE)).isTrue();
+      clients.leave();
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,6 +83,11 @@ final class StoredChangeLog implements ChangeLog {
 
   @Override
   public void append(LoggedChange change) {
+    if (change.kv().modRevision() < lastRevision) {
+      throw new InvariantViolation(
+          "a change of revision %d follows one of %d"
+              .formatted(change.kv().modRevision(), lastRevision));
+    }
     OpenPage page = open;
     if (page == null || !page.hasRoomFor(change.kv())) {
       completePage();

@@ -43,6 +43,19 @@ class QuotasTest {
         .toList();
   }
 
+  @Test
+  void the_first_quota_limits_the_next_request_of_the_same_command() {
+    String limits = "/zookeeper/quota/a/zookeeper_limits";
+    assertThat(
+            errors(
+                create("/a"),
+                create("/zookeeper/quota/a"),
+                create(limits),
+                set(limits, "count=-1,bytes=-1=;countHardLimit=1"),
+                create("/a/1")))
+        .endsWith(TreeError.OK, TreeError.QUOTA_EXCEEDED);
+  }
+
   /// Each node has four bytes.
   @Test
   void a_hard_limit_refuses_what_exceeds_it() {

@@ -116,12 +116,17 @@ public final class Stream {
     }
   }
 
+  /// Whether data of this length would not have to wait.
+  public boolean takesAtOnce(int length) {
+    return !hasWaiting() && length <= allowed() && writer.isWritable();
+  }
+
   /// @param data are released when they were written
   public void write(ByteBuf data) {
     int length = data.readableBytes();
     if (!isWritable() || length == 0) {
       data.release();
-    } else if (!hasWaiting() && length <= allowed() && writer.isWritable()) {
+    } else if (takesAtOnce(length)) {
       try {
         writeFrame(data, length);
       } finally {

@@ -211,11 +211,15 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     }
   }
 
-  /// Answers a request that does not follow the rules of gRPC.
+  /// Answers a request that does not follow the rules of gRPC. The text never waits, because no
+  /// call counts its memory; the headers have it, too.
   private static void refuse(
       Stream stream, HttpResponseStatus httpStatus, Status status, String reason) {
     stream.begin(GrpcHeaders.refusal(httpStatus, status.withDescription(reason)));
-    stream.write(Unpooled.copiedBuffer(reason, UTF_8));
+    byte[] text = reason.getBytes(UTF_8);
+    if (stream.takesAtOnce(text.length)) {
+      stream.write(Unpooled.wrappedBuffer(text));
+    }
     stream.end(null);
   }
 
