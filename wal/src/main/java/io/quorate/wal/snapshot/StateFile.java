@@ -218,10 +218,10 @@ public final class StateFile {
     if (!isWritable || hasFailed) {
       throw new IOException(path + " cannot be written any more");
     }
+    if (tail.blocks.position() + bytes > WRITE_BYTES) {
+      write();
+    }
     if (tail.blocks.remaining() < bytes) {
-      if (tail.blocks.position() + bytes > WRITE_BYTES) {
-        write();
-      }
       ByteBuffer old = tail.blocks;
       int needed = old.position() + bytes;
       int capacity = Math.max(needed, Math.min(GROWTH * needed, WRITE_BYTES));

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.wal.Disk;
+import io.quorate.wal.DiskFile;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.FileDisk;
+import io.quorate.wal.WriteMeter;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.MemoryDisk;
@@ -13,17 +16,25 @@ import io.quorate.wal.memory.Operation;
 import io.quorate.wal.memory.Operation.Kind;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -187,6 +198,92 @@ class StateFileTest {
         read.get();
       }
     }
+  }
+
+  @Test
+  void one_buffer_serves_all_writes_until_the_file_is_synced() throws IOException {
+    Set<Object> buffers = Collections.newSetFromMap(new IdentityHashMap<>());
+    DiskFile target = disk.create("file");
+    DiskFile observed =
+        (DiskFile)
+            Proxy.newProxyInstance(
+                DiskFile.class.getClassLoader(),
+                new Class<?>[] {DiskFile.class},
+                (_, method, arguments) -> {
+                  if (method.getName().equals("write")) {
+                    buffers.add(((ByteBuffer) arguments[0]).array());
+                  }
+                  return method.invoke(target, arguments);
+                });
+    Disk creating =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(),
+                new Class<?>[] {Disk.class},
+                (_, method, arguments) ->
+                    method.getName().equals("create") ? observed : method.invoke(disk, arguments));
+    StateFile file = StateFile.create(creating, GROUP, 1, new WriteMeter());
+    for (int i = 0; i < 200; i++) {
+      file.append(page(4096).asBuffer());
+    }
+    assertThat(disk.count(Kind.WRITE)).isGreaterThan(1);
+    assertThat(buffers.size()).isEqualTo(1);
+  }
+
+  /// Two pages do not fit into the buffer, so each one overwrites the one that is being read.
+  @Test
+  void a_page_is_read_while_its_buffer_is_used_again(@TempDir Path folder) throws Exception {
+    record Appended(long offset, Bytes page) {}
+    List<Bytes> pages = List.of(page(100_000), page(100_001), page(100_002));
+    try (FileDisk real = FileDisk.openWithoutSyncs(folder);
+        ExecutorService threads = Executors.newFixedThreadPool(3)) {
+      StateFile file = SnapshotStore.open(real).createFile(GROUP);
+      AtomicReference<Appended> last =
+          new AtomicReference<>(
+              new Appended(file.append(pages.getLast().asBuffer()), pages.getLast()));
+      AtomicBoolean isAppending = new AtomicBoolean(true);
+      Callable<Boolean> reader =
+          () -> {
+            boolean isEqual = true;
+            while (isEqual && isAppending.get()) {
+              Appended wanted = last.get();
+              isEqual = file.read(wanted.offset, wanted.page.length()).equals(wanted.page);
+            }
+            return isEqual;
+          };
+      List<Future<Boolean>> readers =
+          Stream.generate(() -> threads.submit(reader)).limit(3).toList();
+      try {
+        for (int i = 0; i < 500; i++) {
+          Bytes page = pages.get(i % pages.size());
+          last.set(new Appended(file.append(page.asBuffer()), page));
+        }
+      } finally {
+        isAppending.set(false);
+      }
+      for (Future<Boolean> each : readers) {
+        assertThat(each.get()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void a_buffer_is_not_used_again_before_the_disk_has_room_for_its_pages() throws IOException {
+    StateFile file = create();
+    Map<Long, Bytes> pages = new TreeMap<>();
+    for (int length = 50_000; length < 50_020; length++) {
+      disk.limit(disk.used() + 10_000);
+      try {
+        pages.put(file.append(page(length).asBuffer()), page(length));
+      } catch (DiskFullException _) {
+        disk.limit(Long.MAX_VALUE);
+        assertRead(file, pages);
+        pages.put(file.append(page(length).asBuffer()), page(length));
+      }
+      assertRead(file, pages);
+    }
+    disk.limit(Long.MAX_VALUE);
+    assertRead(StateFile.open(disk, file.sync().reference()).file(), pages);
   }
 
   // ---- deleting
