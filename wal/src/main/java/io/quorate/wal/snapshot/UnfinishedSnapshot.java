@@ -166,7 +166,7 @@ public final class UnfinishedSnapshot {
   }
 
   /// Replaces the numbers of the state files by those of files with the same content on this disk,
-  /// or by new ones.
+  /// or by new ones. Equal files stay separate, since each may be the copy of the other.
   private SnapshotHeader renumbered(SnapshotHeader header) throws IOException {
     List<FileReference> kept = store.reusableFiles().takeKept(group);
     owned.addAll(kept);
@@ -174,14 +174,14 @@ public final class UnfinishedSnapshot {
       shared.addAll(store.reusableFiles().shared(group, header.files()));
     }
     List<FileReference> present = Stream.concat(kept.stream(), shared.stream()).toList();
-    List<FileReference> renumbered =
-        header.files().stream()
-            .map(file ->
-                present.stream()
-                    .filter(file::hasContentOf)
-                    .findFirst()
-                    .orElseGet(() -> file.withNumber(store.newFileNumber())))
-            .toList();
+    List<FileReference> renumbered = new ArrayList<>();
+    for (FileReference file : header.files()) {
+      renumbered.add(
+          present.stream()
+              .filter(each -> each.hasContentOf(file) && !renumbered.contains(each))
+              .findFirst()
+              .orElseGet(() -> file.withNumber(store.newFileNumber())));
+    }
     for (FileReference file : kept) {
       if (!renumbered.contains(file)) {
         owned.remove(file);

@@ -334,6 +334,20 @@ class SnapshotWithFilesTest {
     assertThat(there.list()).isEmpty();
   }
 
+  /// The two copies of the keys of an idle keyspace are equal. One is needed if the other is
+  /// damaged.
+  @Test
+  void equal_files_of_a_snapshot_do_not_become_one() throws IOException {
+    Snapshot original = write(store, 9, file(store, 10, 3), file(store, 10, 3));
+    SnapshotStore target = SnapshotStore.open(new MemoryDisk());
+    write(target, 1, file(target, 10, 3));
+    Snapshot copy = receive(store, original, target, MAX).finish();
+    assertThat(copy.files()).extracting(FileReference::number).containsExactly(1L, 2L);
+    for (StateFile.Part part : target.files(copy)) {
+      assertPages(part, 10, 3);
+    }
+  }
+
   /// Receives a snapshot as far as a condition holds.
   private static UnfinishedSnapshot receive(
       SnapshotStore source, Snapshot snapshot, SnapshotStore target, long bytes)
