@@ -43,6 +43,9 @@ final class KeyFile {
   private static final long MAGIC = 0x514b455953000001L;
   private static final int END_BYTES = 4 * Long.BYTES;
 
+  /// The [KeyLog] normally has the changes of fewer [intervals][#intervalBytes] between copies.
+  private static final int KEY_LOG_INTERVALS_MAX = 4;
+
   /// @param revision the last one that is in the copy
   /// @param index the place of the list of pages
   record Copy(StateFile.Part part, long revision, Place index) {
@@ -199,12 +202,20 @@ final class KeyFile {
     bytesSince += bytes;
   }
 
+  /// A start has [added][#added] only the changes that the [Cleaner] has left, but the [KeyLog] has
+  /// all. With frequent starts no copy would become due, and it would grow for ever.
+  void restored(KeyLog keyLog) {
+    if (!keyLog.isComplete() || keyLog.bytes() / KEY_LOG_INTERVALS_MAX > intervalBytes()) {
+      wantBoth();
+    }
+  }
+
   /// Damaged pages follow the older copy, or that one is damaged.
   void want() {
     wanted = Math.max(wanted, 1);
   }
 
-  /// The [KeyLog] lacks something that no copy may need any more.
+  /// No copy may need the [KeyLog] any more: it lacks something, or is too long.
   void wantBoth() {
     wanted = 2;
   }
@@ -221,11 +232,15 @@ final class KeyFile {
     hasFailed = false;
   }
 
+  /// By how much the log grows between two copies.
+  private long intervalBytes() {
+    return Math.max(options.keyFileBytes(), copies.isEmpty() ? 0 : 2 * copies.getLast().bytes());
+  }
+
   void proceed(KeyTree keys) {
-    long lastBytes = copies.isEmpty() ? 0 : copies.getLast().bytes();
     long slowdown = keys.isLargelyHeld() ? 2 : 1;
     boolean isDue =
-        bytesSince / slowdown >= Math.max(options.keyFileBytes(), 2 * lastBytes)
+        bytesSince / slowdown >= intervalBytes()
             || (wanted > 0 && (!hasFailed || bytesSince >= options.writeBytes()));
     if (isDue && !isWriting && !log.isClosed() && keys.copies().isEmpty()) {
       copy(keys);

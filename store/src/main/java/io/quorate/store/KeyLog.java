@@ -78,6 +78,10 @@ final class KeyLog {
     return entries.stream().map(Entry::part).toList();
   }
 
+  long bytes() {
+    return entries.stream().mapToLong(entry -> entry.part.length()).sum();
+  }
+
   // ---- writing
 
   /// A write begins. Returns the file to continue; nothing if it has to begin one.

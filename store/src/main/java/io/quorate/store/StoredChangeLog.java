@@ -183,9 +183,7 @@ final class StoredChangeLog implements ChangeLog {
               });
     }
     keyLog.restored(lastRevision);
-    if (!keyLog.isComplete()) {
-      keyFile.wantBoth();
-    }
+    keyFile.restored(keyLog);
     return keys;
   }
 

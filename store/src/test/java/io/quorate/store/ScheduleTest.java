@@ -306,6 +306,28 @@ class ScheduleTest {
     assertThat(bytes).isLessThan(3 * state.store().bytesInUse());
   }
 
+  /// Each run writes less than makes a copy of the keys due, and the cleaner drops most of that.
+  @Test
+  void the_key_log_does_not_grow_with_each_restart() throws IOException {
+    StoreOptions options = new StoreOptions(128, 50, 1024, 8192, 0);
+    KvStateMachine state = new KvStateMachine(options, new PageCache(0));
+    state.useFiles(files);
+    for (int run = 0; run < 200; run++) {
+      for (int i = 0; i < 40; i++) {
+        state.store().apply(new Command.Put(Bytes.utf8("key"), Bytes.wrap(new byte[60])));
+        state.store().apply(new Command.Compact(state.store().revision(), false));
+        while (state.store().continueCompaction()) {}
+        files.finish();
+      }
+      StateMachine.View view = state.view();
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      view.saveTo(out);
+      assertThat(view.files().stream().mapToLong(StateFile.Part::length).sum())
+          .isLessThan(6 * options.keyFileBytes());
+      state.load(new ByteArrayInputStream(out.toByteArray()), view.files()).run();
+    }
+  }
+
   /// To look at all keys of a range would take long on the node's thread.
   @Test
   void a_limited_range_needs_few_values() {
