@@ -218,7 +218,7 @@ public final class StateFile {
     if (!isWritable || hasFailed) {
       throw new IOException(path + " cannot be written any more");
     }
-    if (tail.blocks.remaining() < bytes && tail.blocks.position() + bytes > WRITE_BYTES) {
+    if (tail.blocks.position() + bytes > WRITE_BYTES) {
       write();
     }
     if (tail.blocks.remaining() < bytes) {
