@@ -94,5 +94,10 @@ public interface Workload {
     public static List<Kind> ofServers() {
       return Stream.of(values()).filter(Kind::needsServers).toList();
     }
+
+    /// The workloads of groups without servers.
+    public static List<Kind> ofGroups() {
+      return Stream.of(values()).filter(kind -> !kind.needsServers()).toList();
+    }
   }
 }
