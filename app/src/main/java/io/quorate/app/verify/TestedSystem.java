@@ -43,6 +43,9 @@ record TestedSystem(
   private static final List<String> COMPACTION =
       List.of("--auto-compaction-mode=revision", "--auto-compaction-retention=100000");
 
+  /// In the help of a build that refuses these flags.
+  private static final String NO_COMPACTION = "refused: automatic compaction";
+
   /// @param engine for `quorate`, or null
   /// @param earlier the program of another build, from which servers are upgraded, or null
   /// @param jars a folder with the libraries of ZooKeeper
@@ -52,17 +55,7 @@ record TestedSystem(
       throw new IllegalArgumentException("--engine is only for quorate");
     }
     return switch (name) {
-      case "quorate" ->
-          new TestedSystem(
-              engine == null ? name : name + " with " + engine,
-              builds(
-                  Optional.ofNullable(earlier).map(program -> List.of(program, "server")),
-                  Quorate.command(List.of("server"))),
-              engine == null
-                  ? List.of("--log-format=console")
-                  : List.of("--log-format=console", "--engine=" + engine),
-              Kind.QUORATE,
-              earlier == null || hasTreeFlag(earlier));
+      case "quorate" -> quorate(engine, earlier);
       case "etcd" -> {
         EtcdBinary binary =
             EtcdBinary.find(null)
@@ -70,7 +63,7 @@ record TestedSystem(
         yield new TestedSystem(
             "etcd " + binary.version(),
             builds(Optional.ofNullable(earlier).map(List::of), binary.command()),
-            binary.flags(List.of()),
+            Stream.concat(binary.flags(List.of()).stream(), COMPACTION.stream()).toList(),
             Kind.ETCD,
             false);
       }
@@ -81,10 +74,30 @@ record TestedSystem(
           new TestedSystem(
               name,
               builds(Optional.ofNullable(earlier).map(TestedSystem::words), words(name)),
-              List.of(),
+              COMPACTION,
               Kind.ETCD,
               false);
     };
+  }
+
+  /// Early releases have no port for ZooKeeper's clients, and the first one does not compact.
+  private static TestedSystem quorate(@Nullable String engine, @Nullable String earlier) {
+    Optional<String> help = Optional.ofNullable(earlier).map(TestedSystem::help);
+    List<String> flags = new ArrayList<>(List.of("--log-format=console"));
+    if (engine != null) {
+      flags.add("--engine=" + engine);
+    }
+    if (help.filter(text -> text.contains(NO_COMPACTION)).isEmpty()) {
+      flags.addAll(COMPACTION);
+    }
+    return new TestedSystem(
+        engine == null ? "quorate" : "quorate with " + engine,
+        builds(
+            Optional.ofNullable(earlier).map(program -> List.of(program, "server")),
+            Quorate.command(List.of("server"))),
+        flags,
+        Kind.QUORATE,
+        help.map(text -> text.contains(FaultTarget.TREE_FLAG)).orElse(true));
   }
 
   private static List<List<String>> builds(Optional<List<String>> earlier, List<String> present) {
@@ -95,12 +108,10 @@ record TestedSystem(
     return List.of(command.strip().split("\\s+"));
   }
 
-  /// The first release has no port for ZooKeeper's clients.
-  private static boolean hasTreeFlag(String program) {
+  private static String help(String program) {
     try {
       Process help = Quorate.process(List.of(program, "server", "--help")).start();
-      String text = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return text.contains(FaultTarget.TREE_FLAG);
+      return new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot start " + program, e);
     }
@@ -150,7 +161,6 @@ record TestedSystem(
     if (kind == Kind.ZOOKEEPER) {
       all.addAll(ZooKeeperMain.flags(NODES));
     } else {
-      all.addAll(COMPACTION);
       all.addAll(ClusterTiming.ofThisMachine().flags());
     }
     LocalCluster cluster = cluster(folder, all, seed);
