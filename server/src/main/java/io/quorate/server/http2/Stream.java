@@ -92,7 +92,7 @@ public final class Stream {
     consumed(padding + listener.onData(data, isLast));
   }
 
-  /// Allows the client to send so many more bytes. It is told when that is half of the window.
+  /// Allows the client to send so many more bytes. Sends an update when half of the window is free.
   public void consumed(int bytes) {
     consumed += bytes;
     if (consumed >= Streams.WINDOW_BYTES / 2 && !hasReceivedAll && !isClosed) {
