@@ -91,7 +91,7 @@ final class LeaseExpiry {
 
   /// Once the command may be in the log, the lease is not renewed any more, even if its outcome is
   /// unknown. Only if a transaction has prevented its end, it may live on. The session of a tree
-  /// ends in parts: it has ended after the first one ([KvStore#livingLease]).
+  /// ends in parts: it has ended after the first one ([io.quorate.kv.KvStore#livingLease]).
   private void end(Lease lease) {
     boolean isFirst = ending.add(lease.number());
     commands++;
