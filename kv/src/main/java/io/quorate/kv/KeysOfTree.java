@@ -49,6 +49,11 @@ final class KeysOfTree extends PresentKeys implements TreeStore {
   }
 
   @Override
+  public boolean hasQuotas() {
+    return writer.hasQuotas();
+  }
+
+  @Override
   public boolean grantLease(long id, long ttlSeconds) {
     return leases.grant(id, ttlSeconds);
   }

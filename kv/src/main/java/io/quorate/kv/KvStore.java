@@ -49,7 +49,6 @@ public final class KvStore {
   private final ObsoleteVersions obsolete;
   private final Fingerprint fingerprint = new Fingerprint();
   private final KvWriter writer;
-  private final Tree tree;
   private final CommandExecution execution;
   private final NeededValues valuesInMemory;
   private final LongCommands longCommands;
@@ -87,7 +86,7 @@ public final class KvStore {
     this.revisions = new Revisions(revision, compactRevision);
     this.obsolete = new ObsoleteVersions(keys, log);
     this.writer = new KvWriter(keys, log, leases, revisions, fingerprint);
-    this.tree = new Tree(new KeysOfTree(keys, log, leases, preparations, revisions, writer));
+    Tree tree = new Tree(new KeysOfTree(keys, log, leases, preparations, revisions, writer));
     this.execution =
         new CommandExecution(keys, log, preparations, leases, revisions, obsolete, writer, tree);
     this.valuesInMemory =
@@ -96,7 +95,7 @@ public final class KvStore {
     this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
     if (writer.hasTree()) {
       leases.findPartlyEnded();
-      hasNodeQuotas = tree.hasQuotas();
+      hasNodeQuotas = writer.hasQuotas();
     }
   }
 
@@ -246,7 +245,7 @@ public final class KvStore {
     leases.complete();
     if (revisions.last() > revision()) {
       view = null; // it would keep what the command has replaced
-      hasNodeQuotas = hasTree() && tree.hasQuotas();
+      hasNodeQuotas = writer.hasQuotas();
     }
     revisions.complete();
   }

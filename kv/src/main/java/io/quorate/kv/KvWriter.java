@@ -22,6 +22,9 @@ final class KvWriter implements TxnPlan.Target {
 
   private boolean hasTree;
 
+  /// The number of quotas of nodes.
+  private int quotas;
+
   /// Whether the current command has begun to change something.
   private boolean isChanging;
 
@@ -33,6 +36,7 @@ final class KvWriter implements TxnPlan.Target {
     this.revisions = revisions;
     this.fingerprint = fingerprint;
     this.hasTree = keys.living(Tree.MARKER) != null;
+    this.quotas = keys.count(Tree.QUOTAS, Tree.END_OF_QUOTAS);
   }
 
   /// Begins a command.
@@ -48,6 +52,11 @@ final class KvWriter implements TxnPlan.Target {
   /// As [Tree#exists], without a search for each command.
   boolean hasTree() {
     return hasTree;
+  }
+
+  /// Whether the store has a tree in which some node has a quota.
+  boolean hasQuotas() {
+    return hasTree && quotas > 0;
   }
 
   @Override
@@ -112,6 +121,8 @@ final class KvWriter implements TxnPlan.Target {
     revisions.changed();
     if (kv.key().equals(Tree.MARKER)) {
       hasTree = !kv.isDeletion();
+    } else if (kv.key().startsWith(Tree.QUOTAS)) {
+      quotas += kv.isDeletion() ? -1 : kv.version() == 1 ? 1 : 0;
     }
   }
 

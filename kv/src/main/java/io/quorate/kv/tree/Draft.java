@@ -22,16 +22,13 @@ final class Draft {
   private final TreeStore store;
   private final Command.ChangeTree client;
   private final long zxid;
-  private final boolean mayHaveQuotas;
 
   /// The nodes that were looked for; without a value if they do not exist.
   private final TreeMap<String, Optional<Node>> nodes = new TreeMap<>();
 
   private final List<Runnable> writes = new ArrayList<>();
 
-  /// @param mayHaveQuotas false if no quota has an effect
-  Draft(TreeStore store, Command.ChangeTree client, boolean mayHaveQuotas) {
-    this.mayHaveQuotas = mayHaveQuotas;
+  Draft(TreeStore store, Command.ChangeTree client) {
     this.store = store;
     this.client = client;
     this.zxid = store.nextRevision();
@@ -77,9 +74,11 @@ final class Draft {
         : failed(TreeError.NO_AUTH);
   }
 
-  /// @param bytes asked for only if there may be quotas
+  /// @param bytes asked for only if there are quotas
   private boolean exceedsQuota(String path, int nodes, LongSupplier bytes) {
-    return mayHaveQuotas && Quotas.forbid(path, nodes, bytes.getAsLong(), store);
+    return client.hasQuotas()
+        && store.hasQuotas()
+        && Quotas.forbid(path, nodes, bytes.getAsLong(), store);
   }
 
   // ---- creations

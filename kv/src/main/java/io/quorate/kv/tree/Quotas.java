@@ -64,21 +64,6 @@ final class Quotas {
     store.delete(prefix, TreeKeys.endOfPrefix(prefix));
   }
 
-  /// Whether there are any.
-  static boolean exist(TreeStore store) {
-    return first(TreeKeys.QUOTAS, store) != null;
-  }
-
-  /// Whether there may be one more after this request.
-  static boolean mayBeSetBy(TreeRequest request) {
-    for (TreeChange change : request.changes()) {
-      if (change.path().startsWith(FOLDER)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /// Whether a change of a node would exceed a hard limit.
   ///
   /// @param nodes how many there would be more

@@ -14,6 +14,12 @@ public final class Tree {
   /// A store with this key counts as one with a tree. No client may write it.
   public static final Bytes MARKER = TreeKeys.TREE;
 
+  /// The keys that exist only while some node has a quota begin with this.
+  public static final Bytes QUOTAS = TreeKeys.QUOTAS;
+
+  /// The end of these keys.
+  public static final Bytes END_OF_QUOTAS = TreeKeys.endOfPrefix(QUOTAS);
+
   private final TreeStore store;
 
   public Tree(TreeStore store) {
@@ -22,10 +28,6 @@ public final class Tree {
 
   public boolean exists() {
     return store.find(TreeKeys.TREE) != null;
-  }
-
-  public boolean hasQuotas() {
-    return Quotas.exist(store);
   }
 
   /// Whether the command might break the rules of a tree.
@@ -116,10 +118,8 @@ public final class Tree {
       return KvError.TREE_SESSION_ENDED;
     }
     List<TreeAnswer> answers = new ArrayList<>();
-    boolean mayHaveQuotas = change.hasQuotas() && Quotas.exist(store);
     for (TreeRequest request : change.requests()) {
-      List<TreeResult> results = execute(request, new Draft(store, change, mayHaveQuotas));
-      mayHaveQuotas |= change.hasQuotas() && Quotas.mayBeSetBy(request);
+      List<TreeResult> results = execute(request, new Draft(store, change));
       store.finishRevision();
       answers.add(new TreeAnswer(store.lastRevision(), results));
     }

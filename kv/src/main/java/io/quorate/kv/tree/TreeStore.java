@@ -16,6 +16,9 @@ public interface TreeStore extends TreeSource {
   /// Whether there are neither keys nor transactions that may write some.
   boolean isEmpty();
 
+  /// Whether any key begins with [Tree#QUOTAS]. Takes no search.
+  boolean hasQuotas();
+
   /// Creates a lease.
   ///
   /// @return whether there was none with this id

@@ -106,6 +106,18 @@ class QuotasTest {
     assertThat(tree.store.hasNodeQuotas()).isFalse();
   }
 
+  @Test
+  void the_store_has_quotas_until_the_last_one_is_deleted() {
+    setQuota("/a", "count=1");
+    setQuota("/b", "count=1");
+    tree.run(set("/zookeeper/quota/b/zookeeper_limits", "count=2"));
+
+    tree.run(delete("/zookeeper/quota/a/zookeeper_limits"));
+    assertThat(tree.store.hasNodeQuotas()).isTrue();
+    tree.run(delete("/zookeeper/quota/b/zookeeper_limits"));
+    assertThat(tree.store.hasNodeQuotas()).isFalse();
+  }
+
   /// Otherwise a server would conclude that all members know quotas.
   @Test
   void a_key_of_a_store_without_a_tree_is_no_quota() {
