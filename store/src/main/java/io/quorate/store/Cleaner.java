@@ -16,6 +16,7 @@ import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +207,11 @@ final class Cleaner {
   /// One run, on a background thread.
   private final class Cleaning {
     private final List<Segment> segments;
+    private final LogView changes;
+
+    /// For each segment, the oldest revision that the keys need of it.
+    private final long[] oldestNeeded;
+
     private final KeyTreeView keys;
     private final long copiedKeysRevision;
     private final Pace pace = new Pace(options.copiedBytesPerSecond());
@@ -222,6 +228,8 @@ final class Cleaner {
     Cleaning(
         List<Segment> segments, Set<Segment> staying, KeyTreeView keys, long copiedKeysRevision) {
       this.segments = segments;
+      this.changes = new LogView(segments, segments.getLast().count(), null);
+      this.oldestNeeded = new long[segments.size()];
       this.staying = new HashSet<>(staying);
       this.keys = keys;
       this.copiedKeysRevision = copiedKeysRevision;
@@ -229,6 +237,10 @@ final class Cleaner {
 
     private boolean isNeeded(LoggedChange change) {
       KeyValue kv = change.kv();
+      int segment = changes.segment(kv.modRevision(), change.sub());
+      if (!kv.isDeletion() && kv.modRevision() < oldestNeeded[segment]) {
+        return false; // without a search
+      }
       return (kv.isDeletion() && kv.modRevision() > copiedKeysRevision)
           || keys.contains(kv.key(), kv.modRevision(), change.sub());
     }
@@ -285,17 +297,19 @@ final class Cleaner {
       return isWorthwhile ? end : first;
     }
 
+    /// Also finds [#oldestNeeded].
     private long[] neededBytes() {
       long[] needed = new long[segments.size()];
-      LogView log = new LogView(segments, segments.getLast().count(), null);
+      Arrays.fill(oldestNeeded, Long.MAX_VALUE);
       keys.visit(
           Bytes.EMPTY,
           Bytes.EMPTY,
           newest -> {
             for (int i = 0; i <= newest.age(); i++) {
               var version = newest.at(i);
-              needed[log.segment(version.revision(), version.sub())] +=
-                  version.length() + CHANGE_BYTES;
+              int segment = changes.segment(version.revision(), version.sub());
+              needed[segment] += version.length() + CHANGE_BYTES;
+              oldestNeeded[segment] = Math.min(oldestNeeded[segment], version.revision());
             }
             pace.await(0);
             return true;
