@@ -29,14 +29,15 @@ final class ZooKeeperComparison {
   }
 
   /// @param requests in each round
-  /// @param warmUp of each workload with many clients, for both
+  /// @param warmUp of each workload, for both. As in the rounds, one client sends only a part of
+  ///   them
   List<Comparison.Result> measure(int rounds, long requests, long warmUp)
       throws IOException, InterruptedException {
     List<Comparison.Result> results = new ArrayList<>();
     prepare(ours);
     prepare(theirs);
     for (Workload workload : WORKLOADS) {
-      long unmeasured = workload.single() ? 1 : Math.max(1, warmUp);
+      long unmeasured = workload.requests(warmUp);
       round(ours, workload, unmeasured);
       round(theirs, workload, unmeasured);
       List<Map<Metric, Double>> ourRounds = new ArrayList<>();
