@@ -18,6 +18,9 @@ final class ZooKeeperComparison {
           new Workload(Request.getData.name(), false),
           new Workload(Request.setData.name(), true));
 
+  /// A round ends when its servers have been idle for so long.
+  private static final Duration IDLE = Duration.ofMillis(500);
+
   private final ZooKeeperServers ours;
   private final ZooKeeperServers theirs;
   private final int valueSize;
@@ -70,7 +73,7 @@ final class ZooKeeperComparison {
               () ->
                   load.measure(
                       Request.valueOf(workload.operation()), workload.clients(), requests));
-      Duration used = servers.processorTime().minus(before);
+      Duration used = BackgroundWork.await(servers::processorTime, IDLE).minus(before);
       Map<Metric, Double> sample = new EnumMap<>(Metric.class);
       sample.put(Metric.requestsPerSecond, report.requestsPerSecond());
       sample.put(Metric.p50Millis, report.latencyMicros().p50() / 1e3);
