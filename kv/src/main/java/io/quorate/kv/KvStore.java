@@ -245,7 +245,7 @@ public final class KvStore {
     leases.complete();
     if (revisions.last() > revision()) {
       view = null; // it would keep what the command has replaced
-      hasNodeQuotas = writer.hasQuotas();
+      hasNodeQuotas = hasTree() && writer.hasQuotas();
     }
     revisions.complete();
   }

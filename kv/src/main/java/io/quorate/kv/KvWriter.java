@@ -54,9 +54,9 @@ final class KvWriter implements TxnPlan.Target {
     return hasTree;
   }
 
-  /// Whether the store has a tree in which some node has a quota.
+  /// Whether any key begins with [Tree#QUOTAS].
   boolean hasQuotas() {
-    return hasTree && quotas > 0;
+    return quotas > 0;
   }
 
   @Override
