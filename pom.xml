@@ -53,9 +53,9 @@
     <quorate.javadoc>javadoc</quorate.javadoc>
     <!-- -Dquorate.rewrite=true lets tests over text fixtures and generated docs write what they expect. -->
     <quorate.rewrite>false</quorate.rewrite>
-    <!-- Links in comments are not checked by default: only a compiler with its own process sees them, so a wrong one
-      would break the build with some JDKs only. `.ci/run` checks them with "reference/private". -->
-    <quorate.links>-reference</quorate.links>
+    <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
+      links, so a wrong one would break the build with some JDKs only. `.ci/run` sets this to "reference/private". -->
+    <quorate.references>-reference</quorate.references>
     <!-- True in modules that no other program depends on. -->
     <maven.install.skip>false</maven.install.skip>
     <maven.deploy.skip>${maven.install.skip}</maven.deploy.skip>
@@ -341,7 +341,7 @@
               <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-module</arg>
               <arg>-Xdoclint:all/private</arg>
               <arg>-Xdoclint:-missing</arg>
-              <arg>-Xdoclint:${quorate.links}</arg>
+              <arg>-Xdoclint:${quorate.references}</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
