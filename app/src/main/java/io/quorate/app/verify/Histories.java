@@ -50,13 +50,15 @@ abstract class Histories implements Workload {
           case Verdict.Violated _ -> Judgement.Verdict.BROKEN;
           case Verdict.Undecided _ -> Judgement.Verdict.UNDECIDED;
         };
-    return new Judgement(
-        name,
-        model,
-        verdict,
-        history.answers(),
-        history.unknown(),
-        verdict == Judgement.Verdict.KEPT ? "" : found.report());
+    String explanation =
+        switch (verdict) {
+          case KEPT -> "";
+          case BROKEN -> found.report();
+          case UNDECIDED ->
+              "%sThe history stays in %s. With more time, quorate check may decide it."
+                  .formatted(found.report(), history.keep(verdict.word()));
+        };
+    return new Judgement(name, model, verdict, history.answers(), history.unknown(), explanation);
   }
 
   @Override

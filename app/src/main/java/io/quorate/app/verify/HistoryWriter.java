@@ -7,6 +7,7 @@ import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -37,6 +38,22 @@ final class HistoryWriter implements Closeable {
 
   Path file() {
     return file;
+  }
+
+  /// Copies the closed file, which the next round overwrites, to one with a new name.
+  ///
+  /// @param reason becomes a part of that name
+  Path keep(String reason) {
+    for (int number = 1; ; number++) {
+      try {
+        return Files.copy(
+            file, file.resolveSibling("%s-%d-%s".formatted(reason, number, file.getFileName())));
+      } catch (FileAlreadyExistsException _) {
+        // It is that of an earlier round.
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot copy the history", e);
+      }
+    }
   }
 
   /// A new process number. A client takes another one after a request with an unknown outcome.
