@@ -131,38 +131,9 @@ final class PackedKeys {
   /// Moves the keys from position `from` on into the returned object.
   PackedKeys split(int from) {
     PackedKeys right = new PackedKeys();
-    right.take(this, from, size);
-    take(this, 0, from);
+    right.replaceAll(list(from, size));
+    replaceAll(list(0, from));
     return right;
-  }
-
-  /// Replaces the keys by those of `source` from position `from` to `to`, exclusive: at least one.
-  /// `source` may be this object if `from` is 0.
-  private void take(PackedKeys source, int from, int to) {
-    byte[] old = source.bytes;
-    int start = source.start(from);
-    int more = source.commonToRests(from, to - 1);
-    int common = source.shared + more;
-    byte[] packed = new byte[common + source.ends[to - 1] - start - more * (to - from)];
-    System.arraycopy(old, 0, packed, 0, source.shared);
-    System.arraycopy(old, start, packed, source.shared, more);
-    int end = common;
-    for (int i = from; i < to; i++) {
-      int rest = source.ends[i] - start - more;
-      System.arraycopy(old, start + more, packed, end, rest);
-      start = source.ends[i];
-      end += rest;
-      ends[i - from] = end;
-    }
-    bytes = packed;
-    shared = common;
-    size = to - from;
-  }
-
-  /// The length of what the rests of two keys begin with. So do those between them.
-  private int commonToRests(int first, int last) {
-    int differs = Arrays.mismatch(bytes, start(first), ends[first], bytes, start(last), ends[last]);
-    return differs < 0 ? ends[first] - start(first) : differs;
   }
 
   /// Appends the other's keys, all of which must be greater than these.
