@@ -21,7 +21,7 @@ final class BackgroundWork {
       throws InterruptedException {
     Duration before = processorTime.get();
     for (int i = 0; i < INTERVALS_MAX; i++) {
-      Thread.sleep(interval);
+      Thread.sleep(interval); // other processes do not tell when they are idle
       Duration after = processorTime.get();
       if (after.minus(before).compareTo(interval.dividedBy(IDLE_DIVISOR)) < 0) {
         break;

@@ -56,7 +56,7 @@ abstract class Histories implements Workload {
           case BROKEN -> found.report();
           case UNDECIDED ->
               "%sThe history stays in %s. With more time, quorate check may decide it."
-                  .formatted(found.report(), history.keep(verdict.word()));
+                  .formatted(found.report(), history.keepUndecided());
         };
     return new Judgement(name, model, verdict, history.answers(), history.unknown(), explanation);
   }

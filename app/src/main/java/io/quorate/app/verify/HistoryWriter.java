@@ -41,13 +41,11 @@ final class HistoryWriter implements Closeable {
   }
 
   /// Copies the closed file, which the next round overwrites, to one with a new name.
-  ///
-  /// @param reason becomes a part of that name
-  Path keep(String reason) {
+  Path keepUndecided() {
     for (int number = 1; ; number++) {
       try {
         return Files.copy(
-            file, file.resolveSibling("%s-%d-%s".formatted(reason, number, file.getFileName())));
+            file, file.resolveSibling("undecided-%d-%s".formatted(number, file.getFileName())));
       } catch (FileAlreadyExistsException _) {
         // It is that of an earlier round.
       } catch (IOException e) {

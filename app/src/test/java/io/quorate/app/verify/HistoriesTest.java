@@ -40,7 +40,7 @@ class HistoriesTest {
     return new Histories("some", "serializable:txn", null, history) {
       @Override
       public Client client(EtcdClient connection, RandomGenerator random) {
-        throw new UnsupportedOperationException();
+        throw new AssertionError("judging needs no client");
       }
     }.judge();
   }
