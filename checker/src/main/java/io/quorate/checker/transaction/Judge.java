@@ -41,7 +41,7 @@ final class Judge {
     if (fault.isPresent()) {
       return new Judgement.Forbidden(fault.get());
     }
-    Finding finding = searchOrdered(accesses);
+    Finding finding = orderWithTimesOfWrites(accesses).orElseGet(() -> searchOrdered(accesses));
     if (finding instanceof Finding.Order order) {
       return new Judgement.Allowed(new Order(accesses, level, order.nodes()));
     }
@@ -57,6 +57,19 @@ final class Judge {
   private static BooleanSupplier isTimeUp(Duration time) {
     long start = System.nanoTime();
     return () -> System.nanoTime() - start > time.toNanos();
+  }
+
+  /// Stores that answer reads from older states mostly still order their writes by time. To suppose
+  /// that leaves few choices. Only an order is a result: a violation may be due to the supposition.
+  private Optional<Finding> orderWithTimesOfWrites(Accesses accesses) {
+    if (level != Isolation.STRONG_SESSION_SERIALIZABLE
+        || !accesses.history().hasTimes()
+        || accesses.reads().isAmbiguous()) {
+      return Optional.empty();
+    }
+    KnownOrder known = KnownOrder.withTimesOfWrites(accesses, level);
+    return Optional.of(new OrderSearch(known, isTimeUp(limit.time().dividedBy(4))).run())
+        .filter(Finding.Order.class::isInstance);
   }
 
   /// Most stores respect time, or at least the order of each process, and that leaves fewer

@@ -15,6 +15,7 @@ final class KnownOrder {
   private final Versions versions;
   private final Isolation level;
   private final BitSet unordered;
+  private final boolean supposesTimesOfWrites;
   private final Nodes nodes;
   private final Graph.Builder graph;
 
@@ -24,7 +25,18 @@ final class KnownOrder {
 
   /// @param unordered transactions that are not ordered by time or by their processes
   KnownOrder(Accesses accesses, Isolation level, BitSet unordered) {
+    this(accesses, level, unordered, false);
+  }
+
+  /// The order of each process, and also that of time between the transactions that write.
+  static KnownOrder withTimesOfWrites(Accesses accesses, Isolation level) {
+    return new KnownOrder(accesses, level, new BitSet(), true);
+  }
+
+  private KnownOrder(
+      Accesses accesses, Isolation level, BitSet unordered, boolean supposesTimesOfWrites) {
     this.unordered = unordered;
+    this.supposesTimesOfWrites = supposesTimesOfWrites;
     writes = accesses.writes();
     reads = accesses.reads();
     versions = new Versions(writes, accesses.lists(), reads);
@@ -68,9 +80,12 @@ final class KnownOrder {
       addChains(key);
     }
     if (level.needsRealTime()) {
-      addTimes();
+      addTimes(ordered());
     } else if (level.needsSessions()) {
       addSessions();
+    }
+    if (supposesTimesOfWrites) {
+      addTimes(writers());
     }
     return graph;
   }
@@ -170,10 +185,9 @@ final class KnownOrder {
 
   /// Each transaction comes after all that had ended before its call. The chain of helper nodes has
   /// a node for each place at which transactions end and others are called after that.
-  private void addTimes() {
+  private void addTimes(BitSet ordered) {
     TransactionHistory history = writes.history;
     int[] ended = history.transactionsByEnd();
-    BitSet ordered = ordered();
     int next = 0;
     int helper = NONE;
     boolean used = false;
@@ -206,6 +220,17 @@ final class KnownOrder {
     BitSet ordered = (BitSet) writes.counted.clone();
     ordered.andNot(unordered);
     return ordered;
+  }
+
+  private BitSet writers() {
+    BitSet writers = new BitSet();
+    for (int step = 0; step < writes.transactionOf.length; step++) {
+      if (writes.history.stepKind[step] != Step.Kind.READ) {
+        writers.set(writes.transactionOf[step]);
+      }
+    }
+    writers.and(ordered());
+    return writers;
   }
 
   private void addSessions() {
