@@ -61,8 +61,10 @@
     <maven.deploy.skip>${maven.install.skip}</maven.deploy.skip>
     <maven.source.skip>${maven.install.skip}</maven.source.skip>
     <maven.javadoc.skip>${maven.install.skip}</maven.javadoc.skip>
-    <!-- Tests end before the optimising compiler pays. Long campaigns do better with -Dquorate.test.jvm= (nothing). -->
+    <!-- Most tests end before the optimising compiler pays. Long campaigns do better with -Dquorate.test.jvm= (nothing). -->
     <quorate.test.jvm>-XX:TieredStopAtLevel=1</quorate.test.jvm>
+    <!-- Modules whose tests compute for long use this instead. With less inlining, that compiler pays for them. -->
+    <quorate.test.optimising>-XX:MaxInlineLevel=9 -XX:InlineSmallCode=600 -XX:FreqInlineSize=80</quorate.test.optimising>
     <quorate.test.options>-ea --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx1g ${quorate.test.jvm}</quorate.test.options>
     <surefire.version>3.6.0</surefire.version>
 

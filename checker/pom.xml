@@ -14,5 +14,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <quorate.test.java>${quorate.older.java}</quorate.test.java>
+    <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
   </properties>
 </project>

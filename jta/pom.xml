@@ -14,6 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
   </properties>
   <dependencies>
     <dependency>

@@ -11,6 +11,9 @@
   <artifactId>quorate-protocol</artifactId>
   <name>Quorate :: protocol</name>
   <description>Raft and its kin as pure state machines</description>
+  <properties>
+    <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -12,9 +12,8 @@
   <name>Quorate :: simulator</name>
   <description>Whole clusters in one thread, under faults, from one seed</description>
   <properties>
-    <!-- These tests run long enough for the optimising compiler, if it inlines less. Simulated objects die young,
-      if the young generation is large. -->
-    <quorate.test.jvm>-XX:MaxInlineLevel=9 -XX:InlineSmallCode=600 -XX:FreqInlineSize=80 -XX:NewRatio=1 -Xms512m</quorate.test.jvm>
+    <!-- Simulated objects die young, if the young generation is large. -->
+    <quorate.test.jvm>${quorate.test.optimising} -XX:NewRatio=1 -Xms512m</quorate.test.jvm>
   </properties>
   <dependencies>
     <dependency>

@@ -11,6 +11,9 @@
   <artifactId>quorate-transaction</artifactId>
   <name>Quorate :: transaction</name>
   <description>Transactions over keyspaces: coordinator, register and recovery over groups</description>
+  <properties>
+    <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
