@@ -2,7 +2,6 @@ package io.quorate.app;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -29,7 +28,8 @@ public enum StandardStream {
   /// Whether a terminal shows what is written, or sends what is typed.
   public boolean isTerminal() {
     MethodHandle isatty =
-        function("isatty", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        CLibrary.function(
+            "isatty", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
     try {
       return (int) isatty.invokeExact(descriptor) == 1;
     } catch (Throwable e) {
@@ -41,7 +41,7 @@ public enum StandardStream {
   /// match. A write would fail, too, but a command may have nothing to write for hours.
   public boolean isAbandoned() {
     MethodHandle poll =
-        function(
+        CLibrary.function(
             "poll",
             FunctionDescriptor.of(
                 ValueLayout.JAVA_INT,
@@ -56,11 +56,5 @@ public enum StandardStream {
     } catch (Throwable e) {
       throw new IllegalStateException("cannot poll a standard stream", e);
     }
-  }
-
-  @SuppressWarnings("restricted") // the launcher enables native access
-  private static MethodHandle function(String name, FunctionDescriptor type) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
   }
 }

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,13 +30,17 @@ class ServerLogProcessTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void a_server_logs_its_start_and_stop_as_json_and_opens_a_renamed_file_again() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"env", "nohup"})
+  void a_server_logs_its_start_and_stop_as_json_and_opens_a_renamed_file_again(String starter)
+      throws Exception {
     List<Integer> ports = LocalCluster.freePorts(2);
     Path errors = folder.resolve("stderr");
     Path log = folder.resolve("log");
-    Process server =
-        start(ports.getFirst(), ports.getLast(), errors, "--log-outputs=stderr," + log);
+    ProcessBuilder command =
+        server(ports.getFirst(), ports.getLast(), errors, "--log-outputs=stderr," + log);
+    command.command().addFirst(starter);
+    Process server = command.start();
     try {
       List<String> lines =
           LocalCluster.await(
@@ -78,7 +81,8 @@ class ServerLogProcessTest {
       int busy = other.getLocalPort();
       int free = LocalCluster.freePorts(1).getFirst();
       Process server =
-          users.equals("clients") ? start(busy, free, errors) : start(free, busy, errors);
+          (users.equals("clients") ? server(busy, free, errors) : server(free, busy, errors))
+              .start();
       try {
         assertThat(server.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(server.exitValue()).isOne();
@@ -98,8 +102,7 @@ class ServerLogProcessTest {
     }
   }
 
-  private Process start(int clientPort, int peerPort, Path errors, String... more)
-      throws IOException {
+  private ProcessBuilder server(int clientPort, int peerPort, Path errors, String... more) {
     String client = "http://127.0.0.1:" + clientPort;
     String peer = "http://127.0.0.1:" + peerPort;
     List<String> arguments = new ArrayList<>(List.of(more));
@@ -114,8 +117,7 @@ class ServerLogProcessTest {
     arguments.addFirst(ServerCommand.NAME);
     return Quorate.process(Quorate.command(arguments))
         .redirectError(errors.toFile())
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start();
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD);
   }
 
   private static boolean ready(List<String> lines) {
