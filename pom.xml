@@ -18,28 +18,28 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
-    <module>bytes</module>
-    <module>checker</module>
-    <module>protocol</module>
-    <module>wal</module>
-    <module>net</module>
-    <module>kv</module>
-    <module>api</module>
-    <module>backup</module>
-    <module>runtime</module>
-    <module>store</module>
-    <module>transaction</module>
-    <module>simulator</module>
-    <module>server</module>
-    <module>client</module>
-    <module>testkit</module>
-    <module>jta</module>
-    <module>console</module>
+    <module>libraries/bom</module>
+    <module>core/bytes</module>
+    <module>libraries/checker</module>
+    <module>core/protocol</module>
+    <module>core/wal</module>
+    <module>core/net</module>
+    <module>core/kv</module>
+    <module>libraries/api</module>
+    <module>service/backup</module>
+    <module>core/runtime</module>
+    <module>core/store</module>
+    <module>core/transaction</module>
+    <module>testing/simulator</module>
+    <module>service/server</module>
+    <module>libraries/client</module>
+    <module>testing/testkit</module>
+    <module>libraries/jta</module>
+    <module>tools/console</module>
     <module>app</module>
     <module>dist</module>
     <module>examples</module>
-    <module>architecture-tests</module>
+    <module>testing/architecture-tests</module>
   </modules>
 
   <properties>

@@ -54,7 +54,7 @@ class ProjectsProcessTest {
         Files.copy(module.resolve("pom.xml"), copy.resolve("pom.xml"));
       }
     }
-    Path sources = Path.of("bytes/src/main/java");
+    Path sources = Path.of("core/bytes/src/main/java");
     Files.createDirectories(checkout.resolve(sources).getParent());
     Files.createSymbolicLink(checkout.resolve(sources), ROOT.resolve(sources).toAbsolutePath());
 
@@ -71,7 +71,7 @@ class ProjectsProcessTest {
         "-Dmaven.test.skip=true",
         "package");
 
-    assertThat(list(checkout.resolve("bytes/target")).toString()).contains(".jar");
+    assertThat(list(checkout.resolve("core/bytes/target")).toString()).contains(".jar");
   }
 
   /// Links to the user's local repository, with the exception of Quorate. So the libraries of

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 final class Repository {
   static final Path ROOT = root();
   static final Path EXAMPLES =
-      ROOT.resolve("checker/src/main/resources/io/quorate/checker/example-histories");
+      ROOT.resolve("libraries/checker/src/main/resources/io/quorate/checker/example-histories");
 
   private Repository() {}
 

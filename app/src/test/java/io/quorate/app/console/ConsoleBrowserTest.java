@@ -36,7 +36,7 @@ class ConsoleBrowserTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
   private static final Path PAGE_TESTS =
-      ROOT.resolve("console/src/test/resources/io/quorate/console/page/page-tests.js");
+      ROOT.resolve("tools/console/src/test/resources/io/quorate/console/page/page-tests.js");
 
   private static Chrome chrome;
   private static Console console;

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.spi.ToolProvider;
 
 /// A second copy of the product and its simulator with a planted defect in one source file. The
-/// simulator module has the same for clusters without servers. `simulator/docs/planted-defects.md`
+/// simulator module has the same for clusters without servers. `docs/planted-defects.md`
 /// explains the files.
 final class DefectiveServers implements AutoCloseable {
   private static final String INSTEAD = "---- instead of\n";

@@ -30,7 +30,7 @@ class PlantedServerDefectsTest {
   @TempDir private Path folder;
 
   static List<Path> defects() throws IOException {
-    try (Stream<Path> files = Files.list(ROOT.resolve("simulator/src/test/resources/defects"))) {
+    try (Stream<Path> files = Files.list(ROOT.resolve("testing/simulator/src/test/resources/defects"))) {
       return files.filter(file -> read(file).contains("\nworld: servers ")).sorted().toList();
     }
   }

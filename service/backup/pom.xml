@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+    xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../..</relativePath>
+  </parent>
+  <artifactId>quorate-backup</artifactId>
+  <name>Quorate :: backup</name>
+  <description>The files of etcd's snapshots, read and written</description>
+  <dependencies>
+    <!-- Users and roles are stored as the messages of the API. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-kv</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>

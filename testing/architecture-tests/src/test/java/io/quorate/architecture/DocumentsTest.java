@@ -1,0 +1,174 @@
+package io.quorate.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Links, quotes and names in the documents are valid.
+class DocumentsTest {
+  private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
+  private static final Pattern QUOTE =
+      Pattern.compile("```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern ARTIFACT = Pattern.compile("io\\.quorate:([\\w-]+)(?::([\\w.-]+))?");
+
+  private static final Pattern NAMED_TEST = Pattern.compile("-Dit\\.test=(\\w+)");
+
+  static List<Path> documents() {
+    List<Path> documents = new ArrayList<>(Project.files(Project.ROOT.resolve("docs"), ".md"));
+    documents.addAll(Project.files(Project.ROOT.resolve("simulator/docs"), ".md"));
+    try (Stream<Path> root = Files.list(Project.ROOT)) {
+      root.filter(file -> file.toString().endsWith(".md")).sorted().forEach(documents::add);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return documents;
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void links_have_targets(Path document) {
+    assertThat(deadLinks(document, Project.text(document))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void java_and_xml_in_a_document_are_quoted_from_the_examples(Path document) {
+    assertThat(unquotedBlocks(Project.text(document))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void artifacts_in_a_document_exist_in_this_version(Path document) {
+    assertThat(unknownArtifacts(Project.text(document))).isEmpty();
+  }
+
+  @Test
+  void mechanisms_name_existing_code_and_tests() {
+    List<String> words = Project.quotedWords(rows(Project.text("docs/mechanisms.md")));
+    assertThat(CodeNames.ofProject().unknown(words)).isEmpty();
+  }
+
+  @Test
+  void the_map_names_existing_members() {
+    List<String> members =
+        Project.quotedWords(Project.text("ARCHITECTURE.md")).stream()
+            .filter(word -> word.matches("[A-Z]\\w*(\\.\\w+)+"))
+            .filter(word -> !word.endsWith(".md"))
+            .toList();
+    assertThat(members).isNotEmpty();
+    assertThat(CodeNames.ofProject().unknown(members)).isEmpty();
+  }
+
+  @Test
+  void commands_run_existing_tests() {
+    List<String> tests =
+        documents().stream()
+            .flatMap(document -> NAMED_TEST.matcher(Project.text(document)).results())
+            .map(found -> found.group(1))
+            .toList();
+    assertThat(tests).isNotEmpty();
+    assertThat(CodeNames.ofProject().unknown(tests)).isEmpty();
+  }
+
+  // ---- the rules find what they look for
+
+  @Test
+  void a_broken_link_is_detected() {
+    String text =
+        "[a](README.md) [b](docs/none.md) [c](https://etcd.io) [d](ARCHITECTURE.md#words)";
+    assertThat(deadLinks(Project.ROOT.resolve("x.md"), text)).containsExactly("docs/none.md");
+  }
+
+  @Test
+  void java_that_is_not_quoted_is_detected() {
+    String invented = "int answer() {\n  return 42;\n}\n";
+    assertThat(unquotedBlocks("words\n```java\n" + invented + "```\nwords"))
+        .containsExactly(invented);
+    assertThat(unquotedBlocks("```java\npublic void start() {\n  node.start();\n}\n```")).isEmpty();
+  }
+
+  @Test
+  void an_artifact_that_is_not_installed_is_found() {
+    assertThat(
+            unknownArtifacts(
+                "`io.quorate:quorate-client` io.quorate:quorate-app"
+                    + " \"io.quorate:quorate-bom:0.0\""))
+        .containsExactly("io.quorate:quorate-app", "io.quorate:quorate-bom:0.0");
+  }
+
+  @Test
+  void known_and_unknown_names_are_distinguished() {
+    assertThat(
+            CodeNames.ofProject()
+                .unknown(
+                    List.of(
+                        "protocol",
+                        "Raft",
+                        "Effect.Persist",
+                        "Effect.Persist.then",
+                        "Engine.step",
+                        "RaftPaperTest",
+                        "figure-7",
+                        "Raft.noSuchMethod",
+                        "NoSuchClass",
+                        "no-such-scenario")))
+        .containsExactly("Raft.noSuchMethod", "NoSuchClass", "no-such-scenario");
+  }
+
+  private static List<String> deadLinks(Path document, String text) {
+    return LINK.matcher(text)
+        .results()
+        .map(link -> link.group(1))
+        .filter(target -> !Files.exists(document.resolveSibling(target)))
+        .toList();
+  }
+
+  /// Artifacts that the BOM does not list, and those with another version than the BOM's.
+  private static List<String> unknownArtifacts(String text) {
+    String bom = Project.text("libraries/bom/pom.xml");
+    return ARTIFACT
+        .matcher(text)
+        .results()
+        .filter(found ->
+            !bom.contains("<artifactId>" + found.group(1) + "</artifactId>")
+                || (found.group(2) != null
+                    && !bom.contains("<version>" + found.group(2) + "</version>")))
+        .map(MatchResult::group)
+        .toList();
+  }
+
+  /// Blocks of Java and XML that are no part of an example, however far they are indented.
+  private static List<String> unquotedBlocks(String text) {
+    List<String> examples =
+        Stream.of("examples/src", "examples/projects")
+            .flatMap(folder -> Project.files(Project.ROOT.resolve(folder), "").stream())
+            .filter(file -> file.toString().matches(".*(\\.java|/pom\\.xml)"))
+            .map(file -> unindented(Project.text(file)))
+            .toList();
+    return QUOTE
+        .matcher(text)
+        .results()
+        .map((MatchResult block) -> block.group(1))
+        .filter(block -> examples.stream().noneMatch(each -> each.contains(unindented(block))))
+        .toList();
+  }
+
+  private static String unindented(String text) {
+    return text.replaceAll("(?m)^ +", "");
+  }
+
+  private static String rows(String markdown) {
+    return String.join("\n", markdown.lines().filter(line -> line.startsWith("|")).toList());
+  }
+}

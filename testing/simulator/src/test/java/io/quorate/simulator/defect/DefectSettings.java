@@ -1,0 +1,86 @@
+package io.quorate.simulator.defect;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The settings of the simulation in which a defect is looked for. All limits are small and all
+/// times short, so that much happens in little time.
+///
+/// | setting | meaning | default |
+/// | --- | --- | --- |
+/// | `default` | 1 to run what `quorate simulate` runs by default, without the other settings | 0 |
+/// | `nodes` | | 3 |
+/// | `groups` | on each node | 1 |
+/// | `every` | mean time between faults in milliseconds | 200 |
+/// | `rate` | requests per second of all clients | 100 |
+/// | `append`, `window` | bytes in one message, and in flight to one follower | 600, 2000 |
+/// | `election`, `heartbeat` | milliseconds | 150, 30 |
+/// | `e3pc` | 1 to simulate one transaction by that protocol instead of a cluster | 0 |
+/// | `lease` | with reads by lease, the clock drift that is allowed for, in per mille | 0 |
+/// | `multi-paxos` | 1 to use that engine | 0 |
+/// | `quiesces` | 1 to let idle groups quiesce | 0 |
+/// | `sessions` | 1 for clients that read at all consistency levels | 0 |
+/// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
+/// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster | 0 |
+/// | `servers` | 1 to 11 to simulate whole servers, with a test in `app` (docs/planted-defects.md) | 0 |
+///
+/// @param changed the settings that are not at their default
+record DefectSettings(Map<String, Integer> changed) {
+  private static final Map<String, Integer> DEFAULTS =
+      Map.ofEntries(
+          Map.entry("default", 0),
+          Map.entry("nodes", 3),
+          Map.entry("groups", 1),
+          Map.entry("every", 200),
+          Map.entry("rate", 100),
+          Map.entry("append", 600),
+          Map.entry("window", 2000),
+          Map.entry("election", 150),
+          Map.entry("heartbeat", 30),
+          Map.entry("e3pc", 0),
+          Map.entry("lease", 0),
+          Map.entry("multi-paxos", 0),
+          Map.entry("quiesces", 0),
+          Map.entry("sessions", 0),
+          Map.entry("tree", 0),
+          Map.entry("zab", 0),
+          Map.entry("servers", 0));
+
+  private static final String NONE = "usual";
+
+  DefectSettings {
+    changed = new TreeMap<>(changed);
+    for (String name : changed.keySet()) {
+      if (!DEFAULTS.containsKey(name)) {
+        throw new IllegalArgumentException("there is no setting " + name);
+      }
+    }
+  }
+
+  /// Reads what [#toString] returns.
+  static DefectSettings of(String text) {
+    Map<String, Integer> changed = new TreeMap<>();
+    for (String each : text.equals(NONE) ? List.<String>of() : List.of(text.split(", "))) {
+      String[] parts = each.split(" ", 2);
+      changed.put(parts[0], Integer.parseInt(parts[1]));
+    }
+    return new DefectSettings(changed);
+  }
+
+  int get(String name) {
+    return changed.getOrDefault(name, DEFAULTS.getOrDefault(name, 0));
+  }
+
+  boolean is(String name) {
+    return get(name) == 1;
+  }
+
+  @Override
+  public String toString() {
+    return changed.isEmpty()
+        ? NONE
+        : String.join(
+            ", ", changed.entrySet().stream().map(e -> e.getKey() + " " + e.getValue()).toList());
+  }
+}
