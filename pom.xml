@@ -18,27 +18,39 @@
   </licenses>
 
   <modules>
-    <module>libraries/bom</module>
+    <module>testing/test-support</module>
     <module>core/bytes</module>
-    <module>libraries/checker</module>
     <module>core/protocol</module>
     <module>core/wal</module>
     <module>core/net</module>
-    <module>core/kv</module>
-    <module>libraries/api</module>
-    <module>service/backup</module>
     <module>core/runtime</module>
+    <module>core/kv</module>
     <module>core/store</module>
     <module>core/transaction</module>
-    <module>testing/simulator</module>
-    <module>service/server</module>
+    <module>libraries/api</module>
     <module>libraries/client</module>
-    <module>testing/testkit</module>
     <module>libraries/jta</module>
+    <module>libraries/checker</module>
+    <module>libraries/bom</module>
+    <module>service/flags</module>
+    <module>service/grpc</module>
+    <module>service/backup</module>
+    <module>service/server</module>
+    <module>service/zookeeper</module>
+    <module>testing/testkit</module>
+    <module>testing/simulator</module>
+    <module>testing/server-simulator</module>
     <module>tools/console</module>
+    <module>tools/cli</module>
+    <module>tools/migrate</module>
+    <module>tools/check</module>
+    <module>tools/simulate</module>
+    <module>tools/verify</module>
+    <module>tools/bench</module>
     <module>app</module>
     <module>dist</module>
     <module>examples</module>
+    <module>testing/system-tests</module>
     <module>testing/architecture-tests</module>
   </modules>
 
@@ -53,6 +65,12 @@
     <quorate.javadoc>javadoc</quorate.javadoc>
     <!-- -Dquorate.rewrite=true lets tests over text fixtures and generated docs write what they expect. -->
     <quorate.rewrite>false</quorate.rewrite>
+    <!-- How much is tested: quick, ci or full (CONTRIBUTING.md). The profiles at the end choose the tags for it. -->
+    <quorate.effort>quick</quorate.effort>
+    <quorate.test.excluded>system | campaign</quorate.test.excluded>
+    <!-- Modules whose tests mostly wait, or share nothing, run two classes at a time. -->
+    <quorate.test.parallel>false</quorate.test.parallel>
+    <skipTests>false</skipTests>
     <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
       links, so a wrong one would break the build with some JDKs only. `.ci/run` sets this to "reference/private". -->
     <quorate.references>-reference</quorate.references>
@@ -61,7 +79,8 @@
     <maven.deploy.skip>${maven.install.skip}</maven.deploy.skip>
     <maven.source.skip>${maven.install.skip}</maven.source.skip>
     <maven.javadoc.skip>${maven.install.skip}</maven.javadoc.skip>
-    <!-- Most tests end before the optimising compiler pays. Long campaigns do better with -Dquorate.test.jvm= (nothing). -->
+    <flatten.skip>${maven.install.skip}</flatten.skip>
+    <!-- Most tests end before the optimising compiler pays. -->
     <quorate.test.jvm>-XX:TieredStopAtLevel=1</quorate.test.jvm>
     <!-- Modules whose tests compute for long use this instead. With less inlining, that compiler pays for them. -->
     <quorate.test.optimising>-XX:MaxInlineLevel=9 -XX:InlineSmallCode=600 -XX:FreqInlineSize=80</quorate.test.optimising>
@@ -325,6 +344,12 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <excludes>
+              <!-- The module that uses a jar of tests has its own. -->
+              <exclude>logback-test.xml</exclude>
+            </excludes>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
@@ -345,14 +370,25 @@
               <arg>-Xdoclint:-missing</arg>
               <arg>-Xdoclint:${quorate.references}</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- The compiler, too, ends soon: half the processor time of a build. -->
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <!-- Tests are compiled as they run: on the class path. -->
+                <useModulePath>false</useModulePath>
+                <compilerArgs combine.children="append">
+                  <!-- ZooKeeper's classes have annotations that its users do not get. A module that has only
+                    tests has no folder of classes, which Maven puts on the path. -->
+                  <arg>-Xlint:-classfile,-path</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -360,15 +396,22 @@
           <configuration>
             <!-- Tests are package-private classes beside what they test; the class path keeps them simple. -->
             <useModulePath>false</useModulePath>
-            <jvm>${quorate.test.java}</jvm>
             <argLine>${quorate.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${quorate.test.excluded}</excludedGroups>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <quorate.root>${maven.multiModuleProjectDirectory}</quorate.root>
+              <quorate.effort>${quorate.effort}</quorate.effort>
               <quorate.rewrite>${quorate.rewrite}</quorate.rewrite>
+              <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
             </systemPropertyVariables>
+            <jvm>${quorate.test.java}</jvm>
+            <excludes>
+              <exclude>**/*ProcessTest.java</exclude>
+            </excludes>
           </configuration>
         </plugin>
+        <!-- Tests that need the packaged jars. -->
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
@@ -376,10 +419,29 @@
             <useModulePath>false</useModulePath>
             <argLine>${quorate.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${quorate.test.excluded}</excludedGroups>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <quorate.root>${maven.multiModuleProjectDirectory}</quorate.root>
+              <quorate.effort>${quorate.effort}</quorate.effort>
+              <quorate.rewrite>${quorate.rewrite}</quorate.rewrite>
+              <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
             </systemPropertyVariables>
+            <includes>
+              <include>**/*ProcessTest.java</include>
+            </includes>
           </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+              <configuration>
+                <!-- Else -DskipTests would skip the other tests only. -->
+                <skipTests>${skipTests}</skipTests>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -486,15 +548,10 @@
         <quorate.javadoc>${java.home}/bin/javadoc</quorate.javadoc>
       </properties>
     </profile>
-    <!-- Static checks of the sources; the compiler's own checks cover the tests, too. Who skips the tests, as
-      the launcher does, is spared them: they take most of the time of compiling. -->
+    <!-- Error Prone and NullAway on the sources; the compiler's own checks cover the tests, too. They take four
+      times as long as compiling, so only `.ci/run` and `-Pchecks` ask for them. -->
     <profile>
       <id>checks</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -505,6 +562,9 @@
                   <id>default-compile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                       <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -XepExcludedPaths:.*/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AssertsEnabled=true</arg>
                       <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                       <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -552,7 +612,7 @@
           <plugin>
             <artifactId>maven-jar-plugin</artifactId>
             <configuration>
-              <excludes>
+              <excludes combine.children="append">
                 <exclude>module-info.class</exclude>
               </excludes>
             </configuration>
@@ -697,6 +757,77 @@
             </configuration>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>effort-ci</id>
+      <activation>
+        <property>
+          <name>quorate.effort</name>
+          <value>ci</value>
+        </property>
+      </activation>
+      <properties>
+        <quorate.test.excluded>campaign</quorate.test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>effort-full</id>
+      <activation>
+        <property>
+          <name>quorate.effort</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <quorate.test.excluded>none</quorate.test.excluded>
+        <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+      </properties>
+    </profile>
+    <!-- The campaign keeps the reports of all modules in one folder, to know what has passed. -->
+    <profile>
+      <id>campaign</id>
+      <activation>
+        <property>
+          <name>quorate.test.reports</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${quorate.test.reports}</reportsDirectory>
+              </configuration>
+            </plugin>
+            <plugin>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <reportsDirectory>${quorate.test.reports}</reportsDirectory>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
   </profiles>

@@ -10,24 +10,12 @@
   </parent>
   <artifactId>quorate-app</artifactId>
   <name>Quorate :: app</name>
-  <description>The command quorate, and the tests with real processes</description>
+  <description>The command quorate</description>
   <properties>
-    <!-- What is built; the launcher sets it. -->
-    <quorate.revision/>
-    <skipTests>false</skipTests>
     <maven.install.skip>true</maven.install.skip>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-backup</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-checker</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-server</artifactId>
@@ -35,29 +23,33 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-client</artifactId>
+      <artifactId>quorate-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-simulator</artifactId>
+      <artifactId>quorate-bench</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-console</artifactId>
+      <artifactId>quorate-check</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The demo and the benchmarks start servers of their own. -->
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-testkit</artifactId>
+      <artifactId>quorate-migrate</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The command line: options, help, suggestions. -->
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-simulate</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-verify</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -73,29 +65,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- The results of benchmarks and checks, and histories, to and from JSON. -->
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- Tests make certificates. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- A script that checks whether everybody can use a page. Nothing else of it is used. -->
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- etcd's Java client: what users of the API have. -->
     <dependency>
       <groupId>io.etcd</groupId>
@@ -109,21 +78,6 @@
     </dependency>
   </dependencies>
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <excludes>
-          <exclude>io/quorate/app/process/build.properties</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <includes>
-          <include>io/quorate/app/process/build.properties</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <!-- target/lib: every jar that the launcher's class path needs. Emptied first, because a running
         server has jars open: they must be replaced by new files, not overwritten. -->
@@ -187,79 +141,14 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- The system tests use some of the helpers. -->
           <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- Tests use the JDK's HTTP client, which the program does not require, and simulate the
-                keepers of leases without servers. -->
-              <compilerArgs combine.children="append">
-                <arg>--add-modules=java.net.http</arg>
-                <arg>--add-reads=io.quorate.app=java.net.http</arg>
-                <arg>--add-exports=io.quorate.server/io.quorate.server.lease=io.quorate.app</arg>
-                <!-- ZooKeeper's classes have annotations that its users do not get. -->
-                <arg>-Xlint:-classfile</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>**/*ProcessTest.java</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <!-- Tests with real processes start them as users do, from the jars and from the record of a
-        server at work: half the time of a start. Like other tests they end before the optimising
-        compiler pays. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>record</id>
-            <phase>pre-integration-test</phase>
+            <id>tests</id>
             <goals>
-              <goal>exec</goal>
+              <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <executable>${maven.multiModuleProjectDirectory}/quorate</executable>
-              <commandlineArgs>version</commandlineArgs>
-              <environmentVariables>
-                <QUORATE_BUILD>record</QUORATE_BUILD>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <!-- Else -DskipTests would skip the other tests only. -->
-              <skipTests>${skipTests}</skipTests>
-              <includes>
-                <include>**/*ProcessTest.java</include>
-              </includes>
-              <!-- The benchmarks first: nothing is left to run beside them at the end. -->
-              <runOrder>reversealphabetical</runOrder>
-              <environmentVariables>
-                <QUORATE_JAVA_OPTS>-XX:TieredStopAtLevel=1 -Xmx512m</QUORATE_JAVA_OPTS>
-              </environmentVariables>
-              <systemPropertyVariables>
-                <quorate.launcher>${maven.multiModuleProjectDirectory}/quorate</quorate.launcher>
-              </systemPropertyVariables>
-            </configuration>
           </execution>
         </executions>
       </plugin>

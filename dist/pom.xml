@@ -68,7 +68,7 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <!-- Creates the AOT cache, unless the process tests of `app` have done it. -->
+          <!-- Creates the AOT cache. -->
           <execution>
             <id>aot-cache</id>
             <phase>prepare-package</phase>
@@ -91,15 +91,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- This module has no classes but its tests, so the folder for them is missing. -->
-            <arg>-Xlint:-path</arg>
-          </compilerArgs>
-        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -128,31 +119,12 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>**/*ProcessTest.java</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/*ProcessTest.java</include>
-              </includes>
-              <systemPropertyVariables>
-                <quorate.archive>${project.build.directory}/quorate-${project.version}.tar.gz</quorate.archive>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <systemPropertyVariables>
+            <quorate.archive>${project.build.directory}/quorate-${project.version}.tar.gz</quorate.archive>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

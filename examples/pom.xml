@@ -61,33 +61,14 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>**/*ProcessTest.java</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/*ProcessTest.java</include>
-              </includes>
-              <systemPropertyVariables>
-                <quorate.version>${project.version}</quorate.version>
-                <quorate.maven>${maven.home}/bin/mvn</quorate.maven>
-                <quorate.repository>${settings.localRepository}</quorate.repository>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <systemPropertyVariables>
+            <quorate.version>${project.version}</quorate.version>
+            <quorate.maven>${maven.home}/bin/mvn</quorate.maven>
+            <quorate.repository>${settings.localRepository}</quorate.repository>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -30,10 +30,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <!-- Made, if empty, even where tests are skipped: the server's dependencies must resolve. -->
-              <skip>false</skip>
-            </configuration>
           </execution>
         </executions>
       </plugin>

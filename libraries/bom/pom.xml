@@ -42,6 +42,16 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
+        <artifactId>quorate-flags</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
         <artifactId>quorate-jta</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -77,6 +87,11 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
+        <artifactId>quorate-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
         <artifactId>quorate-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -88,6 +103,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-wal</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-zookeeper</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

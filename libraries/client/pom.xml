@@ -11,10 +11,11 @@
   </parent>
   <artifactId>quorate-client</artifactId>
   <name>Quorate :: client</name>
-  <description>A small client of etcd's API, the load generator, and the migration of clusters</description>
+  <description>A small client of etcd's API, and the load generator</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <quorate.test.java>${quorate.older.java}</quorate.test.java>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
     <dependency>

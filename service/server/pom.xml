@@ -11,7 +11,11 @@
   </parent>
   <artifactId>quorate-server</artifactId>
   <name>Quorate :: server</name>
-  <description>The client port: etcd's API over gRPC, health, flags. Needs Java 25</description>
+  <description>A server with etcd's API over gRPC and JSON. Needs Java 25</description>
+
+  <properties>
+    <quorate.test.parallel>true</quorate.test.parallel>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -55,13 +59,18 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-flags</artifactId>
+      <version>${project.version}</version>
     </dependency>
-    <!-- The rules for pings and metadata. The port itself uses Netty. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-grpc</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-core</artifactId>
+      <artifactId>grpc-stub</artifactId>
     </dependency>
     <!-- The mapping between protocol buffers and JSON, which etcd's gateway follows. -->
     <dependency>
@@ -92,11 +101,6 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
-    <!-- etcd's configuration file. -->
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
     <!-- Password hashes of etcd's users. -->
     <dependency>
       <groupId>at.favre.lib</groupId>
@@ -111,27 +115,6 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's clients, and a ZooKeeper to compare with. It needs two more libraries. -->
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Tests make certificates of clients. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -143,19 +126,14 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- Servers within a test serve the tests of other ports and of the migration as well. -->
           <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- Tests use the JDK's HTTP client, which the server does not require. -->
-              <compilerArgs combine.children="append">
-                <arg>--add-modules=java.net.http</arg>
-                <arg>--add-reads=io.quorate.server=java.net.http</arg>
-                <!-- ZooKeeper's classes have annotations that its users do not get. -->
-                <arg>-Xlint:-classfile</arg>
-              </compilerArgs>
-            </configuration>
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

@@ -15,6 +15,7 @@
   <properties>
     <!-- Simulated objects die young, if the young generation is large. -->
     <quorate.test.jvm>${quorate.test.optimising} -XX:NewRatio=1 -Xms512m</quorate.test.jvm>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
     <dependency>

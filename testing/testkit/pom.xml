@@ -43,6 +43,11 @@
       <artifactId>quorate-server</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- Named although the server brings them: Maven prefers the version that is nearest to the application,
       and jetcd brings versions that are too old for the server. -->
     <dependency>
@@ -90,23 +95,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- ZooKeeper's classes have annotations that its users do not get. -->
-                <arg>-Xlint:-classfile</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -19,15 +19,9 @@ module io.quorate.client {
 
   exports io.quorate.client;
 
-  // Internal packages, for the command, the migration of ZooKeeper, and transactions over
-  // databases.
-  exports io.quorate.client.command to
-      io.quorate.app;
+  // Internal packages, for transactions over databases.
   exports io.quorate.client.decision to
       io.quorate.jta;
-  exports io.quorate.client.migration to
-      io.quorate.app,
-      io.quorate.server;
   exports io.quorate.client.timer to
       io.quorate.jta;
 }

@@ -1,14 +1,19 @@
-/// The server process: etcd's API over a replicated keyspace.
+/// The server process: etcd's API over replicated keyspaces.
 @org.jspecify.annotations.NullMarked
 module io.quorate.server {
   requires static transitive org.jspecify;
+  requires transitive io.quorate.backup;
+  requires transitive io.quorate.client;
+  requires transitive io.quorate.flags;
   requires transitive io.quorate.kv;
+  requires transitive io.quorate.net;
   requires transitive io.quorate.runtime;
   requires transitive io.quorate.transaction;
+  requires transitive io.grpc;
+  requires io.quorate.api;
+  requires io.quorate.grpc;
   requires bcrypt;
   requires com.google.protobuf.util;
-  requires transitive io.grpc;
-  requires io.grpc.internal;
   requires io.grpc.protobuf;
   requires io.grpc.stub;
   requires io.netty.buffer;
@@ -18,34 +23,38 @@ module io.quorate.server {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;
-  requires io.quorate.api;
-  requires transitive io.quorate.client;
-  requires transitive io.quorate.backup;
-  requires transitive io.quorate.net;
   requires java.naming;
-  requires java.security.sasl;
   requires jdk.management;
   requires org.slf4j;
-  requires org.yaml.snakeyaml;
 
   exports io.quorate.server;
   exports io.quorate.server.backup to
-      io.quorate.app;
+      io.quorate.app,
+      io.quorate.serversimulator;
+  exports io.quorate.server.cluster to
+      io.quorate.zookeeper;
   exports io.quorate.server.discovery to
       io.quorate.app;
   exports io.quorate.server.etcd to
       io.quorate.app;
-  exports io.quorate.server.flags;
-  exports io.quorate.server.inprocess to
-      io.quorate.app;
+  exports io.quorate.server.extension to
+      io.quorate.serversimulator,
+      io.quorate.zookeeper;
+  exports io.quorate.server.http to
+      io.quorate.zookeeper;
   exports io.quorate.server.keyspace to
-      io.quorate.app;
+      io.quorate.cli,
+      io.quorate.zookeeper;
+  exports io.quorate.server.lease to
+      io.quorate.zookeeper;
+  exports io.quorate.server.metrics to
+      io.quorate.zookeeper;
   exports io.quorate.server.process to
-      io.quorate.app;
-  exports io.quorate.server.zookeeper to
-      io.quorate.app;
-  exports io.quorate.server.zookeeper.client to
-      io.quorate.app;
-  exports io.quorate.server.zookeeper.migration to
-      io.quorate.app;
+      io.quorate.app,
+      io.quorate.serversimulator,
+      io.quorate.zookeeper;
+  exports io.quorate.server.rpc to
+      io.quorate.zookeeper;
+
+  uses io.quorate.server.extension.ProtocolPort.ZooKeeperProvider;
 }

@@ -9,6 +9,8 @@ module io.quorate.testkit {
   requires io.quorate.checker;
   requires io.quorate.net;
   requires io.quorate.server;
+  // Only to be found by the server.
+  requires io.quorate.zookeeper;
   requires static org.junit.jupiter.api;
 
   exports io.quorate.testkit;

@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.cli.Subcommand;
 import io.quorate.client.KeyspaceEngine;
 import io.quorate.client.ReadLevel;
 import io.quorate.server.flags.EtcdFlag;

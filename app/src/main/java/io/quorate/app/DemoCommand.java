@@ -1,7 +1,9 @@
 package io.quorate.app;
 
-import io.quorate.app.process.Quorate;
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.OutputFailedException;
+import io.quorate.cli.Subcommand;
+import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Found;

@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.cli.CommandGroup;
 import picocli.CommandLine.Command;
 
 /// `quorate gateway`.

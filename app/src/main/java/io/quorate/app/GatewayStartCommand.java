@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.cli.Subcommand;
 import io.quorate.client.ClientTls;
 import io.quorate.net.HostPort;
 import io.quorate.net.tls.TlsFileException;

@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.cli.Subcommand;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

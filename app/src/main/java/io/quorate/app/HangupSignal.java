@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.cli.CLibrary;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import java.lang.foreign.FunctionDescriptor;

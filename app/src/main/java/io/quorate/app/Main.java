@@ -1,9 +1,10 @@
 package io.quorate.app;
 
-import io.quorate.app.check.CheckCommand;
-import io.quorate.app.simulate.SimulateCommand;
+import io.quorate.check.CheckCommand;
+import io.quorate.cli.StandardOutput;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
+import io.quorate.simulate.SimulateCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.cli.Subcommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

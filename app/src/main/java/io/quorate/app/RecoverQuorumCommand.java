@@ -2,6 +2,8 @@ package io.quorate.app;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.BinaryText;
+import io.quorate.cli.Table;
 import io.quorate.server.QuorumRecovery;
 import io.quorate.server.QuorumRecovery.OtherMember;
 import io.quorate.testkit.CheckFailedException;

@@ -1,5 +1,7 @@
 package io.quorate.app;
 
+import io.quorate.cli.OutputFailedException;
+import io.quorate.cli.StandardOutput;
 import io.quorate.server.ServerCommandLine;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.process.OutOfMemoryHandler;

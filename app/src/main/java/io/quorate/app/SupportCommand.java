@@ -2,6 +2,9 @@ package io.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.MetricsPage;
+import io.quorate.cli.StandardOutput;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
 import java.io.ByteArrayOutputStream;

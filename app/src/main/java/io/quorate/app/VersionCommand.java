@@ -1,6 +1,7 @@
 package io.quorate.app;
 
-import io.quorate.app.process.Quorate;
+import io.quorate.cli.Subcommand;
+import io.quorate.cli.process.Quorate;
 import io.quorate.server.ServerCommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

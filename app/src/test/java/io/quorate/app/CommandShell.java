@@ -3,6 +3,7 @@ package io.quorate.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.StandardOutput;
 import io.quorate.server.flags.FlagParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.quorate.server.EtcdServer;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.FlagParser;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import picocli.CommandLine.ParameterException;
 
 /// The commands in the documents exist, and those of the first pages work as printed.
 class DocumentedCommandsTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root", ".."));
+  private static final Path ROOT = Checkout.ROOT;
 
   /// Beginnings of lines that are not run, with the reason.
   private static final Map<String, String> NOT_RUN =

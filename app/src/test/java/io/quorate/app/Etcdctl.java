@@ -1,13 +1,12 @@
 package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.testkit.ServerProcess;
+import io.quorate.testsupport.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +17,8 @@ final class Etcdctl {
 
   private Etcdctl() {}
 
-  static void assumeInstalled() {
-    assumeTrue(
-        Files.isExecutable(COMMAND),
-        "skipped: etcdctl is not installed (Debian package etcd-client)");
+  static void requireInstalled() {
+    Programs.require(COMMAND, "etcd-client");
   }
 
   /// Runs a command that must succeed, and returns its output.

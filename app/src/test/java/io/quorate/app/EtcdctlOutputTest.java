@@ -3,8 +3,10 @@ package io.quorate.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.StandardOutput;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Commands for keys print what etcdctl prints. Each has a server of its own, so that both see the
 /// same revisions.
+@SystemTest
 @ResourceLock("System.in")
 class EtcdctlOutputTest {
   private static final List<Integer> PORTS = LocalCluster.freePorts(2);
@@ -33,7 +36,7 @@ class EtcdctlOutputTest {
 
   @BeforeAll
   static void start() {
-    Etcdctl.assumeInstalled();
+    Etcdctl.requireInstalled();
     servers =
         PORTS.stream().map(port -> LoneServer.start(data.resolve(port.toString()), port)).toList();
     servers.forEach(server -> server.ready().join());

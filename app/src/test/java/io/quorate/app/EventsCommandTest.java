@@ -2,9 +2,10 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.app.process.Quorate;
+import io.quorate.cli.process.Quorate;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -49,6 +50,7 @@ class EventsCommandTest {
     }
   }
 
+  @SystemTest
   @Test
   void the_command_ends_when_its_output_is_closed() throws Exception {
     int port = LocalCluster.freePorts(1).getFirst();

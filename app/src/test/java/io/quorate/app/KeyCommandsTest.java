@@ -2,9 +2,11 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.app.process.Quorate;
+import io.quorate.cli.StandardOutput;
+import io.quorate.cli.process.Quorate;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -271,6 +273,7 @@ class KeyCommandsTest {
   }
 
   /// The kernel and the shell decide here, so these are processes.
+  @SystemTest
   @Test
   void lost_output_is_an_error_and_unwanted_output_is_not() throws Exception {
     run("put", "k", "v");

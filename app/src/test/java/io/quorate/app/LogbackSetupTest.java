@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import static io.quorate.app.LineWriterTest.HOSTILE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -30,6 +29,10 @@ import tools.jackson.databind.json.JsonMapper;
 /// one may run meanwhile.
 @Isolated
 class LogbackSetupTest {
+  /// One of each kind of character that is escaped, in a text that looks like a line of its own.
+  private static final String HOSTILE =
+      "a\nb\r\tc\u0000\u001b[2J\u007f\u009b1m\u061c\u202e\u2028\u2029\ud800z";
+
   @TempDir private Path folder;
 
   @AfterEach

@@ -2,8 +2,10 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.StandardOutput;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -136,6 +138,7 @@ class OperateCommandsTest {
     succeeds("user delete root");
   }
 
+  @SystemTest
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -148,7 +151,7 @@ class OperateCommandsTest {
         "alarm list",
       })
   void the_output_is_that_of_etcdctl(String command) throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.requireInstalled();
     String expected = Etcdctl.run(AT, command.split(" ", -1));
     assertThat(succeeds(command).strip()).isEqualTo(expected);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Data folders that earlier releases have written. [UpgradeProcessTest] makes the files.
+/// Data folders that earlier releases have written. `UpgradeProcessTest` makes the files.
 class StoredDataTest {
   @TempDir private Path folder;
 

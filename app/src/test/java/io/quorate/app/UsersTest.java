@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands of docs/users.md, with etcdctl.
+@SystemTest
 class UsersTest {
   private static final String DENIED = "etcdserver: permission denied";
 
   @Test
   void etcdctl_administers_users_and_logs_in(@TempDir Path folder) throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.requireInstalled();
     int port = LocalCluster.freePorts(1).getFirst();
     String at = "127.0.0.1:" + port;
     String root = "--user=root:r";

@@ -1,9 +1,10 @@
 package io.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Installs the archive and uses it as `docs/operations.md` describes.
+@SystemTest
 @EnabledOnOs(OS.LINUX)
 class ArchiveProcessTest {
   private static final String SERVICE_USER = "nobody";
@@ -122,7 +124,7 @@ class ArchiveProcessTest {
 
   @Test
   void systemd_accepts_the_unit() throws Exception {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")));
+    Programs.require(Path.of("/usr/bin/systemd-analyze"), "systemd");
     String unit = Files.readString(installation.resolve("systemd/quorate.service"));
     Path adapted = folder.resolve("quorate.service");
     Files.writeString(adapted, unit.replace("/opt/quorate", installation.toString()));

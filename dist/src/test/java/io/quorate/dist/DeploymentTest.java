@@ -8,6 +8,7 @@ import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ServerUrl;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks that the Dockerfile, the compose file and the Kubernetes manifests fit the server and
 /// each other. `.ci/container` runs them.
 class DeploymentTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root", ".."));
+  private static final Path ROOT = Checkout.ROOT;
 
   private final String image = read("Dockerfile");
   private final String pods = read("deploy/kubernetes/servers.yaml");

@@ -7,6 +7,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.client.Transactions;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,8 +28,7 @@ import tools.jackson.databind.ObjectMapper;
 /// The metrics page has all that the dashboards and alert rules read, those for etcd and those in
 /// the archive.
 class MonitoringTest {
-  private static final Path FILES =
-      Path.of(System.getProperty("quorate.root", ".."), "dist/src/main/monitoring");
+  private static final Path FILES = Checkout.ROOT.resolve("dist/src/main/monitoring");
 
   @RegisterExtension static final QuorateServer SERVER = QuorateServer.start(2);
 

@@ -3,6 +3,7 @@ package io.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A process that is paused for longer than its lease.
+@SystemTest
 @Timeout(60)
 class InvoicesProcessTest {
   @RegisterExtension static final QuorateServer SERVER = QuorateServer.start();

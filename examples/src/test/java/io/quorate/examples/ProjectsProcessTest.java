@@ -2,12 +2,15 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -15,8 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The projects in the folder `projects` build, pass their tests and run with what this build
 /// installs: the same jars and POMs, in a local repository that only this test uses.
+@SystemTest
 class ProjectsProcessTest {
-  private static final Path ROOT = Path.of(System.getProperty("quorate.root", ".."));
+  private static final Path ROOT = Checkout.ROOT;
   private static final Path PROJECTS = ROOT.resolve("examples/projects");
 
   @TempDir private Path folder;
@@ -48,11 +52,9 @@ class ProjectsProcessTest {
   void a_module_builds_in_a_folder_with_a_space_and_a_letter_that_is_not_ascii() throws Exception {
     Path checkout = Files.createDirectory(folder.resolve("caf\u00e9 au lait"));
     Files.copy(ROOT.resolve("pom.xml"), checkout.resolve("pom.xml"));
-    for (Path module : list(ROOT)) {
-      if (Files.exists(module.resolve("pom.xml"))) {
-        Path copy = Files.createDirectory(checkout.resolve(module.getFileName()));
-        Files.copy(module.resolve("pom.xml"), copy.resolve("pom.xml"));
-      }
+    for (Path module : modules()) {
+      Path copy = Files.createDirectories(checkout.resolve(ROOT.relativize(module)));
+      Files.copy(module.resolve("pom.xml"), copy.resolve("pom.xml"));
     }
     Path sources = Path.of("core/bytes/src/main/java");
     Files.createDirectories(checkout.resolve(sources).getParent());
@@ -66,7 +68,7 @@ class ProjectsProcessTest {
         "--no-transfer-progress",
         "--quiet",
         "-Dmaven.repo.local=" + System.getProperty("quorate.repository"),
-        "--projects=bytes",
+        "--projects=core/bytes",
         "-Pmodule-descriptor", // which Maven uses with an older JDK
         "-Dmaven.test.skip=true",
         "package");
@@ -102,7 +104,7 @@ class ProjectsProcessTest {
   }
 
   private static void install(Path repository, String version) throws IOException {
-    for (Path module : list(ROOT)) {
+    for (Path module : modules()) {
       Path pom = module.resolve("target/flattened-pom.xml");
       if (Files.exists(pom)) {
         String artifact = "quorate-" + module.getFileName();
@@ -115,6 +117,14 @@ class ProjectsProcessTest {
         }
       }
     }
+  }
+
+  private static List<Path> modules() throws IOException {
+    return Pattern.compile("<module>(.*)</module>")
+        .matcher(Files.readString(ROOT.resolve("pom.xml")))
+        .results()
+        .map(found -> ROOT.resolve(found.group(1)))
+        .toList();
   }
 
   private static List<Path> list(Path folder) throws IOException {

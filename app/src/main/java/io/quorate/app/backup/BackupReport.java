@@ -1,7 +1,7 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.Table;
 import io.quorate.backup.EtcdBackup;
+import io.quorate.cli.Table;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.Subcommand;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.EtcdDirectory;
 import io.quorate.backup.EtcdLog;
+import io.quorate.cli.Subcommand;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;

@@ -1,6 +1,6 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.StatusLine;
+import io.quorate.cli.StatusLine;
 import io.quorate.server.backup.Restore;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.ClusterCommand;
 import io.quorate.backup.EtcdBackup;
+import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
 import java.io.IOException;
 import java.io.OutputStream;

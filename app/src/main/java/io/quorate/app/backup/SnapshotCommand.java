@@ -1,6 +1,6 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.CommandGroup;
+import io.quorate.cli.CommandGroup;
 import picocli.CommandLine.Command;
 
 /// `quorate snapshot`.

@@ -1,7 +1,7 @@
 package io.quorate.app.backup;
 
-import io.quorate.app.Subcommand;
 import io.quorate.backup.EtcdBackup;
+import io.quorate.cli.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

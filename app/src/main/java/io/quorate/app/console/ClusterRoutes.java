@@ -1,10 +1,10 @@
 package io.quorate.app.console;
 
-import io.quorate.app.keys.KeyRoutes;
-import io.quorate.app.keys.LeaseRoutes;
-import io.quorate.app.keyspace.KeyspaceRoutes;
-import io.quorate.app.status.ClusterMonitor;
-import io.quorate.app.txn.TransactionRoutes;
+import io.quorate.cli.keys.KeyRoutes;
+import io.quorate.cli.keys.LeaseRoutes;
+import io.quorate.cli.keyspace.KeyspaceRoutes;
+import io.quorate.cli.status.ClusterMonitor;
+import io.quorate.cli.txn.TransactionRoutes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Transactions;

@@ -1,8 +1,8 @@
 package io.quorate.app.console;
 
-import io.quorate.app.JsonRoutes;
-import io.quorate.app.check.UploadedHistory;
-import io.quorate.app.process.Quorate;
+import io.quorate.check.UploadedHistory;
+import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.console.Answer;
 import io.quorate.console.ConsoleServer;

@@ -1,7 +1,7 @@
 package io.quorate.app.console;
 
-import io.quorate.app.ConnectionFlags;
-import io.quorate.app.Subcommand;
+import io.quorate.cli.ConnectionFlags;
+import io.quorate.cli.Subcommand;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.OptionalInt;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.random.RandomRequests;
+import io.quorate.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// agree; and so must all reads, of now and of then, before and after the store was written down
 /// and read again.
 class RandomCommandsTest {
-  private static final int COMMANDS = Integer.getInteger("quorate.kv.commands", 4000);
+  private static final int COMMANDS = Effort.amount(4000, 100_000);
   private static final int VIEWS_MAX = 20;
 
   private final ModelStore model = new ModelStore();

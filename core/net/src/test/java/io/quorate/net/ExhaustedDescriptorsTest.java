@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.quorate.net.tls.Tls;
+import io.quorate.testsupport.SystemTest;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// A process that has as many files and sockets open as it may. It is one of its own, since the
 /// limit holds for a whole process.
+@SystemTest
 @EnabledOnOs(OS.LINUX)
 class ExhaustedDescriptorsTest {
   @Test

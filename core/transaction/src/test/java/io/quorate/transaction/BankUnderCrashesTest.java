@@ -17,6 +17,7 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
 import io.quorate.runtime.Outcome;
+import io.quorate.testsupport.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// serializable, which is linearizable with all accounts as one object, and no lock may be left at
 /// the end.
 class BankUnderCrashesTest {
-  private static final int SEEDS = Integer.getInteger("quorate.transaction.seeds", 2);
+  private static final int SEEDS = Effort.seeds(1, 50);
   private static final int TELLERS = 6;
   private static final int EACH = 100;
   private static final int ACCOUNTS_EACH = 2;
@@ -90,7 +91,7 @@ class BankUnderCrashesTest {
   }
 
   static List<Long> seeds() {
-    long first = Long.getLong("quorate.transaction.seed", 1);
+    long first = Effort.firstSeed(1);
     List<Long> seeds = new ArrayList<>();
     for (long seed = first; seed < first + SEEDS; seed++) {
       seeds.add(seed);

@@ -3,6 +3,7 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testsupport.SystemTest;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -114,6 +115,7 @@ class FileDiskTest {
     assertThat(deep).isDirectory();
   }
 
+  @SystemTest
   @Test
   void a_directory_cannot_be_opened_twice() throws IOException {
     try (FileDisk disk = FileDisk.open(parent)) {
@@ -133,6 +135,7 @@ class FileDiskTest {
   }
 
   /// The lock file looks like a leftover, so an operator may delete it.
+  @SystemTest
   @Test
   void a_deleted_lock_file_does_not_unlock_the_log() throws IOException {
     Wal made = Wal.create(FileDisk.open(parent), TestLog.IDENTITY, TestLog.OPTIONS);
@@ -177,6 +180,7 @@ class FileDiskTest {
   }
 
   /// As clients may cause it. If their server stopped they would go to the next one.
+  @SystemTest
   @Test
   @EnabledOnOs(OS.LINUX)
   void a_log_waits_while_the_process_has_too_many_open_files() throws Exception {

@@ -3,6 +3,7 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.testsupport.Effort;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.FaultPlan.Fault;
@@ -17,16 +18,13 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Random operations and accidents, against a plain list of what was appended ([TestLog]).
-///
-/// `-Dquorate.wal.seeds=100000` makes a long campaign of it, `-Dquorate.wal.seed=17` begins with
-/// that seed.
 class RandomOperationsTest {
   private static final int OPERATIONS = 60;
 
   @Test
   void no_fault_loses_or_adds_a_record() {
-    int first = Integer.getInteger("quorate.wal.seed", 1);
-    int count = Integer.getInteger("quorate.wal.seeds", 200);
+    int first = Math.toIntExact(Effort.firstSeed(1));
+    int count = Effort.seeds(200, 20_000);
     for (int seed = first; seed < first + count; seed++) {
       World world = new World(new SplittableRandom(seed));
       try {
@@ -35,7 +33,7 @@ class RandomOperationsTest {
         }
         world.end();
       } catch (RuntimeException | Error e) {
-        throw new AssertionError("-Dquorate.wal.seeds=1 -Dquorate.wal.seed=" + seed, e);
+        throw new AssertionError("-Dquorate.seed=" + seed, e);
       }
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
+import io.quorate.testsupport.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A file system whose leading master and one chunk server are killed while clients write.
+@SystemTest
 class NamespaceProcessTest {
   @TempDir private Path folder;
 

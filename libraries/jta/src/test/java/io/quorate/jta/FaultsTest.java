@@ -10,6 +10,7 @@ import io.quorate.jta.database.PostgresServer;
 import io.quorate.jta.database.TcpProxy;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SystemTest;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.RollbackException;
 import java.sql.Connection;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Transactions over PostgreSQL and MariaDB whose connections fail.
+@SystemTest
 class FaultsTest {
   @RegisterExtension static final QuorateServer CLUSTER = QuorateServer.start();
 

@@ -9,6 +9,7 @@ import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.jta.database.TcpProxy;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -22,6 +23,7 @@ import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
 
 /// What databases must allow.
+@SystemTest
 class SettingsOfDatabasesTest {
   @RegisterExtension static final QuorateServer CLUSTER = QuorateServer.start();
 

@@ -13,6 +13,7 @@ import io.quorate.client.ReadLevel;
 import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SystemTest;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionManager;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Transactions over PostgreSQL and MariaDB, without faults.
+@SystemTest
 class TransactionsTest {
   @RegisterExtension static final QuorateServer CLUSTER = QuorateServer.start();
 

@@ -2,11 +2,11 @@ package io.quorate.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.backup.EtcdBackupTest.Original;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// etcd accepts a backup that an [EtcdBackupWriter] has written.
+@SystemTest
 class EtcdRestoreTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
@@ -29,9 +30,8 @@ class EtcdRestoreTest {
 
   @BeforeEach
   void write() throws IOException {
-    assumeTrue(
-        Files.isExecutable(ETCD) && Files.isExecutable(ETCDCTL),
-        "skipped: etcd is not installed (Debian packages etcd-server and etcd-client)");
+    Programs.require(ETCD, "etcd-server");
+    Programs.require(ETCDCTL, "etcd-client");
     backup = folder.resolve("backup");
     try (EtcdBackup original = EtcdBackup.open(ORIGINAL.unpackTo(folder.resolve("original")));
         EtcdBackupWriter writer =

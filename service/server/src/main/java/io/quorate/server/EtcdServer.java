@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
 import io.quorate.runtime.LiveNode;
@@ -14,8 +15,10 @@ import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.cluster.MemberInquiry;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.cluster.RestoredPeers;
+import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ClusterIds;
 import io.quorate.server.flags.EtcdVersion;
+import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -27,7 +30,6 @@ import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.PeerMetrics;
@@ -40,7 +42,6 @@ import io.quorate.server.port.ServerTls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.WorkerThreads;
-import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.LegacyCoordinatorLog;
 import io.quorate.transaction.NodeScheduler;
@@ -54,6 +55,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -185,10 +187,16 @@ public final class EtcdServer implements AutoCloseable {
     CallCounts calls =
         new CallCounts(
             services.methods().stream().<MethodDescriptor<?, ?>>map(ApiMethod::method).toList());
-    List<MetricSource> sources = new ArrayList<>(List.of(calls, memory, ports.limit()));
+    MetricSource held =
+        text ->
+            text.gauge(
+                "quorate_client_held_bytes",
+                memory.held(),
+                "Estimated memory that client connections use.");
+    List<MetricSource> sources = new ArrayList<>(List.of(calls, held, ports.limit()));
     List<Page> monitoring = new ArrayList<>();
     if (options.zooKeeper().isPresent()) {
-      ZooKeeperPort port = openForZooKeeper(options.zooKeeper().get(), memory, bounds);
+      ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), memory, bounds);
       sources.add(port);
       monitoring.addAll(port.pages());
     }
@@ -205,19 +213,25 @@ public final class EtcdServer implements AutoCloseable {
     ports.openForMonitoring(monitoring);
   }
 
-  private ZooKeeperPort openForZooKeeper(
+  private ProtocolPort openForZooKeeper(
       ZooKeeperOptions given, ClientMemory memory, ServerLimits bounds) throws IOException {
-    ZooKeeperPort port = core.zooKeeperPort(given, bounds, workers.reads(), memory);
+    ProtocolPort port =
+        ServiceLoader.load(ProtocolPort.ZooKeeperProvider.class, EtcdServer.class.getClassLoader())
+            .findFirst()
+            .orElseThrow(() ->
+                new FlagException(
+                    "--zookeeper-listen needs the library io.quorate:quorate-zookeeper; add it to the dependencies"))
+            .create(given, core.portHost(bounds, workers.reads(), memory));
     for (HostPort address : given.listen()) {
       ports.openForOthers(address, port::accept);
     }
-    repeat(ZooKeeperPort.TICK, port::tick);
+    repeat(ProtocolPort.TICK, port::tick);
     return port;
   }
 
   /// Starts a server. [#ready()] completes when it serves clients.
   ///
-  /// @throws io.quorate.server.flags.FlagException if the options do not match the existing data
+  /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk or an address cannot be used; the message contains the
   ///   reason
   public static EtcdServer start(ServerOptions options) {

@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.quorate.net.ConnectionLog;
 import io.quorate.net.HostPort;
 import io.quorate.net.SocketError;
-import io.quorate.server.process.Reason;
+import io.quorate.server.flags.Reason;
 import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.kv.KvStore;
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;
@@ -24,9 +25,9 @@ import io.quorate.server.cluster.MemberRegistration;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.etcd.EtcdServices;
+import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
@@ -38,7 +39,6 @@ import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.ReplicaMetrics;
 import io.quorate.server.keyspace.SessionIds;
 import io.quorate.server.keyspace.StoreMemory;
-import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -55,7 +55,6 @@ import io.quorate.server.quorate.TransactionService;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
-import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.Coordinator;
 import io.quorate.transaction.Inspection;
@@ -318,13 +317,15 @@ public final class ServerCore {
         logins);
   }
 
+  /// What a port for another protocol needs of this server.
+  ///
   /// @param readers executes reads that may take long
   /// @param clientMemory accounts for the memory of the connections
-  @SuppressWarnings("exports") // for other packages of this module
-  public ZooKeeperPort zooKeeperPort(
-      ZooKeeperOptions given, ServerLimits bounds, Executor readers, ClientMemory clientMemory) {
-    return new ZooKeeperPort(
-        given, bounds, keyspaces, options.engine(), scheduler, readers, clientMemory);
+  @SuppressWarnings("exports") // for our own modules
+  public ProtocolPort.Host portHost(
+      ServerLimits bounds, Executor readers, ClientMemory clientMemory) {
+    return new ProtocolPort.Host(
+        bounds, keyspaces, options.engine(), scheduler, readers, clientMemory);
   }
 
   /// The interceptors that process each call before the services. The last one does so first.

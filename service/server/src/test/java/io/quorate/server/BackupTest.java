@@ -26,14 +26,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,39 +133,6 @@ class BackupTest {
         assertThat(written.getHeader().getRevision()).isEqualTo(KEYS + 1 + 1000 + start);
       }
     }
-  }
-
-  @Test
-  void nodes_of_zookeepers_clients_return_with_a_backup_of_their_keyspace() throws Exception {
-    int port = FreePorts.find(1).getFirst();
-    String flag = "--zookeeper-listen=127.0.0.1:" + port;
-    try (TestServer server = TestServer.alone(data, TestServer.TIGHT, flag);
-        CuratorFramework client = nodes(port)) {
-      client.create().forPath("/kept", new byte[] {7});
-      save(server, "zookeeper");
-    }
-    Path restored = folder.resolve("restored");
-    assertThatThrownBy(() -> restore(restored, 1000))
-        .hasMessageContaining("restore it with --keyspace zookeeper=");
-    try (EtcdBackup backup = EtcdBackup.open(file)) {
-      Map<String, EtcdBackup> nodes = Map.of("zookeeper", backup);
-      var _ =
-          new Restore(Optional.empty(), Optional.empty(), nodes, options(restored), 1000, _ -> {})
-              .run();
-    }
-    try (TestServer server = TestServer.alone(restored, TestServer.TIGHT, flag);
-        CuratorFramework client = nodes(port)) {
-      assertThat(client.getData().forPath("/kept")).containsExactly(7);
-      client.setData().forPath("/kept", new byte[] {8});
-      server.put("a key of etcd's clients", 1);
-    }
-  }
-
-  private static CuratorFramework nodes(int port) {
-    CuratorFramework client =
-        CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryNTimes(100, 100));
-    client.start();
-    return client;
   }
 
   /// Releases may number the groups of keyspaces differently. Members with different numbers would

@@ -2,15 +2,15 @@ package io.quorate.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.server.process.ServerLimits;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and the status codes for "too many requests" (429 instead of 503) and failed preconditions (400
 /// instead of 412). The error texts for invalid JSON also differ. The guide lists differences from
 /// the later version.
+@SystemTest
 class JsonDifferentialTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
 
@@ -38,7 +39,7 @@ class JsonDifferentialTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
-    assumeTrue(Files.isExecutable(ETCD), ETCD + " is not installed");
+    Programs.require(ETCD, "etcd-server");
     List<Integer> ports = FreePorts.find(2);
     etcdPort = ports.get(0);
     String peers = "http://127.0.0.1:" + ports.get(1);

@@ -11,6 +11,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.WorkerThreads;
@@ -36,9 +37,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// A server in this JVM on free loopback ports, with a gRPC client.
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
   /// Limits that tests reach quickly and with little data.
-  static final ServerLimits TIGHT = tight(Duration.ofSeconds(15));
+  public static final ServerLimits TIGHT = tight(Duration.ofSeconds(15));
 
   /// As [#TIGHT], but slow clients are soon disconnected. On a busy machine that can be any client.
   static final ServerLimits IMPATIENT = tight(Duration.ofMillis(1500));
@@ -86,7 +87,7 @@ final class TestServer implements AutoCloseable {
   }
 
   /// Starts a cluster with a single member, which becomes the leader.
-  static TestServer alone(Path folder, ServerLimits bounds, String... moreFlags) {
+  public static TestServer alone(Path folder, ServerLimits bounds, String... moreFlags) {
     TestServer server = new TestServer(folder, bounds, List.of(moreFlags));
     server.await("a leader and its registration", server.server.ready()::isDone);
     return server;
@@ -117,7 +118,8 @@ final class TestServer implements AutoCloseable {
   ///
   /// @param index of the member: 0 for `a`, 1 for `b`, and so on
   /// @param peerPorts of all members
-  static TestServer member(int index, List<Integer> peerPorts, Path folder, String... moreFlags) {
+  public static TestServer member(
+      int index, List<Integer> peerPorts, Path folder, String... moreFlags) {
     String self = url(peerPorts.get(index));
     List<String> flags = new ArrayList<>();
     flags.add("--name=" + name(index));
@@ -140,11 +142,11 @@ final class TestServer implements AutoCloseable {
     return port;
   }
 
-  EtcdServer server() {
+  public EtcdServer server() {
     return server;
   }
 
-  ManagedChannel channel() {
+  public ManagedChannel channel() {
     return channel;
   }
 
@@ -164,7 +166,7 @@ final class TestServer implements AutoCloseable {
     return ByteString.copyFromUtf8(text);
   }
 
-  void put(String key, int valueBytes) {
+  public void put(String key, int valueBytes) {
     ByteString value = ByteString.copyFrom(new byte[valueBytes]);
     var _ = kv().put(PutRequest.newBuilder().setKey(bytes(key)).setValue(value).build());
   }
@@ -176,11 +178,11 @@ final class TestServer implements AutoCloseable {
         && get("/health").statusCode() == 200;
   }
 
-  HttpResponse<String> get(String path) {
+  public HttpResponse<String> get(String path) {
     return send(request(port, path).GET());
   }
 
-  HttpResponse<String> getFromMonitoring(String path) {
+  public HttpResponse<String> getFromMonitoring(String path) {
     return send(request(monitoringPort, path).GET());
   }
 
@@ -193,7 +195,7 @@ final class TestServer implements AutoCloseable {
   }
 
   /// The value of a metric without labels.
-  double metric(String name) {
+  public double metric(String name) {
     return get("/metrics")
         .body()
         .lines()
@@ -230,7 +232,7 @@ final class TestServer implements AutoCloseable {
   }
 
   /// Polls until a condition is true.
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
@@ -249,5 +251,9 @@ final class TestServer implements AutoCloseable {
 
   private static String url(int port) {
     return "http://127.0.0.1:" + port;
+  }
+
+  public HostedKeyspaces keyspaces() {
+    return server().core().keyspaces();
   }
 }

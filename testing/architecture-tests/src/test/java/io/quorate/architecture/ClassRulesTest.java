@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,14 +33,18 @@ class ClassRulesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("modulesWithoutProtocolBuffers")
-  void protocol_buffers_and_grpc_stay_at_the_edge(String module) {
+  @MethodSource("coreModules")
+  void the_core_knows_neither_protocol_buffers_nor_grpc(String module) {
     assertThat(NO_PROTOCOL_BUFFERS.violations(Project.classFiles(module))).isEmpty();
   }
 
-  static List<String> modulesWithoutProtocolBuffers() {
-    Set<String> edge = Set.of("api", "server", "client", "backup");
-    return Project.shippedModules().stream().filter(module -> !edge.contains(module)).toList();
+  /// The simulator and the checker, too, must not depend on how clients encode their requests.
+  static List<String> coreModules() {
+    return Project.shippedModules().stream()
+        .filter(module ->
+            Project.folder(module).getParent().endsWith("core")
+                || Set.of("simulator", "checker").contains(module))
+        .toList();
   }
 
   @ParameterizedTest
@@ -52,7 +58,12 @@ class ClassRulesTest {
   @Test
   void only_entry_points_use_standard_output() {
     Rule rule = new Rule(Set.of("java.lang.System#out", "java.lang.System#err")::contains);
-    assertThat(rule.violations(Project.classFiles("app")))
+    List<Path> commands =
+        Stream.of(
+                "app", "cli", "migrate", "check", "simulate", "verify", "bench", "server-simulator")
+            .flatMap(module -> Project.classFiles(module).stream())
+            .toList();
+    assertThat(rule.violations(commands))
         .isNotEmpty()
         .allMatch(offence -> offence.matches(".*/(Main|ServerCommand)\\.class .*"));
   }

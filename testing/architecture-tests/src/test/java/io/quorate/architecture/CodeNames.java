@@ -19,7 +19,7 @@ final class CodeNames {
   static CodeNames ofProject() {
     CodeNames vocabulary = new CodeNames();
     for (String module : Project.modules()) {
-      Path folder = Project.ROOT.resolve(module);
+      Path folder = Project.folder(module);
       vocabulary.names.add(module);
       Project.files(folder.resolve("target/classes"), ".class").forEach(vocabulary::addType);
       Project.files(folder.resolve("target/test-classes"), ".class").forEach(vocabulary::addType);

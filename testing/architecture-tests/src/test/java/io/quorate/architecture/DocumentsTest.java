@@ -22,11 +22,10 @@ class DocumentsTest {
       Pattern.compile("```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern ARTIFACT = Pattern.compile("io\\.quorate:([\\w-]+)(?::([\\w.-]+))?");
 
-  private static final Pattern NAMED_TEST = Pattern.compile("-Dit\\.test=(\\w+)");
+  private static final Pattern NAMED_TEST = Pattern.compile("-D(?:it\\.)?test=(\\w+Test)");
 
   static List<Path> documents() {
     List<Path> documents = new ArrayList<>(Project.files(Project.ROOT.resolve("docs"), ".md"));
-    documents.addAll(Project.files(Project.ROOT.resolve("simulator/docs"), ".md"));
     try (Stream<Path> root = Files.list(Project.ROOT)) {
       root.filter(file -> file.toString().endsWith(".md")).sorted().forEach(documents::add);
     } catch (IOException e) {

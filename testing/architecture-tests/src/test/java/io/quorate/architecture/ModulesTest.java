@@ -21,6 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ModulesTest {
   private static final String NULL_MARKED = "Lorg/jspecify/annotations/NullMarked;";
 
+  /// From the bottom upwards.
+  private static final List<String> FOLDERS =
+      List.of("core", "libraries", "service", "testing", "tools");
+
   private final ModuleMap map = ModuleMap.read();
 
   static List<String> modules() {
@@ -35,6 +39,20 @@ class ModulesTest {
   @Test
   void dependencies_point_downwards() {
     assertThat(map.rowsThatPointUpwards()).isEmpty();
+  }
+
+  /// Tests may use everything, so the modules that have nothing else are left out.
+  @ParameterizedTest
+  @MethodSource("modules")
+  void a_module_depends_on_no_folder_above_its_own(String module) {
+    assertThat(required(module))
+        .allSatisfy(other -> assertThat(level(other)).as(other).isLessThanOrEqualTo(level(module)));
+  }
+
+  /// Modules at the top level are above all folders.
+  private static int level(String module) {
+    int level = FOLDERS.indexOf(Project.folder(module).getParent().getFileName().toString());
+    return Project.folder(module).getParent().equals(Project.ROOT) ? FOLDERS.size() : level;
   }
 
   @ParameterizedTest
@@ -55,7 +73,7 @@ class ModulesTest {
   @ParameterizedTest
   @MethodSource("modules")
   void every_package_is_described(String module) {
-    Path classes = Project.ROOT.resolve(module).resolve("target/classes");
+    Path classes = Project.folder(module).resolve("target/classes");
     Set<Path> packages =
         Project.classFiles(module).stream()
             .map(file -> classes.relativize(file.getParent()))
@@ -107,12 +125,19 @@ class ModulesTest {
     return ModuleDescriptor.read(ByteBuffer.wrap(descriptor(module))).requires().stream()
         .map(ModuleDescriptor.Requires::name)
         .filter(name -> name.startsWith("io.quorate."))
-        .map(name -> name.substring("io.quorate.".length()))
+        .map(name -> byJavaName(name.substring("io.quorate.".length())))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  private static String byJavaName(String name) {
+    return Project.modules().stream()
+        .filter(module -> module.replace("-", "").equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static byte[] descriptor(String module) {
-    return Project.bytes(Project.ROOT.resolve(module).resolve("target/classes/module-info.class"));
+    return Project.bytes(Project.folder(module).resolve("target/classes/module-info.class"));
   }
 
   private static List<String> annotations(byte[] classFile) {
@@ -125,7 +150,7 @@ class ModulesTest {
   }
 
   private static String source(String module, String file) {
-    Path source = Project.ROOT.resolve(module).resolve("src/main/java").resolve(file);
+    Path source = Project.folder(module).resolve("src/main/java").resolve(file);
     return Files.exists(source) ? Project.text(source) : "(there is no " + file + ")";
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.architecture;
 
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,28 +13,39 @@ import java.util.stream.Stream;
 
 /// The files of this checkout: modules, class files and documents.
 public final class Project {
-  public static final Path ROOT =
-      Path.of(System.getProperty("quorate.root", "..")).toAbsolutePath().normalize();
+  public static final Path ROOT = Checkout.ROOT;
 
-  private static final Pattern MODULE = Pattern.compile("<module>([\\w-]+)</module>");
+  private static final Pattern MODULE = Pattern.compile("<module>([\\w/-]+)</module>");
 
   private Project() {}
 
-  /// The modules of the root POM, in its order.
+  /// The names of the modules of the root POM, in its order.
   static List<String> modules() {
-    return MODULE.matcher(text("pom.xml")).results().map(found -> found.group(1)).toList();
+    return folders().stream().map(folder -> folder.getFileName().toString()).toList();
+  }
+
+  static Path folder(String module) {
+    return folders().stream().filter(folder -> folder.endsWith(module)).findFirst().orElseThrow();
+  }
+
+  private static List<Path> folders() {
+    return MODULE
+        .matcher(text("pom.xml"))
+        .results()
+        .map(found -> ROOT.resolve(found.group(1)))
+        .toList();
   }
 
   /// All modules that have main classes.
   static List<String> shippedModules() {
     return modules().stream()
-        .filter(module -> Files.isDirectory(ROOT.resolve(module).resolve("src/main/java")))
+        .filter(module -> Files.isDirectory(folder(module).resolve("src/main/java")))
         .toList();
   }
 
   /// What a module's main sources were compiled to.
   static List<Path> classFiles(String module) {
-    List<Path> files = files(ROOT.resolve(module).resolve("target/classes"), ".class");
+    List<Path> files = files(folder(module).resolve("target/classes"), ".class");
     if (files.isEmpty()) {
       throw new IllegalStateException(
           "module %s is not built: testing/architecture-tests/pom.xml must depend on it, and so must the build (-am)"

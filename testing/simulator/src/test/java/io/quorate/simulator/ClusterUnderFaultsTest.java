@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.TraceEvent;
+import io.quorate.testsupport.Effort;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,12 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Production nodes under all default faults. `-Dquorate.node.seeds=N` runs that many seeds,
-/// beginning with `-Dquorate.node.seed=S`.
+/// Production nodes under all default faults.
 class ClusterUnderFaultsTest {
-  private static final int SHORT = 10;
-  private static final int SEEDS = Integer.getInteger("quorate.node.seeds", SHORT);
-  private static final long FIRST = Long.getLong("quorate.node.seed", 1);
+  private static final int SHORT = 3;
+  private static final int SEEDS = Effort.seeds(SHORT, 300);
+  private static final long FIRST = Effort.firstSeed(1);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

@@ -3,6 +3,7 @@ package io.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A run depends only on its seed: not on hash codes of the JVM, nor on locale, time zone or time.
+@SystemTest
 class DeterminismTest {
   /// With this begins a line of the other machine that is not one of its log.
   private static final String HASH = "hash ";

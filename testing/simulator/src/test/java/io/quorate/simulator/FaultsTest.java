@@ -11,6 +11,7 @@ import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,7 +40,7 @@ class FaultsTest {
               engine,
               EnumSet.of(kind),
               Optional.of(0));
-      for (long seed = 1; seed <= 3; seed++) {
+      for (long seed = 1; seed <= Effort.amount(1, 10); seed++) {
         SimulationResult run = Simulation.run(swarm.scenario(seed));
         assertThat(run.failure()).as("%s, seed %d", engine.word(), seed).isEmpty();
         assertThat(run.scenario().faults()).isNotEmpty();

@@ -9,15 +9,16 @@ import io.quorate.simulator.fault.Fault;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.Effort;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Reads by lease. `-Dquorate.lease.seeds=N` runs that many seeds.
+/// Reads by lease.
 class LeasesTest {
-  private static final int SEEDS = Integer.getInteger("quorate.lease.seeds", 4);
+  private static final int SEEDS = Effort.amount(4, 100);
 
   /// The maximum drift that leases allow for.
   private static final int DRIFT = 200;

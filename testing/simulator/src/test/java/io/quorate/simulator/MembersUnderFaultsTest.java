@@ -6,6 +6,7 @@ import io.quorate.protocol.EngineName;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.Effort;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
@@ -14,11 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Changes of members under faults. `-Dquorate.members.seeds=N` runs that many seeds, beginning
-/// with `-Dquorate.members.seed=S`.
+/// Changes of members under faults.
 class MembersUnderFaultsTest {
-  private static final int SEEDS = Integer.getInteger("quorate.members.seeds", 12);
-  private static final long FIRST = Long.getLong("quorate.members.seed", 1);
+  private static final int SEEDS = Effort.seeds(12, 300);
+  private static final long FIRST = Effort.firstSeed(1);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

@@ -6,16 +6,16 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.multipaxos.Quorums;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.Effort;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Groups that quiesce and wake up repeatedly under faults. `-Dquorate.quiescence.seeds=N` runs
-/// that many seeds.
+/// Groups that quiesce and wake up repeatedly under faults.
 class QuiescenceTest {
-  private static final int SEEDS = Integer.getInteger("quorate.quiescence.seeds", 4);
+  private static final int SEEDS = Effort.amount(4, 100);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.simulator.workload.Workload;
+import io.quorate.testsupport.Effort;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// ZooKeeper's sessions and nodes under all default faults. `-Dquorate.tree.seeds=N` runs that many
-/// seeds, beginning with `-Dquorate.tree.seed=S`.
+/// ZooKeeper's sessions and nodes under all default faults.
 class TreeUnderFaultsTest {
-  private static final int SEEDS = Integer.getInteger("quorate.tree.seeds", 3);
-  private static final long FIRST = Long.getLong("quorate.tree.seed", 1);
+  private static final int SEEDS = Effort.seeds(1, 50);
+  private static final long FIRST = Effort.firstSeed(1);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

@@ -2,6 +2,7 @@ package io.quorate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.SystemTest;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server whose Java is another one than that of the tests.
+@SystemTest
 class ServerInProcessTest {
   private static final Path PROGRAM = Path.of("src/test/resources/programs/Application.java");
 

@@ -10,6 +10,7 @@ import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.random.RandomTreeCommands;
+import io.quorate.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Random commands, each executed by a [model][ModelTree] and by two replicas. One frees memory at
 /// once, and the other is restored from snapshots repeatedly.
 class RandomTreeTest {
-  private static final int COMMANDS = Integer.getInteger("quorate.tree.commands", 2_000);
+  private static final int COMMANDS = Effort.amount(2_000, 20_000);
 
   private final ModelTree model = new ModelTree();
   private final KvStore eager = new KvStore();

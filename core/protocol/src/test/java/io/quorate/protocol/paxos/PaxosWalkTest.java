@@ -2,10 +2,11 @@ package io.quorate.protocol.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Effort;
 import org.junit.jupiter.api.Test;
 
 class PaxosWalkTest {
-  private static final int WALKS = Integer.getInteger("quorate.walks", 300);
+  private static final int WALKS = Effort.amount(300, 10_000);
   private static final int STEPS = 1500;
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.protocol.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.scenario.GeneratedPart;
+import io.quorate.testsupport.Effort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,8 +23,8 @@ class SmallWorldTest {
   /// More than can be reached with all rules, and enough to find a violation without one.
   private static final int SITUATIONS_MAX = 100_000;
 
-  /// The number of rounds; `-Dquorate.paxos.rounds=3` takes half a minute and a gigabyte.
-  private static final int MORE_ROUNDS = Integer.getInteger("quorate.paxos.rounds", ROUNDS);
+  /// The number of rounds; three take half a minute and a gigabyte.
+  private static final int MORE_ROUNDS = Effort.amount(ROUNDS, 3);
 
   @TempDir private Path folder;
 

@@ -2,6 +2,7 @@ package io.quorate.protocol.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +11,7 @@ import java.nio.file.Path;
 /// `-Dquorate.rewrite=true` it is written; otherwise it must be there.
 public record GeneratedPart(Path page) {
   public static GeneratedPart ofExperiments() {
-    return new GeneratedPart(
-        Path.of(System.getProperty("basedir", "."), "../../docs/experiments.md"));
+    return new GeneratedPart(Checkout.ROOT.resolve("docs/experiments.md"));
   }
 
   public void check(String name, String text) throws IOException {

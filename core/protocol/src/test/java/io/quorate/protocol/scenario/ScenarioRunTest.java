@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.protocol.raft.RaftProtocol;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -109,8 +109,7 @@ class ScenarioRunTest {
 
   @Test
   void the_page_lists_commands_that_exist() throws IOException {
-    String page =
-        Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/scenarios.md"));
+    String page = Files.readString(Checkout.ROOT.resolve("docs/scenarios.md"));
     List<String> commands =
         page.substring(page.indexOf("| `expire"), page.indexOf("Commands that choose"))
             .lines()

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.InvariantViolation;
+import io.quorate.testsupport.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Many random walks. `-Dquorate.protocol.walks=N` sets their number, `-Dquorate.protocol.seed=S`
-/// the first seed.
+/// Many random walks.
 public final class Walks {
   private static final int SHORT = 50;
-  private static final int WALKS = Integer.getInteger("quorate.protocol.walks", SHORT);
-  private static final long FIRST = Long.getLong("quorate.protocol.seed", 1);
+  private static final int WALKS = Effort.seeds(SHORT, 2_000);
+  private static final long FIRST = Effort.firstSeed(1);
   private static final int STEPS = 3000;
 
   /// Enough walks to find a rule that is deliberately wrong.
@@ -38,8 +38,7 @@ public final class Walks {
       try {
         walks.go(seed, protocol.get());
       } catch (Throwable e) {
-        throw new AssertionError(
-            "again with -Dquorate.protocol.seed=%d -Dquorate.protocol.walks=1".formatted(seed), e);
+        throw new AssertionError("again with -Dquorate.seed=%d".formatted(seed), e);
       }
     }
     if (WALKS > SHORT) {

@@ -16,6 +16,7 @@ import io.quorate.checker.specification.Mutex;
 import io.quorate.checker.specification.NilResult;
 import io.quorate.checker.specification.Register;
 import io.quorate.checker.specification.Specification;
+import io.quorate.testsupport.Effort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OracleTest {
   private static final Limit LIMIT = new Limit(Duration.ofSeconds(20), 100_000_000);
 
-  private static final int RANDOM = Integer.getInteger("quorate.checker.histories", 3_000);
+  private static final int RANDOM = Effort.amount(500, 20_000);
 
   private static final Register REGISTER = new Register(0, NilResult.ABSENT, true);
 
@@ -141,11 +142,12 @@ class OracleTest {
 
   /// What decides about sets and queues by rules, not by trying orders.
   @Test
-  void every_history_of_four_operations_on_a_set_or_a_queue_is_judged_right() {
+  void every_short_history_of_a_set_or_a_queue_is_judged_right() {
+    int size = Effort.amount(3, 4);
     SmallHistories.forEachOverlap(
-        SET, 4, history -> searchInTime(new GrowSet(NilResult.ABSENT), history));
+        SET, size, history -> searchInTime(new GrowSet(NilResult.ABSENT), history));
     SmallHistories.forEachOverlap(
-        QUEUE, 4, history -> searchInTime(new FifoQueue(NilResult.ABSENT), history));
+        QUEUE, size, history -> searchInTime(new FifoQueue(NilResult.ABSENT), history));
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import io.quorate.checker.order.SmallHistories.Deed;
 import io.quorate.checker.specification.NilResult;
 import io.quorate.checker.specification.Register;
 import io.quorate.checker.transaction.RegisterOperations;
+import io.quorate.testsupport.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Operations on registers as transactions, against [BruteForce].
 class RegisterOperationsTest {
   private static final Limit LIMIT = new Limit(Duration.ofSeconds(20), 100_000_000);
-  private static final int HISTORIES = Integer.getInteger("quorate.checker.histories", 300);
+  private static final int HISTORIES = Effort.amount(300, 5_000);
   private static final Register REGISTER = new Register(0, NilResult.ABSENT, true);
 
   @Test

@@ -14,6 +14,7 @@ import io.quorate.checker.order.Linearizable;
 import io.quorate.checker.order.Sequential;
 import io.quorate.checker.specification.KeyValue;
 import io.quorate.checker.specification.NilResult;
+import io.quorate.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The session models against [BruteForce].
 class SessionOracleTest {
-  private static final int RANDOM = Integer.getInteger("quorate.checker.histories", 1_000);
+  private static final int RANDOM = Effort.amount(1_000, 20_000);
   private static final KeyValue MAP = new KeyValue(0, NilResult.ABSENT);
 
   /// All sets of guarantees but the empty one.

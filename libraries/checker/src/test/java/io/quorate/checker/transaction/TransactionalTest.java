@@ -8,6 +8,7 @@ import io.quorate.checker.Operation;
 import io.quorate.checker.Verdict;
 import io.quorate.checker.transaction.Step.Kind;
 import io.quorate.checker.transaction.TransactionHistory.Outcome;
+import io.quorate.testsupport.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// All levels against [BruteForce].
 class TransactionalTest {
   private static final Limit LIMIT = new Limit(Duration.ofSeconds(20), 100_000_000);
-  private static final int HISTORIES = Integer.getInteger("quorate.checker.histories", 200);
+  private static final int HISTORIES = Effort.amount(200, 5_000);
 
   @ParameterizedTest
   @EnumSource(
@@ -31,7 +32,7 @@ class TransactionalTest {
       names = {"WRITE", "APPEND"})
   void small_histories_are_judged_right(Kind write) {
     RandomGenerator random =
-        RandomGeneratorFactory.of("L64X128MixRandom").create(Long.getLong("quorate.seed", 11));
+        RandomGeneratorFactory.of("L64X128MixRandom").create(Effort.firstSeed(11));
     for (int i = 0; i < HISTORIES; i++) {
       SmallHistory history = SmallHistory.of(write, 2 + random.nextInt(3), random);
       for (Isolation level : Isolation.values()) {

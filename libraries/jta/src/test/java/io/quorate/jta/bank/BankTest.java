@@ -9,12 +9,17 @@ import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.QuorateNode;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SystemTest;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
+@SystemTest
 final class BankTest {
+  private static final int FAULTS = 60;
+
   private static final int CLIENTS = 8;
   private static final int TRANSFERS = 10;
 
@@ -33,9 +38,9 @@ final class BankTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "quorate.processes", matches = "all")
+  @CampaignTest
   void no_transfer_is_half_done_while_everything_fails() {
-    long seed = Long.getLong("quorate.seed", System.nanoTime());
+    long seed = Effort.firstSeed(System.nanoTime());
     Random random = new Random(seed);
     try (QuorateServer cluster = QuorateServer.start(3);
         DatabaseServer first = PostgresServer.open("idle_in_transaction_session_timeout=2s");
@@ -43,7 +48,7 @@ final class BankTest {
             MariaDbServer.open("idle_transaction_timeout=2", "innodb_lock_wait_timeout=2");
         BankTrial trial = trial(cluster, first, second)) {
       trial.startApplication();
-      for (int i = 0; i < Integer.getInteger("quorate.faults", 60); i++) {
+      for (int i = 0; i < FAULTS; i++) {
         trial.awaitTransfers(TRANSFERS);
         int choice = random.nextInt(Fault.values().length + 1);
         int database = random.nextInt(2);

@@ -8,14 +8,14 @@ import io.quorate.jta.database.DatabaseServer;
 import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.CampaignTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 final class CommitFaultsTest {
   private static final Result COMMITTED = new Result("committed", true, true, 0, 0);
 
   @Test
-  @EnabledIfSystemProperty(named = "quorate.processes", matches = "all")
+  @CampaignTest
   void faults_between_prepare_and_commit_change_both_databases_or_none() throws Exception {
     try (QuorateServer cluster = QuorateServer.start();
         DatabaseServer first = PostgresServer.open();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.jta.commit.Faults.Fault;
+import io.quorate.testsupport.CampaignTest;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Faults at every step of a commit and of the recovery after it, one by one and in pairs.
 class CrashTest {
@@ -52,11 +54,18 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "2, false", "3, false", "2, true", "3, true"})
+  @CsvSource({"1, false", "2, false", "2, true"})
   void two_faults_leave_no_transaction_half_done(int databases, boolean knowsWriters) {
     enumerate(databases, knowsWriters, new TreeMap<>(), 0, 2);
 
     assertTrue(runs > 1000, () -> "only " + runs + " runs");
+  }
+
+  @CampaignTest
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void two_faults_leave_no_transaction_over_three_databases_half_done(boolean knowsWriters) {
+    two_faults_leave_no_transaction_half_done(3, knowsWriters);
   }
 
   /// Each fault at each step from `first` on, and then further faults after it.

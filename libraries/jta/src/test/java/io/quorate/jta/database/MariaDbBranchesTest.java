@@ -2,6 +2,7 @@ package io.quorate.jta.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.SystemTest;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 final class MariaDbBranchesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final PoolOptions OPTIONS = new PoolOptions(1, TIMEOUT, TIMEOUT);

@@ -1,8 +1,6 @@
 package io.quorate.jta.database;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.nio.file.Files;
+import io.quorate.testsupport.Programs;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -26,9 +24,7 @@ public final class MariaDbServer extends DatabaseServer {
   ///
   /// @param settings further settings, such as `innodb_lock_wait_timeout=1`
   public static MariaDbServer open(String... settings) {
-    assumeTrue(
-        Files.isExecutable(SERVER),
-        "skipped: the Debian package mariadb-server-core is not installed");
+    Programs.require(SERVER, "mariadb-server-core");
     MariaDbServer server = new MariaDbServer(List.of(settings));
     server.create();
     server.start();

@@ -1,7 +1,6 @@
 package io.quorate.jta.database;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import io.quorate.testsupport.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,11 +37,10 @@ public final class PostgresServer extends DatabaseServer {
   ///
   /// @param settings further settings, such as `max_prepared_transactions=0`
   public static PostgresServer open(String... settings) {
-    Optional<Path> programs = programs();
-    assumeTrue(programs.isPresent(), "skipped: the Debian package postgresql is not installed");
+    Path programs = programs().orElseThrow(() -> Programs.missing("initdb", "postgresql"));
     List<String> all = new ArrayList<>(SETTINGS);
     all.addAll(List.of(settings));
-    PostgresServer server = new PostgresServer(programs.orElseThrow(), all);
+    PostgresServer server = new PostgresServer(programs, all);
     server.create();
     server.start();
     return server;

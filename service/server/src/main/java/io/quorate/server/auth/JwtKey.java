@@ -5,7 +5,7 @@ import io.quorate.net.tls.SignatureKeys;
 import io.quorate.net.tls.TlsFileException;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LoginOptions;
-import io.quorate.server.process.Reason;
+import io.quorate.server.flags.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.quorate.server.etcd;
 
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.Watchers;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.memory.MemoryBudget;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.StreamGroup;
 import io.quorate.server.rpc.Errors;

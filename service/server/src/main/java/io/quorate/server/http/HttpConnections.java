@@ -13,8 +13,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.quorate.server.memory.ClientMemory;
-import io.quorate.server.memory.ConnectionMemory;
+import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.grpc.memory.ConnectionMemory;
 import java.time.Duration;
 
 /// All connections of a port that do not use gRPC.

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.server.memory.ConnectionMemory;
-import io.quorate.server.memory.MemoryReservation;
+import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.grpc.memory.MemoryReservation;
 import java.util.Optional;
 
 /// What has arrived of the current request's body and was not handled yet. Its memory counts as

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.server.memory.ConnectionMemory;
+import io.quorate.grpc.memory.ConnectionMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A response whose parts are sent as soon as they exist. Its length is not known, so each part is

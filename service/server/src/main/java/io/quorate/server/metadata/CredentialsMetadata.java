@@ -7,6 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.auth.Credentials;
 
 /// Finds the credentials of a call as etcd does: the metadata `token` or `authorization`, otherwise
@@ -41,6 +43,13 @@ public final class CredentialsMetadata implements ServerInterceptor {
 
   private static Credentials token(String text) {
     return new Credentials.Token(text.startsWith(BEARER) ? text.substring(BEARER.length()) : text);
+  }
+
+  /// The attributes of a connection: the name in the client's certificate, if there is one.
+  public static Attributes attributes(Channel connection) {
+    return ClientCertificate.commonName(connection)
+        .map(name -> Attributes.newBuilder().set(COMMON_NAME, name).build())
+        .orElse(Attributes.EMPTY);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.server.metrics;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import io.quorate.grpc.CallCounter;
 import io.quorate.server.metrics.MetricsText.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts gRPC calls by method and status, their durations, and their bytes. Calls of unknown
 /// methods are not counted, because clients could create any number of names.
-public final class CallCounts implements MetricSource {
+public final class CallCounts implements CallCounter, MetricSource {
   private static final double NANOS = 1e9;
 
   /// Upper bounds of the histogram's buckets in seconds, as in gRPC's metrics for Go.
@@ -36,7 +37,7 @@ public final class CallCounts implements MetricSource {
   }
 
   /// The counters of one method.
-  public static final class Method {
+  private static final class Method implements OfMethod {
     private final List<String> labels;
     private final LongAdder started = new LongAdder();
     private final LongAdder received = new LongAdder();
@@ -61,17 +62,17 @@ public final class CallCounts implements MetricSource {
       return name == null ? "unknown" : name;
     }
 
+    @Override
     public void received() {
       received.increment();
     }
 
+    @Override
     public void sent() {
       sent.increment();
     }
 
-    /// Counts a finished call.
-    ///
-    /// @param took duration of the call in nanoseconds
+    @Override
     public void handled(Status status, long took) {
       handled[status.getCode().value()].increment();
       nanos.add(took);
@@ -83,8 +84,8 @@ public final class CallCounts implements MetricSource {
     }
   }
 
-  /// Counts a new call.
-  public Method started(MethodDescriptor<?, ?> method) {
+  @Override
+  public OfMethod started(MethodDescriptor<?, ?> method) {
     Method counts = methods.get(method.getFullMethodName());
     if (counts == null) {
       counts = methods.computeIfAbsent(method.getFullMethodName(), _ -> new Method(method));
@@ -93,10 +94,12 @@ public final class CallCounts implements MetricSource {
     return counts;
   }
 
+  @Override
   public void received(long bytes) {
     bytesReceived.add(bytes);
   }
 
+  @Override
   public void sent(long bytes) {
     bytesSent.add(bytes);
   }

@@ -5,9 +5,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.quorate.grpc.GrpcConnections;
+import io.quorate.grpc.GrpcLimits;
+import io.quorate.grpc.GrpcMethods;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.http.HttpConnections;
-import io.quorate.server.memory.ClientMemory;
+import io.quorate.server.http.HttpLimits;
+import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.RequestLimits;
@@ -24,10 +29,6 @@ public final class ClientPort implements ServerPort {
   /// clients may take to receive the errors that end the others.
   private static final Duration GRACE = Duration.ofSeconds(2);
 
-  /// As in etcd, clients may ping on encrypted connections also while they have no calls, and
-  /// `--grpc-keepalive-min-time` does not apply. This only stops a flood.
-  private static final Duration PING_INTERVAL_MIN_TLS = Duration.ofSeconds(1);
-
   /// Used instead of zero, which gRPC does not accept.
   private static final Duration FOREVER = Duration.ofDays(1000);
 
@@ -41,44 +42,20 @@ public final class ClientPort implements ServerPort {
     this.http = http;
   }
 
-  /// Limits for the connections of clients.
-  ///
-  /// @param messageBytesMax length of the longest accepted message
-  /// @param keepAliveMinTime shortest allowed interval between a client's pings; the connection is
-  ///   closed if there are more
-  /// @param keepAliveInterval interval at which an idle client is pinged
-  /// @param keepAliveTimeout how long a client may take to answer a ping
-  /// @param streamsMax concurrent calls on one connection
-  /// @param handshakeTimeout how long TLS and the detection of the protocol may take on a new
-  ///   connection
-  /// @param stallTimeout how long a client may receive nothing of an answer that is waiting
-  record Limits(
-      int messageBytesMax,
-      Duration keepAliveMinTime,
-      Duration keepAliveInterval,
-      Duration keepAliveTimeout,
-      int streamsMax,
-      Duration handshakeTimeout,
-      Duration stallTimeout) {
-    static Limits of(ServerOptions options, ServerLimits bounds) {
-      return new Limits(
-          RequestLimits.transactionBytesMax(options.limits().requestBytesMax()),
-          options.keepAlive().clientPingIntervalMin(),
-          foreverIfZero(options.keepAlive().pingInterval()),
-          foreverIfZero(options.keepAlive().pingTimeout()),
-          (int) Math.min(Integer.MAX_VALUE, options.limits().streamsMax()),
-          bounds.handshakeTimeout(),
-          bounds.stallTimeout());
-    }
+  static GrpcLimits limits(ServerOptions options, ServerLimits bounds) {
+    return new GrpcLimits(
+        RequestLimits.transactionBytesMax(options.limits().requestBytesMax()),
+        HttpLimits.HEADER_BYTES_MAX,
+        options.keepAlive().clientPingIntervalMin(),
+        foreverIfZero(options.keepAlive().pingInterval()),
+        foreverIfZero(options.keepAlive().pingTimeout()),
+        (int) Math.min(Integer.MAX_VALUE, options.limits().streamsMax()),
+        bounds.handshakeTimeout(),
+        bounds.stallTimeout());
+  }
 
-    /// The shortest interval between a client's pings that is allowed.
-    Duration pingIntervalMin(boolean isSecure) {
-      return isSecure ? PING_INTERVAL_MIN_TLS : keepAliveMinTime;
-    }
-
-    private static Duration foreverIfZero(Duration given) {
-      return given.isZero() ? FOREVER : given;
-    }
+  private static Duration foreverIfZero(Duration given) {
+    return given.isZero() ? FOREVER : given;
   }
 
   /// Length of the longest accepted message, except for transactions over gRPC.
@@ -94,19 +71,26 @@ public final class ClientPort implements ServerPort {
   static ClientPort open(
       Listener listener,
       EventLoopGroup loops,
-      Limits limits,
+      GrpcLimits limits,
       ClientMemory memory,
       CallCounts calls,
       GrpcMethods methods,
       HttpConnections http)
       throws IOException {
     GrpcConnections grpc =
-        new GrpcConnections(methods, limits, memory, calls, listener.tls().isPresent());
+        new GrpcConnections(
+            methods,
+            limits,
+            memory,
+            calls,
+            CredentialsMetadata::attributes,
+            listener.tls().isPresent());
     ServerBootstrap server =
         new ServerBootstrap()
             .group(loops)
             .channelFactory(listener.channels())
-            .childHandler(new PortNegotiator(listener.tls(), limits.handshakeTimeout, grpc, http));
+            .childHandler(
+                new PortNegotiator(listener.tls(), limits.handshakeTimeout(), grpc, http));
     if (listener.address() instanceof InetSocketAddress) {
       server.childOption(ChannelOption.SO_KEEPALIVE, true);
     }

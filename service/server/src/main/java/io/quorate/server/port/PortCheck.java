@@ -2,9 +2,9 @@ package io.quorate.server.port;
 
 import io.quorate.net.SocketError;
 import io.quorate.server.flags.HttpUrl;
+import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ServerUrl;
-import io.quorate.server.process.Reason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

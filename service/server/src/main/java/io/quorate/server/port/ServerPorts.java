@@ -4,6 +4,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.quorate.grpc.GrpcMethods;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
 import io.quorate.server.flags.HttpUrl;
@@ -15,7 +17,6 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
-import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class ServerPorts implements AutoCloseable {
               ClientPort.open(
                   listener,
                   loops,
-                  ClientPort.Limits.of(options, bounds),
+                  ClientPort.limits(options, bounds),
                   memory,
                   calls,
                   methods,

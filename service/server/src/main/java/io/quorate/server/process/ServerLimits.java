@@ -14,7 +14,7 @@ import java.time.Duration;
 /// @param stallTimeout how long a client may take to send a request over HTTP/1.1, or receive
 ///   nothing of an answer that is waiting
 /// @param clientBytesMax memory for all client connections together, see
-///   [io.quorate.server.memory.ClientMemory]
+///   [io.quorate.grpc.memory.ClientMemory]
 /// @param requestsMax number of requests in progress
 /// @param commandBytesMax memory for all commands without an outcome
 /// @param connectionsMax number of client connections

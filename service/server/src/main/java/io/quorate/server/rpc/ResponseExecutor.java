@@ -1,8 +1,8 @@
 package io.quorate.server.rpc;
 
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.ResponseSize;
-import io.quorate.server.memory.MemoryBudget;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;

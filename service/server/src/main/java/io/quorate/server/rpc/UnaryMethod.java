@@ -11,6 +11,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.grpc.CallConnection;
 import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.quorate.server.rpc;
 
 import io.netty.util.concurrent.EventExecutorGroup;
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvView;
-import io.quorate.server.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.server.watch;
 
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.watch.EventEncoder;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.WatchOutput;
 import io.quorate.kv.watch.Watchers;
-import io.quorate.server.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;

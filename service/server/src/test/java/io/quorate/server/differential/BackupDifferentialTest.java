@@ -1,7 +1,6 @@
 package io.quorate.server.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -31,6 +30,8 @@ import io.quorate.kv.random.RandomRequests;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Moves the same data from etcd to Quorate and back, by the backups of both.
+@SystemTest
 class BackupDifferentialTest {
   private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   private static final int COMMANDS = 400;
@@ -200,9 +202,8 @@ class BackupDifferentialTest {
   }
 
   private static void requireEtcd() {
-    assumeTrue(
-        ServerUnderTest.etcdIsInstalled() && Files.isExecutable(ETCDCTL),
-        "skipped: etcd is not installed (Debian packages etcd-server and etcd-client)");
+    ServerUnderTest.requireEtcd();
+    Programs.require(ETCDCTL, "etcd-client");
   }
 
   private static void fill(ServerUnderTest server) {

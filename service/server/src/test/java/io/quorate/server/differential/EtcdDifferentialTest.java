@@ -1,7 +1,6 @@
 package io.quorate.server.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
@@ -20,23 +19,26 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.random.RandomRequests;
+import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same requests to etcd and to Quorate. All answers and errors must be equal, except for
 /// known [Differences].
+@SystemTest
 class EtcdDifferentialTest {
   private static final int DEFAULT_OPERATIONS = 1500;
-  private static final int OPERATIONS =
-      Integer.getInteger("quorate.differential.operations", DEFAULT_OPERATIONS);
-  private static final long SEED = Long.getLong("quorate.differential.seed", 1);
+  private static final int OPERATIONS = Effort.amount(DEFAULT_OPERATIONS, 70_000);
+  private static final long SEED = Effort.firstSeed(1);
 
   private static final RangeRequest ANYTHING =
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
@@ -53,11 +55,13 @@ class EtcdDifferentialTest {
 
   private final Map<String, Integer> outcomes = new TreeMap<>();
 
+  @BeforeAll
+  static void requireEtcd() {
+    ServerUnderTest.requireEtcd();
+  }
+
   @BeforeEach
   void start() throws IOException {
-    assumeTrue(
-        ServerUnderTest.etcdIsInstalled(),
-        "skipped: etcd is not installed (Debian package etcd-server)");
     etcd = ServerUnderTest.etcd(etcdFolder, "--logger=zap", "--log-level=warn");
     quorate = ServerUnderTest.quorate(quorateFolder);
     etcd.awaitReady(KVGrpc.getRangeMethod(), ANYTHING);
@@ -66,10 +70,8 @@ class EtcdDifferentialTest {
 
   @AfterEach
   void stop() {
-    if (ServerUnderTest.etcdIsInstalled()) {
-      etcd.close();
-      quorate.close();
-    }
+    etcd.close();
+    quorate.close();
   }
 
   @Test

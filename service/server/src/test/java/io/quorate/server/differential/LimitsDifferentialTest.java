@@ -1,7 +1,6 @@
 package io.quorate.server.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -14,14 +13,17 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that etcd and Quorate refuse requests at the same limits.
+@SystemTest
 class LimitsDifferentialTest {
   private static final int OPERATIONS_MAX = 5;
   private static final int BYTES_MAX = 4096;
@@ -38,11 +40,13 @@ class LimitsDifferentialTest {
   private ServerUnderTest etcd;
   private ServerUnderTest quorate;
 
+  @BeforeAll
+  static void requireEtcd() {
+    ServerUnderTest.requireEtcd();
+  }
+
   @BeforeEach
   void start() throws IOException {
-    assumeTrue(
-        ServerUnderTest.etcdIsInstalled(),
-        "skipped: etcd is not installed (Debian package etcd-server)");
     String[] limits = {"--max-txn-ops=" + OPERATIONS_MAX, "--max-request-bytes=" + BYTES_MAX};
     etcd = ServerUnderTest.etcd(etcdFolder, limits);
     quorate = ServerUnderTest.quorate(quorateFolder, limits);
@@ -53,10 +57,8 @@ class LimitsDifferentialTest {
 
   @AfterEach
   void stop() {
-    if (ServerUnderTest.etcdIsInstalled()) {
-      etcd.close();
-      quorate.close();
-    }
+    etcd.close();
+    quorate.close();
   }
 
   @Test

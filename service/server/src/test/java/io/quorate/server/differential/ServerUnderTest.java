@@ -23,6 +23,7 @@ import io.quorate.server.FreePorts;
 import io.quorate.server.flags.FlagParser;
 import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.testsupport.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -63,8 +64,8 @@ final class ServerUnderTest implements AutoCloseable {
             .build();
   }
 
-  static boolean etcdIsInstalled() {
-    return Files.isExecutable(ETCD);
+  static void requireEtcd() {
+    Programs.require(ETCD, "etcd-server");
   }
 
   /// Starts etcd. Its log is written to the directory.

@@ -1,7 +1,6 @@
 package io.quorate.server.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -34,6 +33,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,12 +42,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same requests of several users to etcd and to Quorate. All answers and errors must be
 /// equal. What etcd 3.6 has changed since 3.4 is not compared.
+@SystemTest
 class UsersDifferentialTest {
   /// Means that the request has no token.
   private static final String NOBODY = "";
@@ -67,11 +69,13 @@ class UsersDifferentialTest {
 
   private record Tokens(String etcd, String quorate) {}
 
+  @BeforeAll
+  static void requireEtcd() {
+    ServerUnderTest.requireEtcd();
+  }
+
   @BeforeEach
   void start() throws IOException {
-    assumeTrue(
-        ServerUnderTest.etcdIsInstalled(),
-        "skipped: etcd is not installed (Debian package etcd-server)");
     etcd = ServerUnderTest.etcd(etcdFolder, "--bcrypt-cost=4");
     quorate = ServerUnderTest.quorate(quorateFolder, "--bcrypt-cost=4");
     RangeRequest anything = RangeRequest.newBuilder().setKey(text("a")).build();
@@ -81,10 +85,8 @@ class UsersDifferentialTest {
 
   @AfterEach
   void stop() {
-    if (ServerUnderTest.etcdIsInstalled()) {
-      etcd.close();
-      quorate.close();
-    }
+    etcd.close();
+    quorate.close();
   }
 
   private static ByteString text(String text) {

@@ -8,7 +8,7 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.bytes.Bytes;
-import io.quorate.server.memory.MemoryBudget;
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
 import java.util.ArrayDeque;

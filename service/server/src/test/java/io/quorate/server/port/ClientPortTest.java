@@ -17,12 +17,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorate.grpc.GrpcLimits;
+import io.quorate.grpc.GrpcMethods;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.FreePorts;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.PageRouter;
-import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.metrics.CallCounts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -63,8 +65,9 @@ class ClientPortTest {
         ClientPort.open(
             new ServerPort.Listener(address, NioServerSocketChannel::new, Optional.empty()),
             LOOPS,
-            new ClientPort.Limits(
+            new GrpcLimits(
                 100_000,
+                HttpLimits.HEADER_BYTES_MAX,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(10), // gRPC allows no shorter interval
                 Duration.ofSeconds(1),

@@ -3,6 +3,7 @@ package io.quorate.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.StringValue;
+import io.grpc.Attributes;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -13,7 +14,11 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.quorate.server.memory.ClientMemory;
+import io.quorate.grpc.GrpcConnections;
+import io.quorate.grpc.GrpcLimits;
+import io.quorate.grpc.GrpcMethods;
+import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.server.http.HttpLimits;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricsText;
 import java.io.IOException;
@@ -56,9 +61,10 @@ class GrpcConnectionTest {
             });
     new GrpcConnections(
             new GrpcMethods(List.of(service), List.of()),
-            new ClientPort.Limits(1_000, time, time, time, 10, time, time),
+            new GrpcLimits(1_000, HttpLimits.HEADER_BYTES_MAX, time, time, time, 10, time, time),
             new ClientMemory(1 << 20),
             counts,
+            _ -> Attributes.EMPTY,
             false)
         .take(channel.pipeline());
   }

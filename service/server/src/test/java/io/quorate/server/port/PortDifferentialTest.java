@@ -19,11 +19,13 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.quorate.grpc.GrpcLimits;
+import io.quorate.grpc.GrpcMethods;
+import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.PageRouter;
-import io.quorate.server.memory.ClientMemory;
 import io.quorate.server.metrics.CallCounts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,9 +52,10 @@ import org.junit.jupiter.api.Test;
 /// The client port answers as gRPC's own server for Java does: clients see no difference.
 class PortDifferentialTest {
   private static final int MESSAGE_BYTES_MAX = 100_000;
-  private static final ClientPort.Limits LIMITS =
-      new ClientPort.Limits(
+  private static final GrpcLimits LIMITS =
+      new GrpcLimits(
           MESSAGE_BYTES_MAX,
+          HttpLimits.HEADER_BYTES_MAX,
           Duration.ofSeconds(5),
           Duration.ofHours(2),
           Duration.ofSeconds(20),

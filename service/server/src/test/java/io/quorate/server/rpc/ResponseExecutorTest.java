@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
-import io.quorate.server.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.quorate.architecture.surface;
 
+import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
@@ -7,8 +8,7 @@ import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
-import io.quorate.server.memory.MemoryBudget;
-import io.quorate.server.zookeeper.CommandPages;
+import io.quorate.zookeeper.CommandPages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

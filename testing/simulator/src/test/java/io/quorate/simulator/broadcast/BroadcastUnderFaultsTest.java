@@ -8,14 +8,15 @@ import io.quorate.protocol.multipaxos.MultiPaxosProtocol;
 import io.quorate.protocol.raft.RaftProtocol;
 import io.quorate.protocol.scenario.Protocol;
 import io.quorate.protocol.zab.ZabProtocol;
+import io.quorate.testsupport.Effort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees in docs/zab.md. `-Dquorate.broadcast.seeds=N` sets the number of runs.
+/// The guarantees in docs/zab.md.
 class BroadcastUnderFaultsTest {
-  private static final long SEEDS = Long.getLong("quorate.broadcast.seeds", 60);
+  private static final long SEEDS = Effort.amount(60, 3_000);
 
   /// Several messages, each with one value, are under way at the same time.
   private static final List<String> ONE_VALUE_A_MESSAGE = List.of("maxMessageBytes=1");

@@ -2,6 +2,7 @@ package io.quorate.simulator.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Effort;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Random message loss, duplication and reordering, pauses, crashes and false suspicions, with
 /// resources of all kinds. Then all faults end.
 class CommitUnderFaultsTest {
-  private static final long SEEDS = Long.getLong("quorate.commit.seeds", 600);
+  private static final long SEEDS = Effort.amount(600, 20_000);
 
   @ParameterizedTest
   @EnumSource(names = {"TWO_PHASE", "QUORUM", "PAXOS", "REGISTER"})

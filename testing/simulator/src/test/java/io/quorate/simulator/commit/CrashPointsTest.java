@@ -3,6 +3,7 @@ package io.quorate.simulator.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 ///
 /// `-Dquorate.rewrite=true` writes the counts into `docs/experiments.md`.
 class CrashPointsTest {
-  private static final Path PAGE =
-      Path.of(System.getProperty("basedir", "."), "../../docs/experiments.md");
+  private static final Path PAGE = Checkout.ROOT.resolve("docs/experiments.md");
   private static final boolean REWRITE = Boolean.getBoolean("quorate.rewrite");
 
   private static final Duration FOR_GOOD = Duration.ZERO;

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /// | `sessions` | 1 for clients that read at all consistency levels | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster | 0 |
-/// | `servers` | 1 to 11 to simulate whole servers, with a test in `app` (docs/planted-defects.md) | 0 |
+/// | `servers` | 1 to 11 to simulate whole servers, with a test in `server-simulator` (docs/planted-defects.md) | 0 |
 ///
 /// @param changed the settings that are not at their default
 record DefectSettings(Map<String, Integer> changed) {

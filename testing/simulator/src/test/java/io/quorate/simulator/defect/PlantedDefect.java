@@ -1,11 +1,11 @@
 package io.quorate.simulator.defect;
 
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A bug that is planted into the product: a few lines of one source file in another version. It is
 /// a text file of this form, whose name is the defect's name:
@@ -39,23 +39,12 @@ record PlantedDefect(
     String seeds,
     String instead,
     String stands) {
-  static final Path ROOT = root();
+  static final Path ROOT = Checkout.ROOT;
 
   private static final Path FOLDER = ROOT.resolve("testing/simulator/src/test/resources/defects");
   private static final String ALL = "all";
   private static final String INSTEAD = "---- instead of\n";
   private static final String STANDS = "---- stands\n";
-
-  private static Path root() {
-    for (@Nullable Path folder = Path.of("").toAbsolutePath();
-        folder != null;
-        folder = folder.getParent()) {
-      if (Files.exists(folder.resolve("quorate"))) {
-        return folder;
-      }
-    }
-    throw new AssertionError("not in a checkout");
-  }
 
   /// All defects, sorted by name.
   static List<PlantedDefect> all() {

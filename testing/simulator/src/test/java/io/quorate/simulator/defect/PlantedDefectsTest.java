@@ -2,6 +2,7 @@ package io.quorate.simulator.defect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -19,20 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Shows that the simulator finds bugs: each planted defect is compiled into a copy of the product,
 /// and a simulation of that copy must break a rule.
 ///
-/// A build runs a sample. `.ci/planted-defects` runs all of them. These properties change what is
-/// done:
-///
-/// - `quorate.defects.all=true` runs all defects.
-/// - `quorate.defects.only=NAME,...` runs these.
-/// - `quorate.defects.reseed=true` searches for a new seed where the recorded one no longer finds
-///   the defect, which happens after changes of a protocol.
-/// - `quorate.defects.trials=N` measures how many seeds it takes, as the median of N searches.
-/// - `quorate.defects.seeds=N` limits each search to N seeds.
+/// A quick build runs some, CI a sample, and the campaign all of them. `docs/planted-defects.md`
+/// has the commands that run single defects, and that search for new seeds.
 class PlantedDefectsTest {
   /// One for each area: elections, votes on disk, log replication, disk faults, reads, leases,
   /// members, sessions, transactions of one group, Multi-Paxos, atomic commit, Zab.
-  private static final Set<String> SAMPLE =
-      Set.of(
+  private static final List<String> SAMPLE =
+      List.of(
           "two-votes-per-term",
           "vote-lost-at-restart",
           "conflicting-entries-kept",
@@ -46,14 +39,16 @@ class PlantedDefectsTest {
           "e3pc-half-is-a-quorum",
           "zab-proposal-accepted-after-gap");
 
-  private static final boolean ALL = Boolean.getBoolean("quorate.defects.all");
+  /// How many of the sample a quick build runs.
+  private static final int QUICK = 3;
+
   private static final List<String> ONLY =
       Stream.of(System.getProperty("quorate.defects.only", "").split(","))
           .filter(name -> !name.isEmpty())
           .toList();
-  private static final boolean RESEED = Boolean.getBoolean("quorate.defects.reseed");
+  private static final boolean RESEED = Boolean.getBoolean("quorate.rewrite");
   private static final int TRIALS = Integer.getInteger("quorate.defects.trials", 0);
-  private static final int SEEDS_MAX = Integer.getInteger("quorate.defects.seeds", 100);
+  private static final int SEEDS_MAX = 1000;
 
   /// The number of seeds to try, beginning with the recorded one. A change of the code shifts
   /// random choices, but one of the next seeds still finds a defect that is found often.
@@ -69,9 +64,14 @@ class PlantedDefectsTest {
   @TempDir private Path folder;
 
   private static boolean isSelected(PlantedDefect defect) {
-    return ONLY.isEmpty()
-        ? ALL || RESEED || TRIALS > 0 || SAMPLE.contains(defect.name())
-        : ONLY.contains(defect.name());
+    if (!ONLY.isEmpty()) {
+      return ONLY.contains(defect.name());
+    }
+    return switch (Effort.current()) {
+      case QUICK -> SAMPLE.subList(0, QUICK).contains(defect.name());
+      case CI -> SAMPLE.contains(defect.name());
+      case FULL -> true;
+    };
   }
 
   @TestFactory

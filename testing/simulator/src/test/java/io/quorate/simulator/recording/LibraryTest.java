@@ -3,6 +3,7 @@ package io.quorate.simulator.recording;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.scenario.Script;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +23,8 @@ class LibraryTest {
   @Test
   void the_library_lists_every_scenario() throws IOException {
     List<String> files = new ArrayList<>();
-    for (String module : List.of("protocol", "simulator")) {
-      Path home =
-          Path.of(System.getProperty("basedir", "."))
-              .resolve("../" + module + "/src/main/resources/META-INF/scenarios");
+    for (String module : List.of("core/protocol", "testing/simulator")) {
+      Path home = Checkout.ROOT.resolve(module + "/src/main/resources/META-INF/scenarios");
       try (Stream<Path> all = Files.walk(home, 2)) {
         all.map(file -> home.relativize(file).toString())
             .filter(name -> name.contains("/"))

@@ -14,6 +14,7 @@ import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /// written at the leader, where a message takes 30 ms. `-Dquorate.rewrite=true` writes the result
 /// into `docs/guide.md`.
 class ReadPricesTest {
-  private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/guide.md");
+  private static final Path PAGE = Checkout.ROOT.resolve("docs/guide.md");
   private static final String TABLE_HEAD =
       """
       | level | `x` after writing `x` | `y` after writing `x` | `y` after reading a new `x` |

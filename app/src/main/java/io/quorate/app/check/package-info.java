@@ -1,2 +1,0 @@
-/// `quorate check`: reads histories in EDN or JSON and checks them.
-package io.quorate.app.check;

@@ -1,3 +1,0 @@
-/// `quorate put`, `get`, `del` and `compact`: the keys of a keyspace, from the command line.
-@org.jspecify.annotations.NullMarked
-package io.quorate.app.keys;

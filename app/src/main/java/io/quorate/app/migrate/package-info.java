@@ -1,3 +1,0 @@
-/// `quorate migrate`: copies a running cluster to another one.
-@org.jspecify.annotations.NullMarked
-package io.quorate.app.migrate;

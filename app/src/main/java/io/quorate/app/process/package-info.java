@@ -1,2 +1,0 @@
-/// Child processes that run this program, and its version.
-package io.quorate.app.process;

@@ -1,2 +1,0 @@
-/// `quorate simulate`, and the files it writes.
-package io.quorate.app.simulate;

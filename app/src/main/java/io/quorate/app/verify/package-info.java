@@ -1,2 +1,0 @@
-/// `quorate verify`: real clusters under faults, with clients whose histories are judged.
-package io.quorate.app.verify;

@@ -1,0 +1,33 @@
+package io.quorate.grpc;
+
+import io.grpc.Context;
+
+/// The connection of a call's client, as far as services need to know it. For streaming calls, it
+/// counts the memory of answers that the client has not read. Thread-safe.
+@FunctionalInterface
+public interface CallConnection {
+  /// That of the current call.
+  Context.Key<CallConnection> KEY = Context.keyWithDefault("connection", hasReadAll -> hasReadAll);
+
+  /// To be called after each answer, and when the client has read nearly everything.
+  ///
+  /// @param hasReadAll whether the client has read nearly everything that was sent so far
+  /// @return whether the client keeps up, so that it may get more
+  boolean update(boolean hasReadAll);
+
+  /// The same object for all calls of a connection.
+  default Object identity() {
+    return this;
+  }
+
+  /// Whether so much more can be sent without any connection being closed soon for lack of memory.
+  default boolean hasRoomFor(long bytes) {
+    return true;
+  }
+
+  /// Whether all clients together use more memory than they may. Some connections are being closed
+  /// then.
+  default boolean isMemoryExceeded() {
+    return false;
+  }
+}

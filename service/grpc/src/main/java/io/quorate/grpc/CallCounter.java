@@ -1,0 +1,30 @@
+package io.quorate.grpc;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+
+/// Counts calls and their messages, for metrics. Thread-safe.
+public interface CallCounter {
+  /// Counts a call that begins.
+  OfMethod started(MethodDescriptor<?, ?> method);
+
+  /// Counts the bytes of a request.
+  void received(long bytes);
+
+  /// Counts the bytes of an answer.
+  void sent(long bytes);
+
+  /// The counters of one method.
+  interface OfMethod {
+    /// Counts a request.
+    void received();
+
+    /// Counts an answer.
+    void sent();
+
+    /// Counts a finished call.
+    ///
+    /// @param took in nanoseconds
+    void handled(Status status, long took);
+  }
+}

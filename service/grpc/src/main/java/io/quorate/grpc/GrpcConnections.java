@@ -1,0 +1,114 @@
+package io.quorate.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Status;
+import io.grpc.internal.KeepAliveEnforcer;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.grpc.memory.ConnectionMemory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// All connections of a port that use gRPC.
+public final class GrpcConnections implements AutoCloseable {
+  private final GrpcMethods methods;
+  private final GrpcLimits limits;
+  private final ClientMemory memory;
+  private final CallCounter counts;
+  private final Function<Channel, Attributes> attributes;
+  private final boolean isSecure;
+  private final Map<EventLoop, LoopTasks> tasks = new ConcurrentHashMap<>();
+  private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+
+  /// Also set for connections that are accepted, but do not use gRPC yet.
+  private volatile boolean isDraining;
+
+  /// @param attributes what the calls of a connection know about its client
+  public GrpcConnections(
+      GrpcMethods methods,
+      GrpcLimits limits,
+      ClientMemory memory,
+      CallCounter counts,
+      Function<Channel, Attributes> attributes,
+      boolean isSecure) {
+    this.methods = methods;
+    this.limits = limits;
+    this.memory = memory;
+    this.counts = counts;
+    this.attributes = attributes;
+    this.isSecure = isSecure;
+  }
+
+  GrpcMethods methods() {
+    return methods;
+  }
+
+  public GrpcLimits limits() {
+    return limits;
+  }
+
+  CallCounter counts() {
+    return counts;
+  }
+
+  Attributes attributes(Channel connection) {
+    return attributes.apply(connection);
+  }
+
+  /// Adds the handlers for gRPC to the end of a connection's pipeline.
+  public void take(ChannelPipeline pipeline) {
+    Channel channel = pipeline.channel();
+    open.add(channel);
+    ConnectionMemory connectionMemory = memory.forConnection(channel);
+    KeepAliveEnforcer pings =
+        new KeepAliveEnforcer(
+            isSecure, limits.pingIntervalMin(isSecure).toNanos(), TimeUnit.NANOSECONDS);
+    GrpcConnection connection =
+        new GrpcConnection(
+            pings,
+            this,
+            tasks.computeIfAbsent(channel.eventLoop(), LoopTasks::new),
+            connectionMemory);
+    pipeline.addLast(
+        new StalledClientHandler(limits.stallTimeout(), connectionMemory, connection::dataFrames),
+        connection);
+    if (isDraining) {
+      connection.shutDown();
+    }
+  }
+
+  /// Finishes current calls, and accepts no others.
+  public void drain() {
+    isDraining = true;
+    each(GrpcConnection::shutDown);
+  }
+
+  /// Waits until all connections are closed, or the time is over.
+  public void awaitEnd(Duration atMost) {
+    var _ = open.newCloseFuture().awaitUninterruptibly(atMost.toMillis());
+  }
+
+  /// Cancels all calls and closes the connections.
+  @Override
+  public void close() {
+    each(connection -> connection.closeNow(Status.UNAVAILABLE.withDescription("server stopped")));
+  }
+
+  private void each(Consumer<GrpcConnection> action) {
+    open.forEach(channel -> {
+      GrpcConnection connection = channel.pipeline().get(GrpcConnection.class);
+      if (connection != null) {
+        channel.eventLoop().execute(() -> action.accept(connection));
+      }
+    });
+  }
+}

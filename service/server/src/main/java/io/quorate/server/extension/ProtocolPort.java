@@ -1,0 +1,48 @@
+package io.quorate.server.extension;
+
+import io.netty.channel.Channel;
+import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.protocol.EngineName;
+import io.quorate.server.flags.ZooKeeperOptions;
+import io.quorate.server.http.Page;
+import io.quorate.server.keyspace.HostedKeyspaces;
+import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.process.ServerLimits;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/// Serves the clients of another protocol than etcd's. The server listens, accepts connections, and
+/// does TLS; a module of its own speaks the protocol.
+public interface ProtocolPort extends MetricSource {
+  /// How often the server calls [#tick].
+  Duration TICK = Duration.ofMillis(500);
+
+  /// Adds the handlers of a new connection.
+  void accept(Channel channel);
+
+  /// Does regular work, on the node's thread.
+  void tick();
+
+  /// The HTTP pages that monitoring programs expect.
+  List<Page> pages();
+
+  /// What a port gets from its server.
+  ///
+  /// @param engine the consensus protocol of keyspaces that the port creates
+  /// @param readers executes reads of values that are not in memory
+  /// @param memory accounts for the memory of the connections
+  record Host(
+      ServerLimits bounds,
+      HostedKeyspaces keyspaces,
+      EngineName engine,
+      Scheduler scheduler,
+      Executor readers,
+      ClientMemory memory) {}
+
+  /// Creates the port for ZooKeeper's clients. The server finds it with [java.util.ServiceLoader].
+  interface ZooKeeperProvider {
+    ProtocolPort create(ZooKeeperOptions options, Host host);
+  }
+}

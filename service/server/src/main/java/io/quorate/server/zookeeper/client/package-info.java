@@ -1,3 +1,0 @@
-/// A client of ZooKeeper's protocol: its requests, what servers answer, and a session over a
-/// socket.
-package io.quorate.server.zookeeper.client;

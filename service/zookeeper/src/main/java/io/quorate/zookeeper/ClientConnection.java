@@ -1,0 +1,409 @@
+package io.quorate.zookeeper;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorate.bytes.Bytes;
+import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.kv.tree.Identity;
+import io.quorate.kv.tree.TreeError;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.security.sasl.SaslException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connection of one client. Executes its requests in order: all that have arrived together if
+/// they are of the same kind, and the next ones when these are answered.
+///
+/// If it is not known whether a request was executed, the connection is closed, so that none after
+/// it takes effect. The client then attaches a new connection to its session. Nothing that the old
+/// one has sent can be executed after that.
+///
+/// Used on the connection's event loop, except for the methods that say otherwise.
+final class ClientConnection extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+  /// The zxid in answers that do not depend on a state.
+  private static final long NO_ZXID = 0;
+
+  private final PortContext port;
+  private final Channel channel;
+  private final ConnectionMemory memory;
+  private final Outbox outbox;
+  private final RequestQueue waiting = new RequestQueue();
+  private volatile List<Identity> identities;
+  private @Nullable TreeRequests requests;
+  private @Nullable SaslLogin login;
+  private boolean hasBegun;
+  private boolean isBusy;
+  private boolean isClosing;
+  private boolean isReading;
+  private int unanswered;
+  private boolean isEnding;
+
+  /// Whether events that wait for the answer to a command will soon be sent without it.
+  private boolean isSendingEvents;
+
+  private long unwritableSince;
+
+  private volatile long heard;
+
+  ClientConnection(PortContext port, Channel channel, ConnectionMemory memory) {
+    this.port = port;
+    this.channel = channel;
+    this.heard = port.scheduler().nanoTime();
+    this.memory = memory;
+    this.outbox = new Outbox(channel, memory, port.limits().frameBytesMax());
+    this.identities = List.of(Proof.ofAddress(channel.remoteAddress()));
+  }
+
+  // ---- for any thread
+
+  EventLoop eventLoop() {
+    return channel.eventLoop();
+  }
+
+  boolean isOpen() {
+    return channel.isOpen();
+  }
+
+  /// What the client has proved about itself.
+  List<Identity> identities() {
+    return identities;
+  }
+
+  /// Notes that the server needs more or less memory for the client.
+  void addMemory(long bytes) {
+    memory.add(bytes);
+  }
+
+  /// Runs the action when the connection is closed, or now if it is. The action must be quick.
+  void whenClosed(Runnable action) {
+    channel.closeFuture().addListener(_ -> action.run());
+  }
+
+  /// When the client was last heard, in nanoseconds.
+  long heard() {
+    return heard;
+  }
+
+  /// Closes the connection because of its session. If the client itself has ended the session, it
+  /// still gets the answer.
+  void end(String reason) {
+    eventLoop()
+        .execute(() -> {
+          if (!isEnding) {
+            close(reason);
+          }
+        });
+  }
+
+  /// Closes the connection because requests were not executed, or because that is unknown.
+  void fail(String reason) {
+    eventLoop().execute(() -> close(reason));
+  }
+
+  @Override
+  public String toString() {
+    return String.valueOf(channel.remoteAddress());
+  }
+
+  // ---- what arrives
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    schedule(
+        port.limits().handshakeTimeout(),
+        () -> {
+          if (requests == null) {
+            close("it has got no session in time");
+          }
+        });
+    context.fireChannelActive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    heard = port.scheduler().nanoTime();
+    switch (message) {
+      case Bytes frame when !hasBegun -> begin(frame);
+      case Bytes frame -> receive(frame);
+      case FrameDecoder.TooLong(var xid, var length) -> {
+        LOG.warn(
+            "refused a request of {}: it has {} bytes, and {} are allowed"
+                + " (--zookeeper-jute-maxbuffer)",
+            this,
+            length,
+            port.limits().frameBytesMax());
+        enqueue(xid, new Request.Refused(TreeError.BAD_ARGUMENTS), 0);
+      }
+      case FrameDecoder.Invalid(var length) ->
+          close("it does not use ZooKeeper's protocol: a frame has the length " + length);
+      default -> throw new IllegalArgumentException("not a frame: " + message);
+    }
+  }
+
+  private void begin(Bytes frame) {
+    hasBegun = true;
+    try {
+      attach(Handshake.read(new RecordReader(frame)));
+    } catch (MalformedRecordException e) {
+      close("it has asked for no session: " + e.getMessage());
+    }
+  }
+
+  private void attach(Handshake handshake) {
+    Optional<TreeClients> clients = port.clients().get();
+    if (clients.isEmpty()) {
+      if (channel.isOpen()) {
+        schedule(RETRY_PAUSE, () -> attach(handshake)); // the server has just been started
+      }
+      return;
+    }
+    clients
+        .get()
+        .attach(
+            this,
+            handshake,
+            result ->
+                eventLoop()
+                    .execute(() -> {
+                      switch (result) {
+                        case Handshake.Attached(var session) -> {
+                          requests = new TreeRequests(clients.get(), this, session, port.readers());
+                          outbox.begin(session.zxid(), out -> handshake.accept(session, out));
+                          executeNext();
+                        }
+                        case Handshake.Ended() -> {
+                          outbox.send(handshake::refuse);
+                          closeAfterAnswers("its session has ended, or has another password");
+                        }
+                        case Handshake.Unavailable(var reason) -> close(reason);
+                      }
+                    }));
+  }
+
+  private void receive(Bytes frame) {
+    try {
+      RecordReader in = new RecordReader(frame);
+      int xid = in.int32();
+      switch (RequestReader.read(in.int32(), in)) {
+        case Request.Ping() ->
+            outbox.answerAtOnce(new Answer(xid, outbox.zxid(), Answer.Body.EMPTY));
+        case Request.Authenticate(var scheme, var proof) -> authenticate(xid, scheme, proof);
+        case Request.Sasl(var token) -> logIn(xid, token);
+        case Request.InOrder request -> enqueue(xid, request, frame.length());
+      }
+    } catch (MalformedRecordException e) {
+      close("a request has no number to answer to: " + e.getMessage());
+    }
+  }
+
+  private void authenticate(int xid, String scheme, Bytes proof) {
+    List<Identity> proved = port.proof().check(scheme, proof, identities);
+    if (proved.isEmpty()) {
+      outbox.answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
+      closeAfterAnswers("it has proved nothing with the scheme " + scheme);
+      return;
+    }
+    addIdentities(proved);
+    outbox.answerAtOnce(new Answer(xid, NO_ZXID, Answer.Body.EMPTY));
+  }
+
+  private void logIn(int xid, Bytes token) {
+    if (port.saslUsers().passwords().isEmpty()) { // as in ZooKeeper, the client goes on without
+      outbox.answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(Optional.empty())));
+      return;
+    }
+    try {
+      SaslLogin current = login;
+      if (current == null || current.isComplete()) {
+        current = new SaslLogin(port.saslUsers());
+        login = current;
+      }
+      Optional<Bytes> next = current.next(token);
+      addIdentities(current.identities());
+      outbox.answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(next)));
+    } catch (SaslException e) {
+      outbox.answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
+      closeAfterAnswers("its login with SASL was refused: " + e.getMessage());
+    }
+  }
+
+  private void addIdentities(List<Identity> proved) {
+    identities = Stream.concat(identities.stream(), proved.stream()).distinct().toList();
+  }
+
+  /// The handshake of TLS has checked the client's certificate.
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+      addIdentities(Proof.ofCertificate(context.pipeline().get(SslHandler.class)));
+    }
+    context.fireUserEventTriggered(event);
+  }
+
+  // ---- requests in order
+
+  private void enqueue(int xid, Request.InOrder request, int bytes) {
+    memory.add(bytes);
+    port.counters().received();
+    unanswered++;
+    waiting.add(new Received(xid, request, identities, bytes, port.scheduler().nanoTime()));
+    readWhatFits();
+  }
+
+  /// Requests that have arrived together are executed together.
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    executeNext();
+    context.fireChannelReadComplete();
+  }
+
+  /// Reads nothing more while many requests wait, or the client does not read its answers.
+  private void readWhatFits() {
+    channel.config().setAutoRead(!waiting.isFull() && channel.isWritable());
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    readWhatFits();
+    executeNext();
+    if (!channel.isWritable()) {
+      unwritableSince = port.scheduler().nanoTime();
+      schedule(port.limits().stallTimeout(), this::closeIfStalled);
+    }
+    context.fireChannelWritabilityChanged();
+  }
+
+  private void closeIfStalled() {
+    if (!channel.isWritable()
+        && port.scheduler().nanoTime() - unwritableSince
+            >= port.limits().stallTimeout().toNanos()) {
+      close("it does not receive its answers");
+    }
+  }
+
+  private void schedule(Duration delay, Runnable task) {
+    var _ = eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void executeNext() {
+    if (isBusy || requests == null || !channel.isWritable()) {
+      return;
+    }
+    List<Received> batch = waiting.take();
+    if (!batch.isEmpty()) {
+      isBusy = true;
+      isReading = batch.getFirst().request() instanceof Request.Local;
+      isEnding = batch.getFirst().request() instanceof Request.CloseSession;
+      outbox.hold();
+      requests.execute(batch, answers -> eventLoop().execute(() -> answer(batch, answers)));
+    }
+  }
+
+  private void answer(List<Received> batch, List<Answer> answers) {
+    if (!channel.isOpen()) {
+      return;
+    }
+    List<Received> answered = batch.subList(0, answers.size());
+    waiting.putBack(batch.subList(answered.size(), batch.size()));
+    answered.forEach(request -> memory.add(-request.bytes()));
+    unanswered -= answered.size();
+    outbox.answer(answers);
+    port.counters().answered(answered, port.scheduler().nanoTime());
+    if (isEnding) {
+      closeAfterAnswers("it has ended its session");
+      return;
+    }
+    if (batch.getFirst().request() instanceof Request.Unknown) {
+      closeAfterAnswers("it has sent an unknown request");
+      return;
+    }
+    isBusy = false;
+    isReading = false;
+    readWhatFits();
+    executeNext();
+  }
+
+  // ---- events
+
+  /// Reports a change. Events wait while requests are being executed: a watch must not report
+  /// before the answer that has set it, and the client may have made the change itself. But they do
+  /// not wait for a command longer than until the node has executed what it is executing.
+  void event(long zxid, Bytes frame) {
+    if (outbox.event(zxid, frame) && !isReading && !isSendingEvents) {
+      isSendingEvents = true;
+      port.scheduler().execute(() -> eventLoop().execute(this::sendEvents));
+    }
+  }
+
+  private void sendEvents() {
+    isSendingEvents = false;
+    if (!isReading) {
+      outbox.sendEvents();
+    }
+  }
+
+  // ---- the end
+
+  private void close(String reason) {
+    log(reason);
+    var _ = channel.close();
+  }
+
+  /// Anybody can open connections in vain, so these do not get a line each.
+  private void log(String reason) {
+    if (!channel.isOpen() || isClosing) {
+      return;
+    }
+    isClosing = true;
+    if (requests == null) {
+      port.refusals()
+          .warn(
+              identities.getFirst().id(),
+              "no session",
+              "closed the connection of client %s: %s".formatted(this, reason));
+    } else {
+      LOG.info("closed the connection of client {}: {}", this, reason);
+    }
+  }
+
+  /// Ignores what still arrives.
+  private void closeAfterAnswers(String reason) {
+    log(reason);
+    isBusy = true;
+    channel.config().setAutoRead(false);
+    var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    port.counters().abandoned(unanswered);
+    context.fireChannelInactive();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (cause instanceof IOException) {
+      LOG.debug("lost the connection of client {}", this, cause);
+    } else if (channel.isOpen() && !isClosing) {
+      isClosing = true;
+      LOG.warn("closed the connection of client {}", this, cause);
+    }
+    var _ = channel.close();
+  }
+}

@@ -1,0 +1,90 @@
+package io.quorate.zookeeper;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorate.bytes.Bytes;
+import io.quorate.grpc.memory.ConnectionMemory;
+import java.util.List;
+import java.util.Optional;
+
+/// Splits the bytes of a connection into frames. Passes on the content of each frame as [Bytes], or
+/// [TooLong] or [Invalid]; or a [StatusCommand] that stands in place of the first frame.
+final class FrameDecoder extends ByteToMessageDecoder {
+  /// The length of a handshake is less than half of this.
+  private static final int HANDSHAKE_BYTES_MAX = 128;
+
+  /// The numbers of a request and of its operation.
+  private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+  private final ConnectionMemory memory;
+  private final int bytesMax;
+  private boolean isFirst = true;
+
+  /// The bytes of a frame that has arrived in part.
+  private int held;
+
+  /// The rest of a frame that is too long.
+  private long skipped;
+
+  /// A request that is longer than allowed. Its content was skipped.
+  record TooLong(int xid, int length) {}
+
+  /// A frame that cannot be from a client of ZooKeeper. Everything after it is skipped.
+  record Invalid(int length) {}
+
+  FrameDecoder(ConnectionMemory memory, int bytesMax) {
+    this.memory = memory;
+    this.bytesMax = bytesMax;
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (skipped > 0) {
+      int now = (int) Math.min(skipped, in.readableBytes());
+      in.skipBytes(now);
+      skipped -= now;
+      return;
+    }
+    if (in.readableBytes() < Integer.BYTES) {
+      return;
+    }
+    int length = in.getInt(in.readerIndex());
+    Optional<StatusCommand> command = isFirst ? StatusCommand.of(length) : Optional.empty();
+    if (command.isPresent()) {
+      in.skipBytes(in.readableBytes());
+      skipped = Long.MAX_VALUE;
+      out.add(command.get());
+    } else if (length < 0 || (isFirst && length > HANDSHAKE_BYTES_MAX)) {
+      in.skipBytes(in.readableBytes());
+      skipped = Long.MAX_VALUE;
+      out.add(new Invalid(length));
+    } else if (length > bytesMax) {
+      refuse(length, in, out);
+    } else if (in.readableBytes() - Integer.BYTES >= length) {
+      hold(0);
+      in.skipBytes(Integer.BYTES);
+      byte[] frame = new byte[length];
+      in.readBytes(frame);
+      isFirst = false;
+      out.add(Bytes.wrap(frame));
+    } else {
+      hold(in.readableBytes());
+    }
+  }
+
+  private void hold(int bytes) {
+    if (bytes != held) {
+      memory.add(bytes - held);
+      held = bytes;
+    }
+  }
+
+  private void refuse(int length, ByteBuf in, List<Object> out) {
+    if (in.readableBytes() >= Integer.BYTES + HEADER_BYTES) {
+      in.skipBytes(Integer.BYTES);
+      out.add(new TooLong(in.readInt(), length));
+      skipped = (long) length - Integer.BYTES;
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.quorate.zookeeper;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Encoder;
+import java.util.function.LongUnaryOperator;
+
+/// The first frame of a connection: the client asks for a session.
+///
+/// @param timeoutMillis how long the session shall live without being heard
+/// @param session the one to attach to, or 0 for a new one
+/// @param knowsReadOnly whether the client has sent a flag that old ones leave out. They do not
+///   expect it in the answer, either
+record Handshake(int timeoutMillis, long session, Bytes password, boolean knowsReadOnly) {
+  private static final int PROTOCOL = 0;
+  private static final Bytes NO_PASSWORD = Bytes.wrap(new byte[16]);
+
+  /// How a client gets a session.
+  sealed interface Result {}
+
+  record Attached(TreeSession session) implements Result {}
+
+  /// The session has ended, or has another password.
+  record Ended() implements Result {}
+
+  /// There is no leader, or the keyspace has no tree.
+  record Unavailable(String reason) implements Result {}
+
+  static Handshake read(RecordReader in) throws MalformedRecordException {
+    var _ = in.int32(); // the version of the protocol, which is always 0
+    var _ = in.int64(); // the last zxid that the client has seen. When it is attached, so has the
+    // replica
+    return new Handshake(in.int32(), in.int64(), in.buffer().orElse(Bytes.EMPTY), !in.atEnd());
+  }
+
+  boolean wantsNewSession() {
+    return session == 0;
+  }
+
+  /// The session that the client asks for, or a new one with a random id and password.
+  ///
+  /// @param random returns secure random numbers below a bound
+  TreeSession wanted(LongUnaryOperator random) {
+    int millis = PortLimits.sessionMillis(timeoutMillis);
+    return wantsNewSession()
+        ? new TreeSession(1 + next(random), newPassword(random), millis, 0, 0)
+        : new TreeSession(session, password, millis, 0, 0);
+  }
+
+  private static Bytes newPassword(LongUnaryOperator random) {
+    return new Encoder().u64(next(random)).u64(next(random)).toBytes();
+  }
+
+  private static long next(LongUnaryOperator random) {
+    return random.applyAsLong(Long.MAX_VALUE - 1);
+  }
+
+  /// Tells the client its session.
+  void accept(TreeSession attached, RecordWriter out) {
+    answer(attached.timeoutMillis(), attached.id(), attached.password(), out);
+  }
+
+  /// Tells the client that its session has ended. It learns this from no other answer.
+  void refuse(RecordWriter out) {
+    answer(0, 0, NO_PASSWORD, out);
+  }
+
+  private void answer(int millis, long id, Bytes secret, RecordWriter out) {
+    out.begin().int32(PROTOCOL).int32(millis).int64(id).buffer(secret);
+    if (knowsReadOnly) {
+      out.bool(false);
+    }
+    out.end();
+  }
+}

@@ -1,0 +1,13 @@
+package io.quorate.zookeeper;
+
+import io.quorate.kv.tree.Identity;
+import java.util.List;
+
+/// A request as it has arrived.
+///
+/// @param xid the number that the client has given to the request
+/// @param identities what the client had proved then
+/// @param bytes length of the frame
+/// @param time when it arrived, in nanoseconds
+record Received(
+    int xid, Request.InOrder request, List<Identity> identities, int bytes, long time) {}

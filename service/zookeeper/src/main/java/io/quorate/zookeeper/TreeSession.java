@@ -1,0 +1,21 @@
+package io.quorate.zookeeper;
+
+import io.quorate.bytes.Bytes;
+import java.util.concurrent.TimeUnit;
+
+/// A session, as a connection is attached to it.
+///
+/// @param attachment identifies the connection among those that were attached to the session
+/// @param zxid of the state when it was attached
+record TreeSession(long id, Bytes password, int timeoutMillis, long attachment, long zxid) {
+  /// The lease of the session lives for whole seconds.
+  long timeoutSeconds() {
+    return Math.ceilDiv(timeoutMillis, TimeUnit.SECONDS.toMillis(1));
+  }
+
+  /// @param seconds how long the lease lives, which was decided when the session began
+  TreeSession attached(long to, long at, long seconds) {
+    int millis = (int) Math.min(timeoutMillis, TimeUnit.SECONDS.toMillis(seconds));
+    return new TreeSession(id, password, millis, to, at);
+  }
+}

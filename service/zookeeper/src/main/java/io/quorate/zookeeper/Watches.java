@@ -1,0 +1,102 @@
+package io.quorate.zookeeper;
+
+import io.quorate.kv.tree.TreePath;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.ObjLongConsumer;
+
+/// All watches of this server's clients. Decides who learns of a change.
+///
+/// A watcher gets one event for a change of a node, also if several of its watches match. Used by
+/// one thread.
+///
+/// @param <W> the watchers
+final class Watches<W> {
+  private final Map<WatchKind, WatchTable<W>> tables = new EnumMap<>(WatchKind.class);
+
+  /// @param memory gets each change of the bytes that the watches of a watcher take
+  Watches(ObjLongConsumer<W> memory) {
+    WatchKind.ALL.forEach(kind -> tables.put(kind, new WatchTable<>(memory)));
+  }
+
+  private WatchTable<W> table(WatchKind kind) {
+    return Objects.requireNonNull(tables.get(kind));
+  }
+
+  /// The number of watches.
+  long count() {
+    return tables.values().stream().mapToLong(WatchTable::size).sum();
+  }
+
+  /// The number of watchers.
+  int watcherCount() {
+    Set<W> watchers = new HashSet<>();
+    tables.values().forEach(table -> watchers.addAll(table.watchers()));
+    return watchers.size();
+  }
+
+  /// The number of watched paths, where a path counts once for each kind.
+  int pathCount() {
+    return tables.values().stream().mapToInt(WatchTable::pathCount).sum();
+  }
+
+  boolean isEmpty() {
+    return count() == 0;
+  }
+
+  /// @return false if there was such a watch already
+  boolean add(WatchKind kind, String path, W watcher) {
+    return table(kind).add(path, watcher);
+  }
+
+  /// @return false if there was no such watch
+  boolean remove(WatchKind kind, String path, W watcher) {
+    return table(kind).remove(path, watcher);
+  }
+
+  boolean contains(WatchKind kind, String path, W watcher) {
+    return table(kind).contains(path, watcher);
+  }
+
+  /// Removes the watches of a watcher that report only once, because it has learned of the change
+  /// in another way.
+  void forget(WatchEvent.Change change, String path, W watcher) {
+    if (change != WatchEvent.Change.CHILDREN) {
+      var _ = remove(WatchKind.DATA, path, watcher);
+    }
+    if (change == WatchEvent.Change.CHILDREN || change == WatchEvent.Change.DELETED) {
+      var _ = remove(WatchKind.CHILDREN, path, watcher);
+    }
+  }
+
+  void removeAll(W watcher) {
+    tables.values().forEach(table -> table.removeAll(watcher));
+  }
+
+  /// The watchers to which a change of a node must be reported. Removes their watches that report
+  /// only once.
+  Set<W> changed(WatchEvent.Change change, String path) {
+    Set<W> watchers = new LinkedHashSet<>();
+    switch (change) {
+      case CREATED, DATA -> watchers.addAll(table(WatchKind.DATA).take(path));
+      case DELETED -> {
+        watchers.addAll(table(WatchKind.DATA).take(path));
+        watchers.addAll(table(WatchKind.CHILDREN).take(path));
+      }
+      case CHILDREN -> watchers.addAll(table(WatchKind.CHILDREN).take(path));
+    }
+    watchers.addAll(table(WatchKind.PERSISTENT).at(path));
+    if (change != WatchEvent.Change.CHILDREN && table(WatchKind.RECURSIVE).size() > 0) {
+      for (String each = path;
+          !each.isEmpty();
+          each = each.equals(TreePath.ROOT) ? "" : TreePath.parent(each)) {
+        watchers.addAll(table(WatchKind.RECURSIVE).at(each));
+      }
+    }
+    return watchers;
+  }
+}

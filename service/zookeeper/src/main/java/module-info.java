@@ -1,0 +1,28 @@
+/// The port for ZooKeeper's clients, and a small client for our own tools.
+@org.jspecify.annotations.NullMarked
+module io.quorate.zookeeper {
+  requires static transitive org.jspecify;
+  requires transitive io.quorate.server;
+  requires transitive io.quorate.grpc;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires transitive io.netty.transport;
+  requires java.security.sasl;
+  requires jdk.management;
+  requires org.slf4j;
+
+  exports io.quorate.zookeeper to
+      io.quorate.migrate,
+      io.quorate.serversimulator,
+      io.quorate.verify;
+  exports io.quorate.zookeeper.client to
+      io.quorate.bench,
+      io.quorate.migrate,
+      io.quorate.serversimulator,
+      io.quorate.verify;
+
+  provides io.quorate.server.extension.ProtocolPort.ZooKeeperProvider with
+      io.quorate.zookeeper.ZooKeeperPort.Provider;
+}

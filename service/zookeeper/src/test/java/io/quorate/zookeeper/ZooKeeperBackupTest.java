@@ -1,0 +1,81 @@
+package io.quorate.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.SnapshotRequest;
+import io.quorate.api.etcd.SnapshotResponse;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.server.FreePorts;
+import io.quorate.server.TestServer;
+import io.quorate.server.backup.Restore;
+import io.quorate.server.flags.ServerOptions;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ZooKeeperBackupTest {
+  @TempDir private Path folder;
+
+  @Test
+  void znodes_return_with_a_backup_of_their_keyspace() throws Exception {
+    Path file = folder.resolve("backup.db");
+    int port = FreePorts.find(1).getFirst();
+    String flag = "--zookeeper-listen=127.0.0.1:" + port;
+    try (TestServer server = TestServer.alone(folder.resolve("data"), TestServer.TIGHT, flag);
+        CuratorFramework client = connect(port)) {
+      client.create().forPath("/kept", new byte[] {7});
+      save(server, file);
+    }
+    Path restored = folder.resolve("restored");
+    ServerOptions options = ServerOptions.parse(List.of("--data-dir=" + restored));
+    try (EtcdBackup backup = EtcdBackup.open(file)) {
+      assertThatThrownBy(() -> new Restore(backup, options, 1000, _ -> {}).run())
+          .hasMessageContaining("restore it with --keyspace zookeeper=");
+    }
+    try (EtcdBackup backup = EtcdBackup.open(file)) {
+      Map<String, EtcdBackup> znodes = Map.of("zookeeper", backup);
+      var _ = new Restore(Optional.empty(), Optional.empty(), znodes, options, 1000, _ -> {}).run();
+    }
+    try (TestServer server = TestServer.alone(restored, TestServer.TIGHT, flag);
+        CuratorFramework client = connect(port)) {
+      assertThat(client.getData().forPath("/kept")).containsExactly(7);
+      client.setData().forPath("/kept", new byte[] {8});
+      server.put("a key of etcd's clients", 1);
+    }
+  }
+
+  private static void save(TestServer server, Path file) throws IOException {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "zookeeper");
+    Iterator<SnapshotResponse> parts =
+        MaintenanceGrpc.newBlockingStub(server.channel())
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .snapshot(SnapshotRequest.getDefaultInstance());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      while (parts.hasNext()) {
+        parts.next().getBlob().writeTo(out);
+      }
+    }
+  }
+
+  private static CuratorFramework connect(int port) {
+    CuratorFramework client =
+        CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryNTimes(100, 100));
+    client.start();
+    return client;
+  }
+}

@@ -1,0 +1,99 @@
+package io.quorate.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/// No package depends on itself through other packages, apart from the cycles that are listed here.
+class PackageCyclesTest {
+  private static final String OWN = "io.quorate.";
+
+  private static final List<Set<String>> ALLOWED =
+      List.of(
+          // Sealed families, whose members are in the packages of their protocols or features.
+          Set.of(
+              "protocol",
+              "protocol.leadership",
+              "protocol.multipaxos",
+              "protocol.paxos",
+              "protocol.raft",
+              "protocol.scenario",
+              "protocol.zab"),
+          Set.of("protocol.commit", "protocol.commit.decisionlog"),
+          Set.of("server.auth", "server.cluster"),
+          // A released package has both the types that its implementation uses, and the class that
+          // creates the implementation.
+          Set.of("jta", "jta.cluster", "jta.commit", "jta.database"),
+          Set.of("kv", "kv.mvcc", "kv.tree"),
+          Set.of(
+              "runtime",
+              "runtime.node",
+              "runtime.rebuild",
+              "runtime.recovery",
+              "runtime.replica",
+              "runtime.request",
+              "runtime.snapshot"));
+
+  @Test
+  void there_are_only_the_known_cycles() {
+    assertThat(cycles(dependencies())).containsExactlyInAnyOrderElementsOf(ALLOWED);
+  }
+
+  @Test
+  void a_cycle_is_found_without_the_packages_that_only_lead_to_it() {
+    Map<String, Set<String>> graph =
+        Map.of("top", Set.of("a"), "a", Set.of("b"), "b", Set.of("c", "bottom"), "c", Set.of("a"));
+    assertThat(cycles(graph)).containsExactly(Set.of("a", "b", "c"));
+  }
+
+  /// The other packages that the classes of each package name.
+  private static Map<String, Set<String>> dependencies() {
+    Map<String, Set<String>> graph = new TreeMap<>();
+    for (String module : Project.shippedModules()) {
+      Path classes = Project.folder(module).resolve("target/classes");
+      for (Path file : Project.classFiles(module)) {
+        String folder = classes.relativize(file.getParent()).toString().replace('/', '.');
+        if (folder.startsWith(OWN)) {
+          String own = folder.substring(OWN.length());
+          ReferencedNames.of(Project.bytes(file)).stream()
+              .filter(name -> name.startsWith(OWN))
+              .map(name -> name.substring(OWN.length()).replaceFirst("\\.[^.]*$", ""))
+              .filter(other -> !other.equals(own))
+              .forEach(graph.computeIfAbsent(own, _ -> new TreeSet<>())::add);
+        }
+      }
+    }
+    return graph;
+  }
+
+  /// The largest sets of packages that all reach each other.
+  private static Set<Set<String>> cycles(Map<String, Set<String>> graph) {
+    return graph.keySet().stream()
+        .map(start ->
+            reachable(graph, start).stream()
+                .filter(other -> reachable(graph, other).contains(start))
+                .collect(Collectors.toSet()))
+        .filter(cycle -> !cycle.isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  private static Set<String> reachable(Map<String, Set<String>> graph, String start) {
+    Set<String> reached = new TreeSet<>();
+    ArrayDeque<String> next = new ArrayDeque<>(graph.getOrDefault(start, Set.of()));
+    while (!next.isEmpty()) {
+      String each = next.remove();
+      if (reached.add(each)) {
+        next.addAll(graph.getOrDefault(each, Set.of()));
+      }
+    }
+    return reached;
+  }
+}

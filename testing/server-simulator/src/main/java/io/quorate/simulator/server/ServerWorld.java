@@ -1,0 +1,509 @@
+package io.quorate.simulator.server;
+
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.StateMachine;
+import io.quorate.simulator.Failure;
+import io.quorate.simulator.Scenario;
+import io.quorate.simulator.SimulationResult;
+import io.quorate.simulator.Swarm;
+import io.quorate.simulator.event.Trace;
+import io.quorate.simulator.invariant.Invariants;
+import io.quorate.simulator.probe.Probe;
+import io.quorate.simulator.probe.ProbeCounter;
+import io.quorate.simulator.server.inprocess.Reply;
+import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.workload.ReadLevel;
+import io.quorate.simulator.workload.Workload;
+import io.quorate.simulator.world.Application;
+import io.quorate.simulator.world.Machine;
+import io.quorate.simulator.world.NodeProcess;
+import io.quorate.simulator.world.Observer;
+import io.quorate.simulator.world.ReplicatedGroup;
+import io.quorate.simulator.world.Rule;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.Violation;
+import io.quorate.simulator.world.World;
+import io.quorate.store.KvStateMachine;
+import io.quorate.wal.memory.MemoryDisk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+
+/// Simulates production servers. Clients write in sessions and in transactions over several
+/// keyspaces, while keyspaces are created and dropped, members are added and removed, and faults
+/// occur. Then all faults end, and the servers have to recover.
+final class ServerWorld implements Application {
+  private static final Rule ALL_REQUESTS_END = new Rule("AllRequestsEnd");
+  private static final Rule DAMAGED_DISKS_ARE_REBUILT = new Rule("DamagedDisksAreRebuilt");
+
+  private static final int CLIENTS = 6;
+
+  /// A lease of two seconds ends within this time, even if it was renewed by a change of the
+  /// leader.
+  private static final Duration LEASES_END = Duration.ofSeconds(15);
+
+  /// The time limit of each recovery step in election timeouts.
+  private static final int RECOVERY_TIMEOUTS = 20;
+
+  /// A disk rebuild takes longer, because it tries sources of dropped keyspaces and removed members
+  /// one after another.
+  private static final int REBUILD_TIME_FACTOR = 4;
+
+  private static final int WIPE_MILLIS_MAX = 3000;
+
+  /// Longer than any request timeout of a server.
+  private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(15);
+
+  /// Also the time in which servers get to know each other.
+  private static final Duration LEADERS = Duration.ofSeconds(10);
+
+  /// Several times the age at which transactions count as abandoned.
+  private static final Duration TRANSACTIONS_END = Duration.ofSeconds(15);
+
+  private final Scenario scenario;
+  private final Settings settings;
+  private final Configuration founders;
+  private final World world;
+  private final RandomGenerator random;
+  private final List<Observer> more = new ArrayList<>();
+  private final List<ProbeCounter> probes = new ArrayList<>();
+  private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
+
+  /// One for each cluster at these addresses; the last one is the present cluster's.
+  private final List<KeyspaceHistory> histories =
+      new ArrayList<>(List.of(new KeyspaceHistory(0, Map.of())));
+
+  private final KeyspaceWatcher.Changes changes = new KeyspaceWatcher.Changes();
+  private final LevelHistory levels = new LevelHistory();
+  private final DamagedValues values = new DamagedValues(this);
+  private final Backups backups = new Backups(this);
+  private final LeasePromises leases = new LeasePromises();
+  private final LockHolders holders = new LockHolders();
+  private final NodeHistory nodes = new NodeHistory();
+  private final Delays delays;
+
+  /// Whether most values are only in files. Otherwise keyspaces are too small to have any.
+  private final boolean hasSmallFiles;
+
+  private final Map<String, Long> counts = new TreeMap<>();
+  private final MembershipOperator operator;
+  private final List<KeyspaceClient> clients;
+  private Optional<String> quorumLoss = Optional.empty();
+
+  /// @param complete whether to describe all events in the trace
+  /// @param more additional observers of the first group
+  /// @param prepare receives the trace before the run
+  ServerWorld(Scenario scenario, boolean complete, List<Observer> more, Consumer<Trace> prepare) {
+    this.scenario = scenario;
+    this.settings = scenario.settings();
+    this.more.addAll(more);
+    int nodes = scenario.nodes();
+    int first = Math.min(nodes, Swarm.founders(scenario.seed()));
+    this.founders =
+        Configuration.of(LongStream.rangeClosed(1, first).mapToObj(NodeId::new).toList());
+    this.world = new World(scenario.seed(), nodes, settings, complete, this);
+    prepare.accept(world.trace());
+    this.random = world.newRandom();
+    RandomGenerator drawn = world.newRandom();
+    this.delays = new Delays(drawn);
+    this.hasSmallFiles = scenario.workload() == Workload.Kind.FILES || drawn.nextBoolean();
+    this.operator = new MembershipOperator(this, first);
+    for (int spare = first + 1; spare <= nodes; spare++) {
+      world.machine(spare).leave();
+    }
+    List<KeyspaceClient> all = clients(scenario.workload());
+    this.clients = all.subList(0, Math.min(all.size(), scenario.clients()));
+  }
+
+  private List<KeyspaceClient> clients(Workload.Kind workload) {
+    List<KeyspaceClient> all = new ArrayList<>();
+    boolean isReplaced = workload == Workload.Kind.WIPED || workload == Workload.Kind.RESTORED;
+    for (int i = 0; i < CLIENTS; i++) {
+      boolean isOdd = i % 2 == 1;
+      all.add(
+          switch (workload) {
+            case LOCKS -> new LockClient(this, holders);
+            case FILES -> new FileClient(this, values);
+            case TRANSFERS -> new TransferClient(this);
+            case ZOOKEEPER -> new NodeClient(this, nodes, i, CLIENTS);
+            case DELAYS -> new TimedClient(this, delays, CLIENTS - 1);
+            case KEYSPACES ->
+                isOdd
+                    ? new KeyspaceWatcher(this, KeyspaceClient.CHANGING, changes)
+                    : new SessionClient(this);
+            default -> isOdd ? new TransactionClient(this, isReplaced) : new SessionClient(this);
+          });
+    }
+    switch (workload) {
+      case LOCKS, FILES, TRANSFERS, DELAYS, ZOOKEEPER -> {}
+      default -> all.add(new KeyspaceAdmin(this));
+    }
+    switch (workload) {
+      case WATCHES -> {
+        for (int i = 0; i < 2; i++) {
+          all.add(new LeaseClient(this, leases));
+          all.add(new WatchClient(this, leases));
+        }
+      }
+      case LEVELS -> {
+        for (ReadLevel level : ReadLevel.values()) {
+          all.add(new LevelClient(this, levels, level));
+          all.add(new LevelClient(this, levels, level));
+        }
+      }
+      case WIPED, RESTORED -> {
+        for (int i = 0; i < 2; i++) {
+          all.add(new KeyspaceWatcher(this, "default", changes));
+          all.add(new LockClient(this, holders));
+        }
+      }
+      default -> {}
+    }
+    return all;
+  }
+
+  SimulationResult run() {
+    Optional<Failure> failure = Optional.empty();
+    try {
+      live();
+      recover();
+      histories.forEach(KeyspaceHistory::check);
+      levels.check();
+    } catch (RuntimeException | Error e) {
+      failure = Optional.of(Failure.of(e, world.time()));
+    } finally {
+      world.discard();
+      backups.delete();
+    }
+    Map<Probe, Long> reached = new TreeMap<>();
+    for (ProbeCounter counter : probes) {
+      counter.reached().forEach((probe, count) -> reached.merge(probe, count, Long::sum));
+    }
+    return new SimulationResult(
+        scenario,
+        world.trace().hash(),
+        world.events(),
+        world.time(),
+        counts.values().stream().mapToLong(count -> count).sum(),
+        counts,
+        reached,
+        quorumLoss,
+        failure,
+        List.of(),
+        world.trace().events());
+  }
+
+  // ---- Application
+
+  @Override
+  public void start(NodeProcess node) {
+    servers.put(
+        node.id(),
+        new SimulatedServer(
+            node,
+            founders,
+            Duration.ofMillis(settings.times().heartbeatMillis()),
+            Duration.ofMillis(settings.times().requestMillis()),
+            () -> operator.joining(),
+            hasSmallFiles,
+            random));
+  }
+
+  @Override
+  public Optional<StateMachine<?>> stateMachine(long group) {
+    return Optional.of(KvStateMachine.ofStoredKeyspace());
+  }
+
+  @Override
+  public List<Observer> observers(EngineName engine) {
+    List<Observer> all = new ArrayList<>(Invariants.all(settings.withEngine(engine)));
+    ProbeCounter counter = new ProbeCounter();
+    probes.add(counter);
+    all.add(counter);
+    all.addAll(more);
+    more.clear();
+    return all;
+  }
+
+  // ---- for clients and the operator
+
+  World world() {
+    return world;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+
+  Configuration founders() {
+    return founders;
+  }
+
+  /// The history of the present cluster.
+  KeyspaceHistory history() {
+    return histories.getLast();
+  }
+
+  void count(String what) {
+    counts.merge(what, 1L, Long::sum);
+  }
+
+  /// The running servers.
+  List<SimulatedServer> running() {
+    return servers.values().stream().filter(server -> !server.life().hasExited()).toList();
+  }
+
+  /// A random one of the running servers.
+  Optional<SimulatedServer> anyServer() {
+    List<SimulatedServer> all = running();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
+  }
+
+  void after(long millisMax, Runnable action) {
+    world.after(random.nextLong(1, millisMax * 1_000_000), action);
+  }
+
+  /// Sends a request to a random server. The code of the reply is CANCELLED if there is no answer;
+  /// then the outcome is unknown.
+  ///
+  /// @return false if no server runs; then there is no reply
+  <A> boolean ask(Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
+    return ask(request, keyspace, Map.of(), reply);
+  }
+
+  /// As [#ask(Request, String, Consumer)], with metadata of the call.
+  <A> boolean ask(
+      Request<A> request, String keyspace, Map<String, String> headers, Consumer<Reply<A>> reply) {
+    Optional<SimulatedServer> server = anyServer();
+    server.ifPresent(chosen -> ask(chosen, request, keyspace, headers, reply));
+    return server.isPresent();
+  }
+
+  /// @param headers metadata of the call
+  /// @return gives up the call; then there is no reply
+  <A> Runnable ask(
+      SimulatedServer server,
+      Request<A> request,
+      String keyspace,
+      Map<String, String> headers,
+      Consumer<Reply<A>> reply) {
+    PendingCall<A> call = new PendingCall<>(server, reply);
+    server.life().onExit(call.lost);
+    world.after(ANSWER_TIME_MAX.toNanos(), call.lost);
+    server.execute(() -> call.begin(request, keyspace, headers));
+    return call::cancel;
+  }
+
+  /// Runs a client's action within a call of a server. The server would survive a violation, so
+  /// that ends the simulation a moment later.
+  void reportViolation(Runnable action) {
+    try {
+      action.run();
+    } catch (Violation violation) {
+      after(
+          1,
+          () -> {
+            throw violation;
+          });
+    }
+  }
+
+  /// Forwards the first reply, or reports that there is none.
+  private final class PendingCall<A> {
+    private final SimulatedServer server;
+    private final Consumer<Reply<A>> next;
+    private final Runnable lost = this::lose;
+    private Runnable cancel = () -> {};
+    private boolean over;
+
+    PendingCall(SimulatedServer server, Consumer<Reply<A>> next) {
+      this.server = server;
+      this.next = next;
+    }
+
+    void begin(Request<A> request, String keyspace, Map<String, String> headers) {
+      cancel = server.services().call(request, keyspace, headers, this::end);
+    }
+
+    private void lose() {
+      end(Reply.none());
+    }
+
+    private void end(Reply<A> reply) {
+      if (!over) {
+        over = true;
+        server.life().removeExitListener(lost);
+        reportViolation(() -> next.accept(reply));
+      }
+    }
+
+    /// The server learns of it later. A call that arrives after its end counts as abandoned, too.
+    void cancel() {
+      if (!over) {
+        over = true;
+        server.life().removeExitListener(lost);
+        server.execute(() -> cancel.run());
+      }
+    }
+  }
+
+  // ---- the run
+
+  private void live() {
+    world.start();
+    switch (scenario.workload()) {
+      case FILES -> values.scheduleNext();
+      case WIPED -> scheduleWipe();
+      case RESTORED -> backups.scheduleNext();
+      case DELAYS -> {
+        world.await(
+            "GroupsHaveLeaders",
+            LEADERS,
+            () ->
+                groups().size() == 3
+                    && groups().stream().allMatch(each -> each.leader().isPresent()));
+        world.advance(LEADERS);
+        delays.begin(world, groups(), founders.voters());
+      }
+      default -> operator.scheduleNext();
+    }
+    clients.forEach(KeyspaceClient::scheduleNext);
+    scenario.faults().forEach(strike -> strike.schedule(world));
+    world.advance(scenario.duration());
+  }
+
+  private void scheduleWipe() {
+    after(
+        WIPE_MILLIS_MAX,
+        () -> {
+          if (!world.isHealed()) {
+            foundAnew(Map.of(), Map.of());
+            count("wiped");
+            scheduleWipe();
+          }
+        });
+  }
+
+  /// Another cluster takes the place of the present one.
+  ///
+  /// @param disks those that are not empty
+  /// @param values what they have
+  void foundAnew(Map<NodeId, MemoryDisk> disks, Map<KeyspaceHistory.Cell, String> values) {
+    world.foundAnew(disks);
+    histories.add(new KeyspaceHistory(history().next(), values));
+    changes.clear();
+    holders.clear();
+    clients(LockClient.class).forEach(LockClient::restored);
+  }
+
+  private <C extends KeyspaceClient> List<C> clients(Class<C> kind) {
+    return clients.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  private void recover() {
+    world.announce("all faults end");
+    world.heal();
+    clients.forEach(KeyspaceClient::stop);
+    operator.stop();
+    values.stop();
+    Duration soon = settings.electionTimeout().multipliedBy(RECOVERY_TIMEOUTS);
+    if (!awaitRebuilds(soon.multipliedBy(REBUILD_TIME_FACTOR))) {
+      quorumLoss = Optional.of("a disk was damaged while another voter was removed");
+      return;
+    }
+    awaitRequests(soon.plus(ANSWER_TIME_MAX.multipliedBy(2)));
+    world.await("MembersAreChanged", soon.plus(ANSWER_TIME_MAX.multipliedBy(4)), operator::isIdle);
+    RecoveryChecks checks = new RecoveryChecks(this, soon, TRANSACTIONS_END);
+    if (scenario.workload() == Workload.Kind.FILES) {
+      checks.checkFiles();
+      return;
+    }
+    if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
+      checks.checkNodes(clients(NodeClient.class));
+      return;
+    }
+    checks.check();
+    requireEndOfOldWatches(soon);
+    List<WatchClient> watchers = clients(WatchClient.class);
+    if (!watchers.isEmpty()) {
+      requireAllChanges(watchers, soon);
+    }
+  }
+
+  private void awaitRequests(Duration atMost) {
+    try {
+      world.await(
+          ALL_REQUESTS_END.name(),
+          atMost,
+          () -> clients.stream().noneMatch(KeyspaceClient::waiting));
+    } catch (Violation _) {
+      List<String> left =
+          clients.stream()
+              .filter(KeyspaceClient::waiting)
+              .map(client -> client.getClass().getSimpleName())
+              .toList();
+      throw ALL_REQUESTS_END.broken("%s still wait after %s".formatted(left, atMost));
+    }
+  }
+
+  private void requireEndOfOldWatches(Duration soon) {
+    List<KeyspaceWatcher> watchers = clients(KeyspaceWatcher.class);
+    List<Long> present = groups().stream().map(ReplicatedGroup::number).toList();
+    watchers.forEach(KeyspaceWatcher::connect);
+    world.await(
+        "OldWatchesEnd",
+        soon,
+        () -> watchers.stream().allMatch(watcher -> watcher.isComplete(present)));
+  }
+
+  private void requireAllChanges(List<WatchClient> watchers, Duration soon) {
+    watchers.forEach(WatchClient::connect);
+    world.await("LeasesEnd", LEASES_END, leases::isEmpty);
+    long end = watchers.stream().mapToLong(WatchClient::last).max().orElseThrow();
+    world.await(
+        WatchClient.ALL_CHANGES.name(),
+        soon,
+        () -> watchers.stream().allMatch(watcher -> watcher.last() >= end));
+    WatchClient.ALL_CHANGES.require(
+        watchers.stream().map(WatchClient::events).distinct().count() == 1,
+        "watchers have seen different changes");
+  }
+
+  /// Waits until damaged disks are rebuilt.
+  ///
+  /// @return false if that is impossible because a group has lost its quorum. Faults avoid that,
+  ///   but a disk can be damaged while a leader removes another voter.
+  private boolean awaitRebuilds(Duration timeout) {
+    Duration deadline = world.time().plus(timeout);
+    while (isRebuilding() && world.time().compareTo(deadline) < 0) {
+      world.advance(Duration.ofMillis(1));
+    }
+    DAMAGED_DISKS_ARE_REBUILT.require(
+        !isRebuilding() || !groups().stream().allMatch(ReplicatedGroup::hasQuorum),
+        "a disk was not rebuilt within %s",
+        timeout);
+    return !isRebuilding();
+  }
+
+  private boolean isRebuilding() {
+    return present().stream().anyMatch(Machine::isRebuilding);
+  }
+
+  /// The groups that exist.
+  List<ReplicatedGroup> groups() {
+    return world.machine(1).groups().stream().filter(group -> !group.isDropped()).toList();
+  }
+
+  /// The machines that are part of the cluster.
+  List<Machine> present() {
+    return world.machines().stream().filter(Machine::isPresent).toList();
+  }
+}

@@ -1,0 +1,157 @@
+package io.quorate.simulator.server;
+
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.server.ServerCore;
+import io.quorate.server.flags.ServerOptions;
+import io.quorate.simulator.server.inprocess.InProcessServer;
+import io.quorate.simulator.server.inprocess.NodeConnection;
+import io.quorate.simulator.server.inprocess.NodePort;
+import io.quorate.simulator.world.NodeProcess;
+import io.quorate.store.PageCache;
+import io.quorate.store.StoreOptions;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/// A production server in one process of a simulated node. Clients call its services without a
+/// connection.
+final class SimulatedServer implements Scheduler {
+  /// The id of the cluster.
+  static final long CLUSTER = 77;
+
+  /// The group of the default keyspace.
+  static final long DEFAULT_GROUP = 2;
+
+  /// Most values are only in files, which are often written, copied and deleted.
+  private static final StoreOptions SMALL_FILES = new StoreOptions(256, 1024, 4096, 6000, 0);
+
+  private static final int SMALL_PAGE_BYTES = 2048;
+
+  private final NodeProcess life;
+  private final RandomGenerator random;
+  private final ServerCore core;
+  private final InProcessServer services;
+  private Optional<NodePort> nodePort = Optional.empty();
+
+  SimulatedServer(
+      NodeProcess life,
+      Configuration founders,
+      Duration heartbeat,
+      Duration requestTimeout,
+      LongSupplier newIds,
+      boolean hasSmallFiles,
+      RandomGenerator random) {
+    this.life = life;
+    this.random = random;
+    this.core =
+        new ServerCore(
+            options(life.id(), life.engine()),
+            CLUSTER,
+            founders.isMember(life.id()) ? founders : Configuration.UNKNOWN,
+            life,
+            this,
+            requestTimeout,
+            newIds,
+            Long.MAX_VALUE,
+            hasSmallFiles ? SMALL_PAGE_BYTES : PageCache.DEFAULT_BYTES,
+            hasSmallFiles ? SMALL_FILES : StoreOptions.DEFAULT);
+    this.services = new InProcessServer(core, life::runAsReader);
+    execute(() -> {
+      core.start();
+      Map<Long, List<String>> known = new TreeMap<>();
+      if (founders.isMember(life.id())) {
+        founders.voters().forEach(each -> known.put(each.value(), List.of(url(each.value()))));
+      }
+      core.publish(known, () -> {});
+      lookAgain(heartbeat);
+    });
+  }
+
+  private void lookAgain(Duration interval) {
+    schedule(
+        interval,
+        () -> {
+          core.reconcile();
+          lookAgain(interval);
+        });
+  }
+
+  static ServerOptions options(NodeId id, EngineName engine) {
+    return ServerOptions.parse(List.of("--name=n" + id.value(), "--engine=" + engine.word()));
+  }
+
+  static String url(long member) {
+    return "http://n%d:1".formatted(member);
+  }
+
+  NodeProcess life() {
+    return life;
+  }
+
+  ServerCore core() {
+    return core;
+  }
+
+  /// Its services. They must be called by [#execute].
+  InProcessServer services() {
+    return services;
+  }
+
+  /// Opens a connection for one of ZooKeeper's clients. The first one opens the port for them.
+  NodeConnection connectNodeClient() {
+    if (nodePort.isEmpty()) {
+      nodePort = Optional.of(new NodePort(core, life::runAsReader));
+      tickNodePort();
+    }
+    return nodePort.get().connect(life.now());
+  }
+
+  private void tickNodePort() {
+    nodePort.orElseThrow().tick();
+    schedule(NodePort.TICK, this::tickNodePort);
+  }
+
+  // ---- Scheduler
+
+  @Override
+  public void execute(Runnable action) {
+    life.execute(action);
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable action) {
+    life.schedule(delay, action);
+  }
+
+  @Override
+  public void runInBackground(Runnable task) {
+    life.readInBackground(
+        () -> {
+          task.run();
+          return true;
+        },
+        _ -> {});
+  }
+
+  @Override
+  public long nanoTime() {
+    return life.now();
+  }
+
+  @Override
+  public long wallMillis() {
+    return life.machine().pace().wallClock() / 1_000_000;
+  }
+
+  @Override
+  public long random(long bound) {
+    return random.nextLong(bound);
+  }
+}

@@ -1,0 +1,92 @@
+package io.quorate.simulator.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Group;
+import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// One keyspace has no leader, and the others have.
+class KeyspaceWithoutLeaderTest {
+  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final String OTHER = "orders";
+
+  /// Two of the machines are not in use.
+  private final SimulatedCluster cluster = new SimulatedCluster(5);
+
+  private final World world = cluster.world;
+
+  @AfterEach
+  void discard() {
+    world.discard();
+  }
+
+  private <Q, A> Status ask(String keyspace, MethodDescriptor<Q, A> method, Q request) {
+    SimulatedServer server = cluster.server(1);
+    List<Status> ends = new ArrayList<>();
+    server.execute(() ->
+        server
+            .services()
+            .call(
+                Request.of(method, request),
+                keyspace,
+                Map.of("hasleader", "true"),
+                reply -> ends.add(reply.status())));
+    world.await("an answer", LONG, () -> !ends.isEmpty());
+    return ends.getFirst();
+  }
+
+  private Status read(String keyspace) {
+    return ask(
+        keyspace,
+        KVGrpc.getRangeMethod(),
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+  }
+
+  private List<Group<?, ?>> replicasOfDefault() {
+    return cluster.servers().stream()
+        .<Group<?, ?>>map(server -> server.core().groups().getFirst())
+        .toList();
+  }
+
+  private boolean hasLeader() {
+    return replicasOfDefault().stream()
+        .anyMatch(replica -> replica.status().engine().leader().isPresent());
+  }
+
+  @Test
+  void calls_that_require_a_leader_go_on_in_other_keyspaces() {
+    world.machine(4).leave();
+    world.machine(5).leave();
+    cluster.start();
+    assertThat(
+            ask(
+                "default",
+                KeyspacesGrpc.getCreateMethod(),
+                CreateKeyspaceRequest.newBuilder().setName(OTHER).build()))
+        .isEqualTo(Status.OK);
+
+    Configuration missing = Configuration.of(List.of(new NodeId(1), new NodeId(4), new NodeId(5)));
+    for (Group<?, ?> replica : replicasOfDefault()) {
+      var _ = replica.changeMembers(missing, replica.status().engine().commitIndex(), false);
+    }
+    world.await("no leader", LONG, () -> !hasLeader());
+    assertThat(read("default").getDescription()).isEqualTo("etcdserver: no leader");
+    assertThat(read(OTHER)).isEqualTo(Status.OK);
+  }
+}

@@ -1,0 +1,173 @@
+package io.quorate.simulator.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.api.etcd.DeleteRangeRequest;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.RequestOp;
+import io.quorate.api.etcd.TxnRequest;
+import io.quorate.protocol.NodeId;
+import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Clients renew leases while the servers execute a command that takes seconds.
+class LeasesWithinLongCommandsTest {
+  private static final int KEYS = 10_000;
+  private static final int PUTS = 100;
+  private static final Duration LONG = Duration.ofSeconds(6);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final SimulatedCluster cluster = new SimulatedCluster(3);
+  private final World world = cluster.world;
+
+  @BeforeEach
+  void many_keys() {
+    cluster.start();
+    for (int first = 0; first < KEYS; first += PUTS) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int i = first; i < first + PUTS; i++) {
+        txn.addSuccess(RequestOp.newBuilder().setRequestPut(put("k" + i, 0)));
+      }
+      ask(leader(), KVGrpc.getTxnMethod(), txn.build());
+    }
+  }
+
+  @AfterEach
+  void discard() {
+    world.discard();
+  }
+
+  private SimulatedServer leader() {
+    return cluster.leader(2);
+  }
+
+  private SimulatedServer follower() {
+    NodeId leader = leader().life().id();
+    return cluster.servers().stream()
+        .filter(server -> !server.life().id().equals(leader))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static PutRequest put(String key, long lease) {
+    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build();
+  }
+
+  private <Q, A> A ask(SimulatedServer server, MethodDescriptor<Q, A> method, Q request) {
+    List<A> answers = new ArrayList<>();
+    server.execute(() ->
+        server
+            .services()
+            .call(
+                Request.of(method, request),
+                "default",
+                Map.of(),
+                reply -> {
+                  assertThat(reply.status()).isEqualTo(Status.OK);
+                  reply.answer().ifPresent(answers::add);
+                }));
+    world.await("Answer", SECOND.multipliedBy(20), () -> !answers.isEmpty());
+    return answers.getFirst();
+  }
+
+  private void deleteAll(SimulatedServer server, List<Status> ends) {
+    DeleteRangeRequest all =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .build();
+    server.execute(() ->
+        server
+            .services()
+            .call(
+                Request.of(KVGrpc.getDeleteRangeMethod(), all),
+                "default",
+                Map.of(),
+                reply -> ends.add(reply.status())));
+  }
+
+  private void renew(SimulatedServer server, long lease, List<Long> answers) {
+    server.execute(() ->
+        server.services().renewLease("default", lease, left -> answers.add(left.toSeconds())));
+  }
+
+  @Test
+  void a_lease_lives_as_long_as_it_is_renewed() {
+    ask(
+        leader(),
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(7).setTTL(2).build());
+    ask(leader(), KVGrpc.getPutMethod(), put("leased", 7));
+    List<Status> ends = new ArrayList<>();
+    List<Long> answers = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      if (i == 10) {
+        world.machines().forEach(machine -> machine.pace().slowBackground(LONG));
+        deleteAll(leader(), ends);
+      }
+      world.advance(Duration.ofMillis(250));
+      renew(leader(), 7, answers);
+    }
+    assertThat(ends).containsExactly(Status.OK);
+    assertThat(answers).doesNotContain(0L);
+    RangeRequest leased =
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("leased")).build();
+    assertThat(ask(leader(), KVGrpc.getRangeMethod(), leased).getCount()).isOne();
+  }
+
+  /// The client's server has executed the command already, and the leader has not.
+  @Test
+  void a_lease_that_was_granted_can_be_renewed() {
+    ask(
+        leader(),
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build());
+    world.advance(SECOND.multipliedBy(5));
+    leader().life().machine().pace().slowBackground(LONG);
+    List<Long> answers = new ArrayList<>();
+    deleteAll(follower(), new ArrayList<>());
+    world.advance(SECOND);
+    ask(
+        follower(),
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(8).setTTL(10).build());
+    renew(follower(), 8, answers);
+    world.advance(LONG.plus(SECOND));
+    assertThat(answers).containsExactly(10L);
+  }
+
+  /// The client's server has not executed the command yet, and does not know the new lease.
+  @Test
+  void a_server_that_is_behind_renews_new_leases() {
+    ask(
+        leader(),
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(7).setTTL(100).build());
+    world.advance(SECOND.multipliedBy(5));
+    follower().life().machine().pace().slowBackground(LONG);
+    List<Long> answers = new ArrayList<>();
+    deleteAll(leader(), new ArrayList<>());
+    world.advance(SECOND);
+    ask(
+        leader(),
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(8).setTTL(2).build());
+    renew(follower(), 8, answers);
+    world.advance(SECOND);
+    assertThat(answers).containsExactly(2L);
+  }
+}

@@ -1,0 +1,426 @@
+package io.quorate.simulator.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.Member;
+import io.quorate.api.etcd.MemberAddRequest;
+import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.api.etcd.MemberListResponse;
+import io.quorate.api.etcd.MemberPromoteRequest;
+import io.quorate.api.etcd.MemberRemoveRequest;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.StatusRequest;
+import io.quorate.api.etcd.StatusResponse;
+import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Group;
+import io.quorate.simulator.event.Link;
+import io.quorate.simulator.invariant.Invariants;
+import io.quorate.simulator.server.inprocess.Reply;
+import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.Application;
+import io.quorate.simulator.world.Machine;
+import io.quorate.simulator.world.NodeProcess;
+import io.quorate.simulator.world.Observer;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Which changes of the members are refused.
+@ParameterizedClass
+@EnumSource(EngineName.class)
+class MemberChangeTest {
+  /// Shorter than the election timeout.
+  private static final Duration SLOWNESS = Duration.ofMillis(300);
+
+  private static final Link TO_THREE = new Link(new NodeId(2), new NodeId(3));
+
+  @Parameter private EngineName engine;
+
+  /// When the new member votes in one group, it is still a learner in others.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void a_member_can_be_removed_as_soon_as_its_replacement_votes(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      cluster.machine(1).kill();
+      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.join();
+      cluster.await("a vote", () -> !cluster.status(4).getIsLearner());
+      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+    }
+  }
+
+  /// The leader has not heard from server 1 since it leads.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void a_slow_voter_counts_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      cluster.leadBy(3);
+      cluster.machine(1).pace().pause(SLOWNESS.toNanos());
+      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void a_slow_learner_is_promoted_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      assertThat(cluster.add(true)).isEqualTo(Status.OK);
+      cluster.join();
+      cluster.await(
+          "the log", () -> cluster.status(4).getRaftIndex() == cluster.status(3).getRaftIndex());
+      cluster.leadBy(3);
+      cluster.machine(4).pace().pause(SLOWNESS.toNanos());
+      assertThat(cluster.promote()).isEqualTo(Status.OK);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 11, 20})
+  void a_member_that_is_needed_for_a_quorum_is_not_removed(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      Duration electionTimeout = cluster.settings.electionTimeout();
+      cluster.leadBy(3);
+      cluster.machine(1).kill();
+      cluster.world.advance(Duration.ofMillis(1));
+      Duration begun = cluster.world.time();
+      assertThat(cluster.remove(2).getDescription()).isEqualTo("etcdserver: unhealthy cluster");
+      assertThat(cluster.world.time().minus(begun)).isLessThan(electionTimeout.multipliedBy(2));
+      assertThat(cluster.members()).hasSize(3);
+    }
+  }
+
+  /// A question to each leader takes a second then.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void a_member_is_added_to_many_keyspaces_at_once_on_a_slow_network(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      for (int i = 0; i < 20; i++) {
+        assertThat(cluster.createKeyspace("k" + i)).isEqualTo(Status.OK);
+      }
+      cluster.leadBy(1);
+      for (long from = 1; from <= 3; from++) {
+        for (long to = 1; to <= 3; to++) {
+          if (from != to) {
+            Link link = new Link(new NodeId(from), new NodeId(to));
+            cluster.world.network().setExtraDelay(link, Duration.ofMillis(160).toNanos());
+          }
+        }
+      }
+      cluster.world.advance(Duration.ofSeconds(2));
+      assertThat(cluster.add(true)).isEqualTo(Status.OK);
+    }
+  }
+
+  /// A server that rebuilds its disk is connected, but takes part in no group. If it counted, the
+  /// groups would wait for it, and it for them.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 3, 5, 6, 7})
+  void a_member_that_is_needed_for_a_disk_rebuild_is_not_removed(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      cluster.leadBy(3);
+      Machine damaged = cluster.machine(1);
+      damaged.kill();
+      for (int i = 0; i < 5; i++) {
+        damaged.damageDisk();
+      }
+      damaged.start();
+      assertThat(damaged.isRebuilding()).isTrue();
+      cluster.world.advance(Duration.ofMillis(20));
+      var _ = cluster.remove(2);
+      cluster.await("the disk is rebuilt", () -> !damaged.isRebuilding());
+    }
+  }
+
+  /// Server 3 leads the cluster, and does not learn that the other groups have removed it. Server 1
+  /// fails at the same time.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void a_removed_server_hands_the_cluster_over_to_a_member_that_is_alive(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.join();
+      cluster.await("votes", () -> cluster.groups(3).stream().allMatch(MemberChangeTest::hasFour));
+      cluster.leadBy(3);
+      List<Group<?, ?>> keyspaces = cluster.keyspaces(2);
+      for (Group<?, ?> group : cluster.keyspaces(3)) {
+        var _ = group.transferLeadership(new NodeId(2));
+      }
+      cluster.await("transfers", () -> keyspaces.stream().allMatch(MemberChangeTest::leads));
+      cluster.world.advance(Duration.ofSeconds(1));
+
+      cluster.world.network().cut(TO_THREE);
+      cluster.world.network().cut(TO_THREE.reverse());
+      Configuration rest = Configuration.of(List.of(new NodeId(1), new NodeId(2), new NodeId(4)));
+      for (Group<?, ?> group : keyspaces) {
+        var _ = group.changeMembers(rest, group.status().engine().commitIndex(), true);
+      }
+      cluster.world.advance(cluster.settings.electionTimeout().multipliedBy(3));
+      cluster.world.network().restore(TO_THREE);
+      cluster.world.network().restore(TO_THREE.reverse());
+      cluster.world.advance(cluster.settings.electionTimeout());
+
+      List<Status> removal = new ArrayList<>();
+      cluster.beginRemoval(2, 3, removal::add);
+      cluster.await("the decision", () -> cluster.membersKnownTo(3).size() == 3);
+      cluster.machine(1).kill();
+      cluster.await("the removal", () -> !removal.isEmpty());
+      assertThat(removal).containsExactly(Status.OK);
+    }
+  }
+
+  /// Server 2 was away while server 4 was added, and still fetches a snapshot of the keyspace that
+  /// server 4 leads. There it knows the members from before, which are the same as after the
+  /// removal. If it took the keyspace for one that has followed, the cluster would go ahead. Then
+  /// server 4 could not read the list of members any more, and would lead the keyspace for ever.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void a_keyspace_follows_although_the_leader_of_the_cluster_is_behind_there(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      cluster.leadBy(3);
+      Machine behind = cluster.machine(2);
+      behind.kill();
+      for (int i = 0; i < 500; i++) {
+        assertThat(cluster.put("k" + i, "v".repeat(3000))).isEqualTo(Status.OK);
+      }
+      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.join();
+      cluster.await("votes", () -> cluster.groups(3).stream().allMatch(MemberChangeTest::hasFour));
+      // Server 4 may still be fetching the keyspace. Then it cannot lead yet.
+      for (int i = 0; i < 20 && !leads(cluster.groups(4).getFirst()); i++) {
+        var _ = cluster.groups(3).getFirst().transferLeadership(new NodeId(4));
+        cluster.world.advance(cluster.settings.electionTimeout());
+      }
+      assertThat(leads(cluster.groups(4).getFirst())).isTrue();
+
+      behind.pace().slowBackground(Duration.ofMillis(400));
+      behind.start();
+      cluster.await(
+          "the small groups",
+          () -> cluster.groups(2).stream().skip(1).allMatch(MemberChangeTest::hasFour));
+      behind.pace().slowBackground(Duration.ofSeconds(20));
+      assertThat(hasFour(cluster.groups(2).getFirst())).isFalse();
+      var _ = cluster.groups(3).getLast().transferLeadership(new NodeId(2));
+      cluster.await("a transfer", () -> leads(cluster.groups(2).getLast()));
+
+      cluster.beginRemoval(3, 4, _ -> {});
+      cluster.await("the decision", () -> cluster.membersKnownTo(2).size() == 3);
+      cluster.machine(1).kill(); // so that the keyspace needs server 2 before it can follow
+      cluster.world.advance(Duration.ofSeconds(10));
+      behind.pace().slowBackground(Duration.ZERO);
+      cluster.await(
+          "the removal", () -> cluster.groups(3).stream().noneMatch(MemberChangeTest::hasFour));
+    }
+  }
+
+  private static boolean hasFour(Group<?, ?> group) {
+    return group.status().engine().configuration().voters().size() == 4;
+  }
+
+  private static boolean leads(Group<?, ?> group) {
+    return group.status().engine().leads();
+  }
+
+  /// Servers 1, 2 and 3 have founded the cluster, and 4 may join it. Server 3 gets the requests.
+  private static final class Cluster implements Application, AutoCloseable {
+    private static final Configuration FOUNDERS =
+        Configuration.of(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
+    private static final long JOINING = 4;
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final Map<Long, SimulatedServer> servers = new TreeMap<>();
+    private final Settings settings;
+    private final World world;
+
+    Cluster(EngineName engine, long seed) {
+      this.settings = Settings.ORDINARY.withEngine(engine);
+      this.world = new World(seed, 4, settings, false, this);
+      machine(4).leave();
+      world.start();
+      awaitStarted(3);
+    }
+
+    @Override
+    public void close() {
+      world.discard();
+    }
+
+    @Override
+    public void start(NodeProcess node) {
+      Settings.Times times = settings.times();
+      servers.put(
+          node.id().value(),
+          new SimulatedServer(
+              node,
+              FOUNDERS,
+              Duration.ofMillis(times.heartbeatMillis()),
+              Duration.ofMillis(times.requestMillis()),
+              () -> JOINING,
+              false,
+              world.newRandom()));
+    }
+
+    @Override
+    public List<Observer> observers(EngineName ofGroup) {
+      return Invariants.all(settings.withEngine(ofGroup));
+    }
+
+    Machine machine(int number) {
+      return world.machine(number);
+    }
+
+    private List<Group<?, ?>> groups(long server) {
+      return Objects.requireNonNull(servers.get(server)).core().groups();
+    }
+
+    /// The replicas of all groups except `cluster`.
+    List<Group<?, ?>> keyspaces(long server) {
+      List<Group<?, ?>> groups = groups(server);
+      return groups.subList(0, groups.size() - 1);
+    }
+
+    /// Starts the added server.
+    void join() {
+      machine(4).join();
+      awaitStarted(4);
+    }
+
+    Status add(boolean learner) {
+      return call(
+          ClusterGrpc.getMemberAddMethod(),
+          MemberAddRequest.newBuilder()
+              .addPeerURLs(SimulatedServer.url(JOINING))
+              .setIsLearner(learner)
+              .build());
+    }
+
+    Status createKeyspace(String name) {
+      return call(
+          KeyspacesGrpc.getCreateMethod(),
+          CreateKeyspaceRequest.newBuilder().setName(name).build());
+    }
+
+    Status promote() {
+      return call(
+          ClusterGrpc.getMemberPromoteMethod(),
+          MemberPromoteRequest.newBuilder().setID(JOINING).build());
+    }
+
+    Status remove(long member) {
+      return call(
+          ClusterGrpc.getMemberRemoveMethod(),
+          MemberRemoveRequest.newBuilder().setID(member).build());
+    }
+
+    void beginRemoval(long server, long member, Consumer<Status> reply) {
+      begin(
+          server,
+          ClusterGrpc.getMemberRemoveMethod(),
+          MemberRemoveRequest.newBuilder().setID(member).build(),
+          answered -> reply.accept(answered.status()));
+    }
+
+    Status put(String key, String value) {
+      return call(
+          KVGrpc.getPutMethod(),
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8(key))
+              .setValue(ByteString.copyFromUtf8(value))
+              .build());
+    }
+
+    <Q, A> Status call(MethodDescriptor<Q, A> method, Q request) {
+      return call(3, method, request, new ArrayList<>());
+    }
+
+    List<Member> members() {
+      return members(3, true);
+    }
+
+    List<Member> membersKnownTo(long server) {
+      return members(server, false);
+    }
+
+    private List<Member> members(long server, boolean linearizable) {
+      List<MemberListResponse> answer = new ArrayList<>();
+      call(
+          server,
+          ClusterGrpc.getMemberListMethod(),
+          MemberListRequest.newBuilder().setLinearizable(linearizable).build(),
+          answer);
+      return answer.isEmpty() ? List.of() : answer.getFirst().getMembersList();
+    }
+
+    StatusResponse status(long server) {
+      List<StatusResponse> answer = new ArrayList<>();
+      call(server, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), answer);
+      return answer.getFirst();
+    }
+
+    <Q, A> Status call(long server, MethodDescriptor<Q, A> method, Q request, List<A> answers) {
+      List<Status> end = new ArrayList<>();
+      begin(
+          server,
+          method,
+          request,
+          reply -> {
+            reply.answer().ifPresent(answers::add);
+            end.add(reply.status());
+          });
+      world.await("an answer", LONG, () -> !end.isEmpty());
+      return end.getFirst();
+    }
+
+    <Q, A> void begin(
+        long server, MethodDescriptor<Q, A> method, Q request, Consumer<Reply<A>> reply) {
+      SimulatedServer called = Objects.requireNonNull(servers.get(server));
+      called.execute(
+          () -> called.services().call(Request.of(method, request), "default", Map.of(), reply));
+    }
+
+    void await(String what, BooleanSupplier condition) {
+      world.await(what, LONG, condition);
+    }
+
+    /// A server has started when it has published its name.
+    void awaitStarted(int count) {
+      Predicate<Member> started = member -> !member.getName().isEmpty();
+      await("the start", () -> members().stream().filter(started).count() == count);
+    }
+
+    /// Transfers the leadership of all groups.
+    void leadBy(int server) {
+      Machine next = world.machine(server);
+      await("leaders", () -> next.groups().stream().allMatch(group -> group.leader().isPresent()));
+      world.transferLeadership(next);
+      await(
+          "the new leader",
+          () ->
+              next.groups().stream()
+                  .allMatch(
+                      group -> group.leader().filter(each -> each.machine() == next).isPresent()));
+    }
+  }
+}

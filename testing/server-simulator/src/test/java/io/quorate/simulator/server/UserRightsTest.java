@@ -1,0 +1,226 @@
+package io.quorate.simulator.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.api.auth.Permission;
+import io.quorate.api.auth.UserAddOptions;
+import io.quorate.api.etcd.AuthDisableRequest;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthRoleAddRequest;
+import io.quorate.api.etcd.AuthRoleGrantPermissionRequest;
+import io.quorate.api.etcd.AuthRoleRevokePermissionRequest;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.MoveLeaderRequest;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.simulator.event.Link;
+import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Ann writes a key through one server, while `root` changes her rights through another one.
+class UserRightsTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  /// By this time, the other members learn of a change later than its author.
+  private static final Duration LATE = Duration.ofMillis(50);
+
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+  private final SimulatedCluster cluster = new SimulatedCluster(3);
+  private final World world = cluster.world;
+
+  @BeforeEach
+  void ann_may_write_the_key() {
+    cluster.start();
+    addUser("root");
+    askRoot(
+        AuthGrpc.getUserGrantRoleMethod(),
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+    addUser("ann");
+    askRoot(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName("r").build());
+    askRoot(
+        AuthGrpc.getUserGrantRoleMethod(),
+        AuthUserGrantRoleRequest.newBuilder().setUser("ann").setRole("r").build());
+    grant();
+    askRoot(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+  }
+
+  private void addUser(String name) {
+    askRoot(
+        AuthGrpc.getUserAddMethod(),
+        AuthUserAddRequest.newBuilder()
+            .setName(name)
+            .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+            .build());
+  }
+
+  private void grant() {
+    askRoot(
+        AuthGrpc.getRoleGrantPermissionMethod(),
+        AuthRoleGrantPermissionRequest.newBuilder()
+            .setName("r")
+            .setPerm(Permission.newBuilder().setPermType(Permission.Type.WRITE).setKey(KEY))
+            .build());
+  }
+
+  private void revoke() {
+    askRoot(
+        AuthGrpc.getRoleRevokePermissionMethod(),
+        AuthRoleRevokePermissionRequest.newBuilder().setRole("r").setKey(KEY).build());
+  }
+
+  @AfterEach
+  void discard() {
+    world.discard();
+  }
+
+  private SimulatedServer leader(long group) {
+    return cluster.leader(group);
+  }
+
+  /// Asks the leader of the cluster state, and waits for the answer.
+  private <Q, A> void askRoot(MethodDescriptor<Q, A> method, Q request) {
+    ask(leader(1), method, request);
+  }
+
+  private <Q, A> void ask(SimulatedServer server, MethodDescriptor<Q, A> method, Q request) {
+    List<Status> ends = new ArrayList<>();
+    server.execute(() ->
+        server
+            .services()
+            .callAs("root", Request.of(method, request), reply -> ends.add(reply.status())));
+    world.await("Answer", SECOND.multipliedBy(20), () -> !ends.isEmpty());
+    assertThat(ends).containsExactly(Status.OK);
+  }
+
+  private void write(SimulatedServer server, List<Status> ends) {
+    PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
+    server.execute(() ->
+        server
+            .services()
+            .callAs(
+                "ann", Request.of(KVGrpc.getPutMethod(), put), reply -> ends.add(reply.status())));
+  }
+
+  private Status write(SimulatedServer server) {
+    List<Status> ends = new ArrayList<>();
+    write(server, ends);
+    world.await("Answer", SECOND.multipliedBy(20), () -> !ends.isEmpty());
+    return ends.getFirst();
+  }
+
+  @Test
+  void a_new_right_works_at_once_at_each_member() {
+    revoke();
+    SimulatedServer admin = leader(1);
+    for (SimulatedServer server : cluster.servers()) {
+      assertThat(write(server).getDescription()).isEqualTo("etcdserver: permission denied");
+      if (!server.equals(admin)) {
+        world
+            .network()
+            .setExtraDelay(new Link(admin.life().id(), server.life().id()), LATE.toNanos());
+      }
+    }
+    grant();
+    List<Status> ends = new ArrayList<>();
+    cluster.servers().forEach(server -> write(server, ends));
+    world.await("Answers", SECOND.multipliedBy(20), () -> ends.size() == cluster.servers().size());
+    assertThat(ends).containsOnly(Status.OK);
+  }
+
+  /// The server still reaches the leader of the keyspace, but not that of the cluster state.
+  @Test
+  void a_lost_right_works_at_no_member_after_the_answer() {
+    SimulatedServer admin = leader(1);
+    SimulatedServer behind = other(admin, admin);
+    SimulatedServer third = other(admin, behind);
+    if (!leader(2).equals(third)) {
+      ask(
+          leader(2),
+          MaintenanceGrpc.getMoveLeaderMethod(),
+          MoveLeaderRequest.newBuilder().setTargetID(third.life().id().value()).build());
+    }
+    assertThat(write(behind)).isEqualTo(Status.OK);
+    cut(admin, behind);
+    List<Status> ends = new ArrayList<>();
+    List<Status> meanwhile = new ArrayList<>();
+    AuthRoleRevokePermissionRequest revocation =
+        AuthRoleRevokePermissionRequest.newBuilder().setRole("r").setKey(KEY).build();
+    admin.execute(() ->
+        admin
+            .services()
+            .callAs(
+                "root",
+                Request.of(AuthGrpc.getRoleRevokePermissionMethod(), revocation),
+                reply -> ends.add(reply.status())));
+    while (ends.isEmpty()) {
+      write(behind, meanwhile);
+      world.advance(PAUSE);
+    }
+    assertThat(ends).containsExactly(Status.OK);
+    assertThat(meanwhile).as("the server does not know of the change").contains(Status.OK);
+    assertThat(write(behind).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    world.heal();
+    world.advance(SECOND.multipliedBy(5));
+    assertThat(write(behind).getDescription()).isEqualTo("etcdserver: permission denied");
+  }
+
+  /// Without a leader, a member begins a watch with the users that it knows.
+  @Test
+  void a_watch_that_began_without_a_leader_ends_if_the_users_have_changed() {
+    askRoot(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    SimulatedServer admin = leader(1);
+    SimulatedServer alone = other(admin, leader(2));
+    List<String> unchanged = watchAlone(alone, admin, () -> {});
+    assertThat(unchanged).isEmpty();
+    List<String> changed =
+        watchAlone(
+            alone,
+            admin,
+            () -> askRoot(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+    assertThat(changed).containsExactly("UNAVAILABLE");
+    assertThat(unchanged).as("it was confirmed").isEmpty();
+  }
+
+  /// Returns how the watch has ended, if it has.
+  private List<String> watchAlone(SimulatedServer alone, SimulatedServer admin, Runnable change) {
+    SimulatedServer third = other(admin, alone);
+    cut(alone, admin);
+    cut(alone, third);
+    world.advance(SECOND.multipliedBy(5));
+    List<Long> groups = new ArrayList<>();
+    List<String> ends = new ArrayList<>();
+    alone.execute(() -> alone.services().watch("default", 0, 0, groups::add, _ -> {}, ends::add));
+    world.advance(SECOND);
+    assertThat(groups).as("the watch has begun").hasSize(1);
+    change.run();
+    world.heal();
+    world.advance(SECOND.multipliedBy(5));
+    return ends;
+  }
+
+  private SimulatedServer other(SimulatedServer one, SimulatedServer two) {
+    return cluster.servers().stream()
+        .filter(server -> !server.equals(one) && !server.equals(two))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void cut(SimulatedServer one, SimulatedServer two) {
+    world.network().cut(new Link(one.life().id(), two.life().id()));
+    world.network().cut(new Link(two.life().id(), one.life().id()));
+  }
+}

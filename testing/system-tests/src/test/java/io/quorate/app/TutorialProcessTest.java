@@ -1,0 +1,89 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Types the commands of `docs/tutorial.md` into one shell.
+@SystemTest
+class TutorialProcessTest {
+  private static final Path ROOT = Checkout.ROOT;
+
+  /// The ports of the page. Others may use them here.
+  private static final List<String> PORTS = List.of("2379", "2380", "2479", "2480", "2579", "2580");
+
+  @TempDir private Path folder;
+
+  @Test
+  void the_commands_work_as_printed() throws Exception {
+    Path output = folder.resolve("output");
+    ProcessBuilder bash =
+        new ProcessBuilder("bash", "-c", "trap 'echo FAILED: $BASH_COMMAND' ERR\n" + commands());
+    bash.environment().put("QUORATE_BUILD", "no");
+    Process shell =
+        bash.directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(shell.waitFor(3, TimeUnit.MINUTES)).as("ended in time").isTrue();
+    } finally {
+      shell.destroyForcibly();
+      for (String name : List.of("n1", "n2", "n3")) {
+        end(folder.resolve("first-hour").resolve(name + ".pid"));
+      }
+    }
+    String printed = Files.readString(output);
+    assertThat(printed.lines().filter(line -> line.startsWith("FAILED")))
+        .as(printed)
+        .isNotEmpty()
+        .containsOnly("FAILED: quorate status"); // while a member is down, or the machine is busy
+    assertThat(printed)
+        .containsSubsequence(
+            "leader",
+            "stock/rice\n30\nstock/tea\n12\n",
+            "PUT\nstock/tea\n11\n",
+            "stock/tea\n10\n",
+            "committed\n17\nrice\n",
+            "no answer from",
+            "backup.db",
+            "Restored member");
+  }
+
+  private static void end(Path pid) throws IOException {
+    if (Files.exists(pid)) {
+      ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+          .ifPresent(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private String commands() throws IOException {
+    String commands =
+        Files.readAllLines(ROOT.resolve("docs/tutorial.md")).stream()
+            .filter(line -> line.startsWith("    "))
+            .map(line -> line.substring(4))
+            .filter(line -> !line.startsWith("tar "))
+            .collect(Collectors.joining("\n"))
+            .replace("$PWD/quorate-VERSION/bin", ROOT.toAbsolutePath().normalize().toString());
+    // A busy machine starts programs slowly.
+    commands = commands.replace("sleep 2", "sleep 6").replace("sleep 1", "sleep 3");
+    List<Integer> free = LocalCluster.freePorts(PORTS.size());
+    for (int i = 0; i < PORTS.size(); i++) {
+      commands = commands.replace(PORTS.get(i), "port" + i + "_");
+    }
+    for (int i = 0; i < PORTS.size(); i++) {
+      commands = commands.replace("port" + i + "_", free.get(i).toString());
+    }
+    return commands;
+  }
+}

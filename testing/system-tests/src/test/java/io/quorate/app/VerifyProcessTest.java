@@ -1,0 +1,81 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.process.Quorate;
+import io.quorate.protocol.EngineName;
+import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SystemTest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Three real servers keep their promises to clients while all faults of `quorate verify` happen.
+@SystemTest
+class VerifyProcessTest {
+  private static final String DURATION = Effort.isFull() ? "90s" : "20s";
+
+  @TempDir private Path folder;
+
+  /// In an ordinary build only the default engine, with what shows most in a short time.
+  static Stream<Arguments> trials() {
+    if (!Effort.isFull()) {
+      return Stream.of(
+          Arguments.of(
+              "--engine=raft",
+              "--faults=kill,pause,restart,partition,bridge,one-way,slow",
+              "--workloads=registers,sets,appends,locks,leases,watches"));
+    }
+    return Stream.of(EngineName.values())
+        .map(engine -> "--engine=" + engine.word())
+        .flatMap(engine ->
+            Stream.of("partition,bridge,one-way,slow", "all")
+                .map(faults -> Arguments.of(engine, "--faults=" + faults, "--workloads=all")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("trials")
+  void all_promises_are_kept_under_faults(String engine, String faults, String workloads)
+      throws Exception {
+    Path page = folder.resolve("report.html");
+
+    Result result = verify(List.of(engine, faults, workloads, "--html=" + page));
+
+    assertThat(result.exitCode()).as(result.report()).isZero();
+    assertThat(result.report()).contains("registers", "watches", "kept").doesNotContain("broken");
+    assertThat(Files.readString(page)).contains("<svg").contains("kept");
+  }
+
+  /// As a server that forgets to sync its log.
+  @Test
+  @CampaignTest
+  void lost_syncs_are_found() throws Exception {
+    Result result = verify(List.of("--faults=lost-syncs", "--workloads=registers,sets"));
+
+    assertThat(result.exitCode()).as(result.report()).isOne();
+  }
+
+  private record Result(int exitCode, String report) {}
+
+  private Result verify(List<String> arguments) throws Exception {
+    List<String> all =
+        new ArrayList<>(
+            List.of("verify", "--duration=" + DURATION, "--save=" + folder.resolve("saved")));
+    all.addAll(arguments);
+    Process trial =
+        Quorate.process(Quorate.command(all))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String report = new String(trial.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Result(trial.waitFor(), report);
+  }
+}

@@ -1,0 +1,50 @@
+package io.quorate.testsupport;
+
+import java.util.Locale;
+
+/// How much a build tests: `-Dquorate.effort=quick`, `ci` or `full`. With `-Dquorate.seed=S`, a
+/// random test runs only that seed.
+public enum Effort {
+  /// `mvn verify`: the tests within the JVM with few seeds, and one with processes.
+  QUICK,
+  /// `.ci/run`: also each [SystemTest].
+  CI,
+  /// `.ci/campaign`: also each [CampaignTest], and all seeds.
+  FULL;
+
+  private static final String SEED = "quorate.seed";
+
+  /// The effort of this build.
+  ///
+  /// @throws IllegalArgumentException if the setting is misspelt, which must not pass as a quick
+  ///   build
+  public static Effort current() {
+    String given = System.getProperty("quorate.effort", "quick");
+    for (Effort effort : values()) {
+      if (effort.name().toLowerCase(Locale.ROOT).equals(given)) {
+        return effort;
+      }
+    }
+    throw new IllegalArgumentException("-Dquorate.effort=" + given + ": use quick, ci or full");
+  }
+
+  public static boolean isFull() {
+    return current() == FULL;
+  }
+
+  /// How many commands, histories or faults a test makes.
+  public static int amount(int usually, int inCampaign) {
+    return isFull() ? inCampaign : usually;
+  }
+
+  /// How many seeds a test tries, beginning with [#firstSeed].
+  public static int seeds(int usually, int inCampaign) {
+    return System.getProperty(SEED) == null ? amount(usually, inCampaign) : 1;
+  }
+
+  /// The seed that the command line names, or else the test's own.
+  public static long firstSeed(long own) {
+    String given = System.getProperty(SEED);
+    return given == null ? own : Long.parseLong(given);
+  }
+}

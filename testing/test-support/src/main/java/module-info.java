@@ -1,0 +1,8 @@
+/// What the tests of all modules share: tiers, effort, and the programs that they need.
+@org.jspecify.annotations.NullMarked
+module io.quorate.testsupport {
+  requires static transitive org.jspecify;
+  requires transitive org.junit.jupiter.api;
+
+  exports io.quorate.testsupport;
+}

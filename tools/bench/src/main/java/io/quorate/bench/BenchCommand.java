@@ -1,0 +1,49 @@
+package io.quorate.bench;
+
+import io.quorate.cli.Subcommand;
+import picocli.CommandLine.Command;
+
+/// `quorate bench`.
+@Command(
+    name = "bench",
+    header = "Benchmarks etcd-compatible servers and compares them.",
+    description = {
+      "",
+      "put, range, txn, watch and lease send load to a running cluster, of Quorate or any other server with"
+          + " etcd's v3 API. All other benchmarks start clusters of their own on this machine."
+          + " compare and failover compare Quorate with etcd, or Raft with Multi-Paxos. histories"
+          + " generates input for quorate check."
+    },
+    subcommands = {
+      LoadCommand.Put.class,
+      LoadCommand.Range.class,
+      LoadCommand.Txn.class,
+      WatchBenchCommand.class,
+      LeaseBenchCommand.class,
+      CompareCommand.class,
+      FailoverCommand.class,
+      GroupsCommand.class,
+      TransferCommand.class,
+      CoordinatorCrashCommand.class,
+      SnapshotsCommand.class,
+      JoinCommand.class,
+      HistoriesCommand.class
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    commandListHeading = "%nCommands:%n",
+    footer = {
+      "",
+      "Examples:",
+      "  quorate bench put --endpoints 127.0.0.1:2379",
+      "  quorate bench range --endpoints 127.0.0.1:2379 --clients 1 --total 10000",
+      "  quorate bench compare",
+      "  quorate bench compare --engines --workloads put",
+      "  quorate bench failover --kills 10"
+    })
+public final class BenchCommand extends Subcommand {
+
+  @Override
+  public Integer call() {
+    throw usageError("missing command: see the list of benchmarks");
+  }
+}

@@ -1,0 +1,275 @@
+package io.quorate.bench;
+
+import io.quorate.bench.LoadProcess.Measurement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `quorate bench compare`: compares this server with etcd, or Multi-Paxos with Raft.
+@Command(
+    name = "compare",
+    header = "Compares the throughput and latency of Quorate and etcd.",
+    description = {
+      "",
+      "Starts three nodes of each on this machine. Measures the two clusters in alternating rounds,"
+          + " so that disturbances affect both. The load generator is a separate process. The other"
+          + " cluster idles meanwhile, which costs little.",
+      "",
+      "The workloads put, range (linearizable) and txn have 1000 clients on 100 connections to all"
+          + " three nodes; put-1, range-1 and txn-1 have one client.",
+      "",
+      "watch delivers changes of one prefix to 1000 watchers. A request is an event there, and its"
+          + " latency the time since the answer to the put. lease renews 100,000 leases every ten"
+          + " seconds. Both use 10 connections.",
+      "",
+      "scan reads ranges of 500 keys, with 100 clients; scan-1 with one.",
+      "",
+      "store puts exactly the same keys and values into a new cluster of each. It measures memory,"
+          + " bytes written, ranges of 500 keys, a restart, and puts while all old versions are"
+          + " compacted. Compare memory there: before the other workloads, etcd gets fewer"
+          + " requests."
+    })
+final class CompareCommand extends ComparisonCommand {
+  /// etcd is compiled ahead of time and needs no warm-up, but the load generator does.
+  private static final int CLIENT_WARM_UP_DIVISOR = 6;
+
+  @Option(
+      names = "--workloads",
+      paramLabel = "NAME,...",
+      description = "Workloads (default: ${DEFAULT-VALUE}).")
+  private String workloads = "put,put-1,range";
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Rounds per workload and cluster (default: ${DEFAULT-VALUE}).")
+  private int rounds = 5;
+
+  @Option(
+      names = "--starts",
+      paramLabel = "N",
+      description = "Measured starts of each cluster (default: ${DEFAULT-VALUE}).")
+  private int starts = 3;
+
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description =
+          "Requests per round; a twentieth of it with one client (default: ${DEFAULT-VALUE}).")
+  private long requests = 100_000;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "N",
+      description = {
+        "Unmeasured requests before the first round of each workload (default: ${DEFAULT-VALUE})."
+            + " etcd gets a sixth of them, which warm up the load generator."
+      })
+  private long warmUp = 600_000;
+
+  @Option(
+      names = "--value-size",
+      paramLabel = "BYTES",
+      description = "Size of a value (default: ${DEFAULT-VALUE}).")
+  private int valueSize = 256;
+
+  @Option(
+      names = "--store-puts",
+      paramLabel = "N",
+      description = "Puts of the workload store (default: ${DEFAULT-VALUE}).")
+  private long storePuts = 300_000;
+
+  @Option(
+      names = "--store-keys",
+      paramLabel = "N",
+      description =
+          "Different keys of the workload store. All other puts become old versions"
+              + " (default: ${DEFAULT-VALUE}).")
+  private long storeKeys = 100_000;
+
+  @Option(
+      names = "--store-rounds",
+      paramLabel = "N",
+      description = "Rounds of the workload store (default: ${DEFAULT-VALUE}).")
+  private int storeRounds = 1;
+
+  @Option(
+      names = "--zookeeper",
+      paramLabel = "FOLDER",
+      description = {
+        "Compare with the release of ZooKeeper that was unpacked there, with ZooKeeper's protocol:"
+            + " setData, create and getData with 1000 requests outstanding on 100 connections, and"
+            + " setData with one. --workloads and --starts are ignored."
+      })
+  private @Nullable Path zooKeeper;
+
+  private List<Workload> toMeasure = List.of();
+
+  @Override
+  void check() {
+    try {
+      toMeasure = Workload.parseList(workloads);
+    } catch (IllegalArgumentException e) {
+      throw usageError("--workloads: " + e.getMessage());
+    }
+    requireAtLeast(1, "--rounds", rounds);
+    requireAtLeast(1, "--starts", starts);
+    requireAtLeast(1, "--requests", requests);
+    requireAtLeast(0, "--warm-up", warmUp);
+    requireAtLeast(0, "--value-size", valueSize);
+    requireAtLeast(1, "--store-puts", storePuts);
+    requireAtLeast(1, "--store-keys", storeKeys);
+    requireAtLeast(1, "--store-rounds", storeRounds);
+  }
+
+  @Override
+  List<String> flags() {
+    return List.of();
+  }
+
+  @Override
+  Report compareIn(Path folder) throws IOException, InterruptedException {
+    if (zooKeeper == null) {
+      return super.compareIn(folder);
+    }
+    if (ZooKeeperServers.version(zooKeeper).isEmpty()) {
+      throw usageError("--zookeeper %s has no file lib/zookeeper-VERSION.jar".formatted(zooKeeper));
+    }
+    return compareWithZooKeeper(zooKeeper, folder);
+  }
+
+  private Comparison compareWithZooKeeper(Path installation, Path folder)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    ZooKeeperServers ours = ZooKeeperServers.ofQuorate(folder.resolve("quorate"));
+    long between = System.nanoTime();
+    ZooKeeperServers theirs =
+        ZooKeeperServers.ofZooKeeper(installation, folder.resolve("zookeeper"));
+    long end = System.nanoTime();
+    List<Comparison.Result> results =
+        new ZooKeeperComparison(ours, theirs, valueSize).measure(rounds, requests, warmUp);
+    return new Comparison(
+        setting(ours.side(), theirs.side(), warmUp),
+        Comparison.StartUp.of(List.of((between - start) / 1e9), List.of((end - between) / 1e9)),
+        results);
+  }
+
+  @Override
+  Comparison compare(MeasuredCluster ours, MeasuredCluster theirs) throws InterruptedException {
+    Comparison.StartUp startUp = startUp(ours, theirs);
+    List<Comparison.Result> results = new ArrayList<>();
+    for (Workload workload : toMeasure) {
+      results.add(
+          workload.isStore()
+              ? compareStores(workload, ours, theirs)
+              : compare(workload, ours, theirs));
+    }
+    return new Comparison(setting(ours.side(), theirs.side(), theirWarmUp()), startUp, results);
+  }
+
+  private Comparison.StartUp startUp(MeasuredCluster ours, MeasuredCluster theirs) {
+    List<Double> oursSeconds = new ArrayList<>();
+    List<Double> theirsSeconds = new ArrayList<>();
+    for (int i = 0; i < starts; i++) {
+      oursSeconds.add(seconds(ours.startAfresh()));
+      theirsSeconds.add(seconds(theirs.startAfresh()));
+    }
+    Comparison.StartUp startUp = Comparison.StartUp.of(oursSeconds, theirsSeconds);
+    say(
+        "ready after %.2f s, %s after %.2f s",
+        startUp.ours().median(), theirs.side().name(), startUp.theirs().median());
+    return startUp;
+  }
+
+  private Comparison.Result compare(Workload workload, MeasuredCluster ours, MeasuredCluster theirs)
+      throws InterruptedException {
+    long clientWarmUp = warmUp / CLIENT_WARM_UP_DIVISOR;
+    say("%s: warming up", workload.name());
+    List<Map<Metric, Double>> ourRounds = new ArrayList<>();
+    List<Map<Metric, Double>> theirRounds = new ArrayList<>();
+    try (LoadProcess ourLoad = ours.load(workload, requests, warmUp, clientWarmUp, valueSize);
+        LoadProcess theirLoad =
+            theirs.load(workload, requests, theirWarmUp(), clientWarmUp, valueSize)) {
+      for (int round = 1; round <= rounds; round++) {
+        inTurns(
+            round,
+            () -> ourRounds.add(ours.measure(ourLoad)),
+            () -> theirRounds.add(theirs.measure(theirLoad)));
+        say(
+            "%s: round %d of %d: %s/s, %s %s/s",
+            workload.name(),
+            round,
+            rounds,
+            throughput(ourRounds.getLast()),
+            theirs.side().name(),
+            throughput(theirRounds.getLast()));
+      }
+    }
+    return Comparison.Result.of(workload, ourRounds, theirRounds);
+  }
+
+  private Comparison.Result compareStores(
+      Workload workload, MeasuredCluster ours, MeasuredCluster theirs) throws InterruptedException {
+    StoreWorkload store = new StoreWorkload(storePuts, storeKeys, valueSize);
+    ProgressDisplay progress = new ProgressDisplay(progress());
+    List<Map<Metric, Double>> ourRounds = new ArrayList<>();
+    List<Map<Metric, Double>> theirRounds = new ArrayList<>();
+    for (int round = 1; round <= storeRounds; round++) {
+      say("store: round %d of %d", round, storeRounds);
+      inTurns(
+          round,
+          () -> ourRounds.add(store.measure(ours, progress)),
+          () -> theirRounds.add(store.measure(theirs, progress)));
+    }
+    // The other workloads expect clusters without data.
+    ours.startAfresh();
+    theirs.startAfresh();
+    return Comparison.Result.of(workload, ourRounds, theirRounds);
+  }
+
+  /// Measures both once. The order changes from round to round, so that neither cluster always runs
+  /// after the other.
+  private static void inTurns(int round, Measurement<?> ours, Measurement<?> theirs)
+      throws InterruptedException {
+    if (round % 2 == 1) {
+      ours.measure();
+      theirs.measure();
+    } else {
+      theirs.measure();
+      ours.measure();
+    }
+  }
+
+  private static String throughput(Map<Metric, Double> round) {
+    return Metric.requestsPerSecond.format(round.getOrDefault(Metric.requestsPerSecond, 0.0));
+  }
+
+  private long theirWarmUp() {
+    return bothAreOurs() ? warmUp : warmUp / CLIENT_WARM_UP_DIVISOR;
+  }
+
+  private Comparison.Setting setting(ComparedServer ours, ComparedServer theirs, long theirWarmUp) {
+    return new Comparison.Setting(
+        ours,
+        theirs,
+        Runtime.getRuntime().availableProcessors(),
+        rounds,
+        requests,
+        warmUp,
+        theirWarmUp,
+        valueSize,
+        storeRounds,
+        storePuts,
+        storeKeys);
+  }
+
+  private static double seconds(Duration duration) {
+    return duration.toNanos() / 1e9;
+  }
+}

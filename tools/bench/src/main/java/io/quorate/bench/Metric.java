@@ -1,0 +1,61 @@
+package io.quorate.bench;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// The measurements of a round. The names of the constants are used in JSON.
+enum Metric {
+  requestsPerSecond("throughput, requests/s", "%,.0f"),
+  p50Millis("latency p50, ms", "%,.2f"),
+  p99Millis("latency p99, ms", "%,.2f"),
+  nodesCpuMicrosPerRequest("CPU of all nodes, us/request", "%,.1f"),
+  leaderCpuMicrosPerRequest("CPU of the leader, us/request", "%,.1f"),
+  clientCpuMicrosPerRequest("CPU of the load generator, us/request", "%,.1f"),
+  residentMegabytes("memory of all nodes, MB", "%,.0f"),
+  ownMegabytes("  without pages of mapped files, MB", "%,.0f"),
+  mappedMegabytes("  pages of mapped files, MB", "%,.0f"),
+  syncsPerRequest("log syncs of all nodes, per request", "%,.3f"),
+  failedRequests("failed requests", "%,.0f"),
+  writtenPerByte("bytes written by all nodes, per byte put", "%,.2f"),
+  restartSeconds("ready after a restart, s", "%,.2f"),
+  cachedRangesPerSecond("ranges of " + Workload.SCANNED_KEYS + " keys, 1 client, /s", "%,.0f"),
+  historicalRangesPerSecond("  of values that are not cached, /s", "%,.0f"),
+  restartedRangesPerSecond("  the first after the restart, /s", "%,.0f"),
+  putP999Millis("puts at a constant rate: p99.9, ms", "%,.1f"),
+  compactingPutP999Millis("  during the compaction: p99.9, ms", "%,.1f"),
+  compactionSeconds("compaction, s", "%,.2f");
+
+  /// The metrics of a round of load.
+  static final Set<Metric> OF_LOAD =
+      Collections.unmodifiableSet(EnumSet.range(requestsPerSecond, failedRequests));
+
+  /// The metrics of [StoreWorkload].
+  static final Set<Metric> OF_STORE = ofStore();
+
+  private final String label;
+  private final String format;
+
+  Metric(String label, String format) {
+    this.label = label;
+    this.format = format;
+  }
+
+  private static Set<Metric> ofStore() {
+    Set<Metric> metrics = EnumSet.range(failedRequests, compactionSeconds);
+    metrics.addAll(EnumSet.of(residentMegabytes, ownMegabytes, mappedMegabytes));
+    return Collections.unmodifiableSet(metrics);
+  }
+
+  String label() {
+    return label;
+  }
+
+  String format(double value) {
+    return format.formatted(value);
+  }
+
+  static String ratio(double value) {
+    return "%.2f".formatted(value);
+  }
+}

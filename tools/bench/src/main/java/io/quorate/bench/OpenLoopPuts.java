@@ -1,0 +1,172 @@
+package io.quorate.bench;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.cli.Table;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Outcome;
+import io.quorate.testkit.ServerProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/// Open-loop load: puts at a constant rate, each sent at its due time without waiting for earlier
+/// ones, and measured from that time. Each put also belongs to a period with or without some
+/// activity.
+final class OpenLoopPuts {
+  private static final int CONNECTIONS = 100;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Bytes VALUE = Bytes.utf8("v".repeat(100));
+
+  /// @param during the puts that overlapped with the activity
+  record Result(Puts without, Puts during) {}
+
+  /// The results of some puts.
+  ///
+  /// @param puts the number of successful puts
+  /// @param failed the number of failed puts
+  record Puts(
+      long puts,
+      long failed,
+      double p50Millis,
+      double p99Millis,
+      double p999Millis,
+      double longestMillis) {
+    private static Puts of(List<Long> nanos, long failed) {
+      LatencySample took = LatencySample.of(nanos);
+      return new Puts(
+          took.count(),
+          failed,
+          took.millis(0.5),
+          took.millis(0.99),
+          took.millis(0.999),
+          took.millis(1));
+    }
+
+    /// An empty table for these results.
+    ///
+    /// @param subject the heading of the first column
+    static Table table(String subject) {
+      return new Table(subject, "PUTS", "FAILED", "P50", "P99", "P99.9", "LONGEST");
+    }
+
+    void addTo(Table table, String name) {
+      table.row(
+          name,
+          Long.toString(puts),
+          Long.toString(failed),
+          format(p50Millis),
+          format(p99Millis),
+          format(p999Millis),
+          format(longestMillis));
+    }
+
+    private static String format(double millis) {
+      return "%.1fms".formatted(millis);
+    }
+  }
+
+  private final List<EtcdClient> connections;
+  private final long intervalNanos;
+  private final long begun = System.nanoTime();
+  private final ActivityPeriods episodes = new ActivityPeriods(begun);
+  private final Thread sender = Thread.ofPlatform().daemon().unstarted(this::send);
+  private volatile boolean over;
+
+  // Guarded by this object's lock.
+  private final List<Long> without = new ArrayList<>();
+  private final List<Long> during = new ArrayList<>();
+  private long failedWithout;
+  private long failedDuring;
+  private long unanswered;
+
+  private OpenLoopPuts(List<EtcdClient> connections, int rate) {
+    this.connections = connections;
+    this.intervalNanos = Duration.ofSeconds(1).toNanos() / rate;
+  }
+
+  /// Connects to all of these servers and starts writing.
+  ///
+  /// @param rate the puts per second
+  static OpenLoopPuts begin(List<ServerProcess> nodes, int rate) {
+    List<EtcdClient> connections = new ArrayList<>();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      connections.add(EtcdClient.of(nodes.get(i % nodes.size()).endpoint(), TIMEOUT));
+      var _ = connections.getLast().put(key(i), VALUE);
+    }
+    OpenLoopPuts puts = new OpenLoopPuts(connections, rate);
+    puts.sender.start();
+    return puts;
+  }
+
+  private static Bytes key(int connection) {
+    return Bytes.utf8("steady" + connection);
+  }
+
+  /// Sets whether the activity is running from now on. At first it is not. Only one thread may call
+  /// this.
+  void setActive(boolean now) {
+    episodes.setActive(now, System.nanoTime());
+  }
+
+  /// Stops and waits for the missing answers.
+  Result end() throws InterruptedException {
+    over = true;
+    sender.join();
+    awaitAnswers();
+    connections.forEach(EtcdClient::close);
+    return result();
+  }
+
+  /// The number of successful puts.
+  synchronized long done() {
+    return (long) without.size() + during.size();
+  }
+
+  synchronized long failed() {
+    return failedWithout + failedDuring;
+  }
+
+  private void send() {
+    for (int number = 0; !over; number++) {
+      long due = begun + number * intervalNanos;
+      while (System.nanoTime() - due < 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      int connection = number % connections.size();
+      sent();
+      var _ =
+          connections
+              .get(connection)
+              .putAsync(key(connection), VALUE)
+              .thenAccept(outcome -> answered(due, outcome instanceof Outcome.Done<?>));
+    }
+  }
+
+  private synchronized void sent() {
+    unanswered++;
+  }
+
+  private synchronized void answered(long due, boolean done) {
+    boolean meanwhile = episodes.activeSince(due);
+    if (done) {
+      (meanwhile ? during : without).add(System.nanoTime() - due);
+    } else if (meanwhile) {
+      failedDuring++;
+    } else {
+      failedWithout++;
+    }
+    unanswered--;
+    notifyAll();
+  }
+
+  private synchronized void awaitAnswers() throws InterruptedException {
+    while (unanswered > 0) {
+      wait();
+    }
+  }
+
+  private synchronized Result result() {
+    return new Result(Puts.of(without, failedWithout), Puts.of(during, failedDuring));
+  }
+}

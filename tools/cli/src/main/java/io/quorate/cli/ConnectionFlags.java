@@ -1,0 +1,109 @@
+package io.quorate.cli;
+
+import io.quorate.client.Credentials;
+import io.quorate.client.Endpoint;
+import io.quorate.net.tls.TlsFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+
+/// The flags of etcdctl for users and TLS. Without a flag, etcdctl's environment variable counts.
+public final class ConnectionFlags {
+  @Option(
+      names = "--user",
+      paramLabel = "NAME[:PASSWORD]",
+      description =
+          "User, if the cluster has authentication enabled. Without a password, a terminal asks for"
+              + " it.")
+  private @Nullable String user;
+
+  @Option(
+      names = "--password",
+      paramLabel = "PASSWORD",
+      description =
+          "Password of the user, which may contain ':'. Others can see it in the list of processes:"
+              + " prefer ETCDCTL_PASSWORD.")
+  private @Nullable String password;
+
+  @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description =
+          "Trusted certificate authorities, PEM. This flag and the following ones enable TLS.")
+  private @Nullable Path authorities;
+
+  @ArgGroup(exclusive = false)
+  private @Nullable ClientCertificate own;
+
+  @Option(names = "--insecure-skip-tls-verify", description = "Accept any server certificate.")
+  private boolean unverified;
+
+  /// A client certificate and its key, which are valid only together.
+  static final class ClientCertificate {
+    @Option(
+        names = "--cert",
+        paramLabel = "FILE",
+        required = true,
+        description = "Client certificate, PEM.")
+    private Path certificate = Path.of("");
+
+    @Option(
+        names = "--key",
+        paramLabel = "FILE",
+        required = true,
+        description = "Private key of the client certificate, PEM.")
+    private Path key = Path.of("");
+  }
+
+  private final Function<String, @Nullable String> environment;
+  private @Nullable Credentials known; // null until a command needs them
+
+  public ConnectionFlags() {
+    this(System::getenv);
+  }
+
+  ConnectionFlags(Function<String, @Nullable String> environment) {
+    this.environment = environment;
+  }
+
+  /// The endpoints with the settings of these flags.
+  ///
+  /// @throws TlsFileException if a file cannot be used
+  /// @throws IllegalArgumentException if the user is incomplete
+  List<Endpoint> apply(List<Endpoint> endpoints) throws TlsFileException {
+    Access access =
+        new Access(
+            credentials(),
+            Optional.ofNullable(authorities).or(() -> file("ETCDCTL_CACERT")),
+            Optional.ofNullable(own).map(each -> each.certificate).or(() -> file("ETCDCTL_CERT")),
+            Optional.ofNullable(own).map(each -> each.key).or(() -> file("ETCDCTL_KEY")),
+            unverified || "true".equals(environment.apply("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")));
+    return access.to(endpoints);
+  }
+
+  /// Asks for the password at most once.
+  private Optional<Credentials> credentials() {
+    if (known == null) {
+      known =
+          Access.credentials(
+                  user == null ? variable("ETCDCTL_USER") : user,
+                  password == null ? variable("ETCDCTL_PASSWORD") : password)
+              .orElse(null);
+    }
+    return Optional.ofNullable(known);
+  }
+
+  private Optional<Path> file(String variable) {
+    return Optional.ofNullable(variable(variable)).map(Path::of);
+  }
+
+  /// An empty variable counts as absent.
+  private @Nullable String variable(String name) {
+    String value = environment.apply(name);
+    return value == null || value.isEmpty() ? null : value;
+  }
+}

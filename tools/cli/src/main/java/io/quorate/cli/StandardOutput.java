@@ -1,0 +1,63 @@
+package io.quorate.cli;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.function.BooleanSupplier;
+
+/// Standard output, for text and for bytes.
+///
+/// Java's print streams ignore errors, so a command would succeed although the disk with its output
+/// is full. Here each method throws an [OutputFailedException].
+public final class StandardOutput extends PrintWriter {
+  private final OutputStream bytes;
+  private final BooleanSupplier terminal;
+
+  /// @param terminal whether `out` is a terminal; is asked only if that matters
+  public StandardOutput(OutputStream out, Charset charset, BooleanSupplier terminal) {
+    OutputStream checked = new CheckedStream(out);
+    super(new OutputStreamWriter(checked, charset), true);
+    this.bytes = checked;
+    this.terminal = terminal;
+  }
+
+  /// The standard output of this process.
+  public static StandardOutput ofProcess(Charset charset) {
+    return new StandardOutput(
+        new FileOutputStream(FileDescriptor.out), charset, StandardStream.OUTPUT::isTerminal);
+  }
+
+  /// Takes bytes, without a buffer. Text that is printed before must be flushed.
+  public OutputStream bytes() {
+    return bytes;
+  }
+
+  boolean isTerminal() {
+    return terminal.getAsBoolean();
+  }
+
+  private static final class CheckedStream extends FilterOutputStream {
+    CheckedStream(OutputStream out) {
+      super(out);
+    }
+
+    @Override
+    public void write(int one) {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] several, int offset, int length) {
+      try {
+        out.write(several, offset, length);
+      } catch (IOException e) {
+        throw new OutputFailedException(e, StandardStream.OUTPUT.isAbandoned());
+      }
+    }
+  }
+}

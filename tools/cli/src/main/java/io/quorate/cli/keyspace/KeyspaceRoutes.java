@@ -1,0 +1,15 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.JsonRoutes;
+import io.quorate.client.EtcdClient;
+import io.quorate.console.Route;
+
+/// The keyspaces of a cluster, for the web console.
+public final class KeyspaceRoutes {
+  private KeyspaceRoutes() {}
+
+  public static Route list(EtcdClient cluster) {
+    return JsonRoutes.get(
+        "/api/keyspaces", _ -> cluster.keyspaces().stream().map(KeyspaceReport::of).toList());
+  }
+}

@@ -1,0 +1,87 @@
+package io.quorate.cli.operate;
+
+import io.quorate.api.etcd.AuthDisableRequest;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthRoleAddRequest;
+import io.quorate.api.etcd.AuthRoleListRequest;
+import io.quorate.api.etcd.AuthStatusRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.cli.CommandGroup;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import picocli.CommandLine.Command;
+
+/// `quorate auth`.
+@Command(
+    name = "auth",
+    header = "Enables and disables authentication.",
+    description = {"", "While it is enabled, clients must log in. First create the user 'root'."},
+    subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
+public final class AuthCommand extends CommandGroup {
+
+  @Command(
+      name = "enable",
+      header = "Requires a login from now on.",
+      description = {"", "Gives the role 'root' to the user 'root', who must exist.", ""})
+  static final class Enable extends RequestCommand {
+    private static final String ROOT = "root";
+    private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
+
+    @Override
+    public Integer call() {
+      return send(client -> {
+        try {
+          return enable(client);
+        } catch (EtcdException e) {
+          if (!e.failure().message().equals(NO_ROOT_ROLE)) {
+            throw e;
+          }
+        }
+        if (!client
+            .call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+            .getRolesList()
+            .contains(ROOT)) {
+          client.call(
+              AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(ROOT).build());
+        }
+        client.call(
+            AuthGrpc.getUserGrantRoleMethod(),
+            AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
+        return enable(client);
+      });
+    }
+
+    private static Answer enable(EtcdClient client) {
+      return Answer.of(
+          client.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()),
+          "Authentication Enabled");
+    }
+  }
+
+  @Command(name = "disable", header = "Opens the cluster to everybody.")
+  static final class Disable extends RequestCommand {
+    @Override
+    public Integer call() {
+      return send(
+          AuthGrpc.getAuthDisableMethod(),
+          AuthDisableRequest.getDefaultInstance(),
+          "Authentication Disabled");
+    }
+  }
+
+  @Command(name = "status", header = "Shows whether authentication is enabled.")
+  static final class Status extends RequestCommand {
+    @Override
+    public Integer call() {
+      return send(
+          AuthGrpc.getAuthStatusMethod(),
+          AuthStatusRequest.getDefaultInstance(),
+          status ->
+              Answer.of(
+                  status,
+                  "Authentication Status: " + status.getEnabled(),
+                  "AuthRevision: " + Long.toUnsignedString(status.getAuthRevision())));
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.quorate.cli.operate;
+
+import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.Member;
+import io.quorate.api.etcd.MemberAddRequest;
+import io.quorate.api.etcd.MemberAddResponse;
+import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.api.etcd.MemberPromoteRequest;
+import io.quorate.api.etcd.MemberRemoveRequest;
+import io.quorate.api.etcd.MemberUpdateRequest;
+import io.quorate.api.etcd.ResponseHeader;
+import io.quorate.cli.CommandGroup;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate member`.
+@Command(
+    name = "member",
+    header = "Lists, adds, removes and changes members.",
+    subcommands = {
+      MemberCommand.ListMembers.class,
+      MemberCommand.Add.class,
+      MemberCommand.Remove.class,
+      MemberCommand.Update.class,
+      MemberCommand.Promote.class
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  quorate member list -w table",
+      "  quorate member add n4 --peer-urls http://10.0.0.4:2380",
+      "  quorate member remove 8e9e05c52164694d"
+    })
+public final class MemberCommand extends CommandGroup {
+
+  @Command(name = "list", header = "Lists the members.")
+  static final class ListMembers extends RequestCommand {
+    private static final List<String> HEADING =
+        List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner");
+
+    @Override
+    public Integer call() {
+      return send(
+          ClusterGrpc.getMemberListMethod(),
+          MemberListRequest.newBuilder().setLinearizable(true).build(),
+          response ->
+              new Answer(
+                  Messages.json(response),
+                  HEADING,
+                  response.getMembersList().stream().map(ListMembers::row).toList()));
+    }
+
+    private static List<String> row(Member member) {
+      return List.of(
+          Long.toHexString(member.getID()),
+          member.getName().isEmpty() ? "unstarted" : "started",
+          member.getName(),
+          String.join(",", member.getPeerURLsList()),
+          String.join(",", member.getClientURLsList()),
+          Boolean.toString(member.getIsLearner()));
+    }
+  }
+
+  @Command(
+      name = "add",
+      header = "Adds a member, to be started afterwards.",
+      description = {"", "Prints the settings with which the new server must start.", ""})
+  static final class Add extends RequestCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the new member.")
+    private String name = "";
+
+    @Option(
+        names = "--peer-urls",
+        paramLabel = "URL,...",
+        hideParamSyntax = true,
+        required = true,
+        split = ",",
+        description = "The addresses at which the other members reach it.")
+    private List<String> addresses = List.of();
+
+    @Option(names = "--learner", description = "It gets no vote until it is promoted.")
+    private boolean learner;
+
+    @Override
+    public Integer call() {
+      return send(
+          ClusterGrpc.getMemberAddMethod(),
+          MemberAddRequest.newBuilder().addAllPeerURLs(addresses).setIsLearner(learner).build(),
+          added ->
+              Answer.of(
+                  added,
+                  "Member %x added%sto cluster %x"
+                      .formatted(
+                          added.getMember().getID(),
+                          learner ? " as learner " : " ",
+                          added.getHeader().getClusterId()),
+                  "",
+                  "ETCD_NAME=\"%s\"".formatted(name),
+                  "ETCD_INITIAL_CLUSTER=\"%s\"".formatted(initialCluster(added)),
+                  "ETCD_INITIAL_ADVERTISE_PEER_URLS=\"%s\"".formatted(String.join(",", addresses)),
+                  "ETCD_INITIAL_CLUSTER_STATE=\"existing\""));
+    }
+
+    private String initialCluster(MemberAddResponse added) {
+      return added.getMembersList().stream()
+          .flatMap(member -> {
+            String known = member.getID() == added.getMember().getID() ? name : member.getName();
+            return member.getPeerURLsList().stream().map(url -> known + "=" + url);
+          })
+          .collect(Collectors.joining(","));
+    }
+  }
+
+  /// The base of commands that change one member.
+  abstract static class OneMember extends RequestCommand {
+    @Parameters(
+        paramLabel = "ID",
+        converter = HexId.class,
+        description = "The member, as 'quorate member list' shows it.")
+    long id;
+
+    final String sentence(String how, ResponseHeader header) {
+      return "Member %x %s cluster %x".formatted(id, how, header.getClusterId());
+    }
+  }
+
+  @Command(
+      name = "remove",
+      header = "Removes a member for good.",
+      description = {"", "Its server stops. It cannot return with its data.", ""})
+  static final class Remove extends OneMember {
+    @Override
+    public Integer call() {
+      return send(
+          ClusterGrpc.getMemberRemoveMethod(),
+          MemberRemoveRequest.newBuilder().setID(id).build(),
+          done -> Answer.of(done, sentence("removed from", done.getHeader())));
+    }
+  }
+
+  @Command(name = "update", header = "Changes the addresses of a member.")
+  static final class Update extends OneMember {
+    @Option(
+        names = "--peer-urls",
+        paramLabel = "URL,...",
+        hideParamSyntax = true,
+        required = true,
+        split = ",",
+        description = "The addresses at which the other members reach it from now on.")
+    private List<String> addresses = List.of();
+
+    @Override
+    public Integer call() {
+      return send(
+          ClusterGrpc.getMemberUpdateMethod(),
+          MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(addresses).build(),
+          done -> Answer.of(done, sentence("updated in", done.getHeader())));
+    }
+  }
+
+  @Command(name = "promote", header = "Gives a learner its vote.")
+  static final class Promote extends OneMember {
+    @Override
+    public Integer call() {
+      return send(
+          ClusterGrpc.getMemberPromoteMethod(),
+          MemberPromoteRequest.newBuilder().setID(id).build(),
+          done -> Answer.of(done, sentence("promoted in", done.getHeader())));
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.quorate.cli.operate;
+
+import io.quorate.cli.Access;
+import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.Concurrently;
+import io.quorate.client.ClusterMember;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import io.quorate.testkit.CheckFailedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `quorate rejoin`.
+@Command(
+    name = "rejoin",
+    header = "Re-adds a member that lost its disk.",
+    description = {
+      "",
+      "A member without its data does not know how it voted, so it cannot continue under the same"
+          + " ID. This command removes it, adds a new member with the same peer URLs, and prints"
+          + " the flags that start it. The new member is a learner until it has nine tenths of the"
+          + " log, and then becomes a voter automatically. If the lost member was a learner, the"
+          + " new one stays one.",
+      "",
+      "The command refuses to remove a member that still answers, or that the cluster needs for a"
+          + " majority."
+    },
+    footer = {
+      "",
+      "Exit codes: 0 success; 1 refused or failed; 64 invalid options.",
+      "",
+      "Example:",
+      "  quorate rejoin --endpoints 10.0.0.1:2379,10.0.0.2:2379 n3"
+    })
+public final class RejoinCommand extends ClusterCommand {
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+  @Parameters(
+      paramLabel = "NAME-OR-ID",
+      description = "Name of the lost member, or its ID as etcdctl prints it.")
+  private String nameOrId = "";
+
+  private RejoinCommand() {}
+
+  @Override
+  public Integer call() {
+    List<Endpoint> endpoints = parsedEndpoints();
+    return ask(
+        client -> rejoin(client, endpoints), (done, out) -> done.lines().forEach(out::println));
+  }
+
+  /// A change whose outcome is unknown ends the command.
+  private RejoinReport rejoin(EtcdClient client, List<Endpoint> endpoints) {
+    List<ClusterMember> members = client.members();
+    ClusterMember lost = lost(members);
+    refuseIfAlive(lost, Stream.concat(endpoints.stream(), advertised(lost, client)).toList());
+    remove(client, lost);
+    return RejoinReport.of(lost, add(client, lost), members);
+  }
+
+  private ClusterMember lost(List<ClusterMember> members) {
+    List<ClusterMember> named = which(members, member -> member.name().equals(nameOrId));
+    List<ClusterMember> meant =
+        named.isEmpty() ? which(members, member -> id(member).equals(nameOrId)) : named;
+    if (meant.isEmpty()) {
+      throw refused("no member '%s'; the members are %s".formatted(nameOrId, shown(members)));
+    }
+    if (meant.size() > 1) {
+      throw refused(
+          "'%s' matches several members, %s: use the ID".formatted(nameOrId, shown(meant)));
+    }
+    ClusterMember lost = meant.getFirst();
+    if (lost.clientUrls().isEmpty()) {
+      throw refused(
+          "%s has not started yet: start it with an empty data directory".formatted(shown(lost)));
+    }
+    return lost;
+  }
+
+  private static List<ClusterMember> which(
+      List<ClusterMember> members, Predicate<ClusterMember> these) {
+    return members.stream().filter(these).toList();
+  }
+
+  /// The client URLs of the member, with the user and the TLS settings for the connected one.
+  private static Stream<Endpoint> advertised(ClusterMember member, EtcdClient asked) {
+    return member.clientUrls().stream()
+        .filter(url -> url.startsWith("http")) // and not a Unix socket
+        .map(url -> Access.advertised(url, asked.endpoint()));
+  }
+
+  private static void refuseIfAlive(ClusterMember member, List<Endpoint> where) {
+    Optional<Endpoint> alive =
+        Concurrently.map(where, each -> Optional.of(each).filter(it -> answers(it, member)))
+            .stream()
+            .flatMap(Optional::stream)
+            .findFirst();
+    if (alive.isPresent()) {
+      throw refused(
+          "%s answers at %s, so it is not lost; to replace it anyway, stop it first"
+              .formatted(shown(member), alive.get()));
+    }
+  }
+
+  /// Another member may use the address now.
+  private static boolean answers(Endpoint endpoint, ClusterMember member) {
+    try (EtcdClient client = EtcdClient.of(endpoint, STATUS_TIMEOUT)) {
+      return client.status().memberId() == member.id();
+    } catch (EtcdException | IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  private static void remove(EtcdClient client, ClusterMember lost) {
+    try {
+      client.removeMember(lost.id());
+    } catch (EtcdException e) {
+      if (isRefusal(e.failure())) {
+        throw refused(
+            "the cluster cannot remove %s, and nothing was changed (%s); a majority of the other members must be healthy"
+                .formatted(shown(lost), e.failure()));
+      }
+      throw new CheckFailedException(
+          "it is unknown whether %s was removed (%s); run this command again"
+              .formatted(shown(lost), e.failure()));
+    }
+  }
+
+  private static boolean isRefusal(Failure failure) {
+    return failure.code().equals("FAILED_PRECONDITION")
+        || failure.message().contains("unhealthy cluster");
+  }
+
+  private static ClusterMember add(EtcdClient client, ClusterMember lost) {
+    Endpoint asked = client.endpoint();
+    try {
+      return lost.learner()
+          ? client.addLearner(lost.peerUrls())
+          : client.addMember(lost.peerUrls());
+    } catch (EtcdException e) {
+      throw new CheckFailedException(
+          "%s was removed, but adding the new member failed (%s); continue with 'etcdctl --endpoints=%s member add %s%s --peer-urls=%s', then start it with an empty data directory"
+              .formatted(
+                  shown(lost),
+                  e.failure(),
+                  asked,
+                  lost.name(),
+                  lost.learner() ? " --learner" : "",
+                  String.join(",", lost.peerUrls())));
+    }
+  }
+
+  private static String shown(List<ClusterMember> members) {
+    return members.stream().map(RejoinCommand::shown).collect(Collectors.joining(", "));
+  }
+
+  private static String shown(ClusterMember member) {
+    return member.clientUrls().isEmpty()
+        ? "%s (at %s, not started yet)"
+            .formatted(
+                member.name().isEmpty() ? id(member) : member.name(),
+                String.join(",", member.peerUrls()))
+        : "%s (%s)".formatted(member.name(), id(member));
+  }
+
+  private static String id(ClusterMember member) {
+    return Long.toHexString(member.id());
+  }
+
+  private static CheckFailedException refused(String why) {
+    return new CheckFailedException("refused: " + why);
+  }
+}

@@ -1,0 +1,211 @@
+package io.quorate.cli.status;
+
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import io.quorate.client.FileCheckProgress;
+import io.quorate.client.HostedGroups;
+import io.quorate.client.NodeStatus;
+import io.quorate.client.ReplicaDescription;
+import io.quorate.server.keyspace.GroupNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One member in `quorate status --json`. IDs are hexadecimal, as with etcd. Unknown values are
+/// null.
+///
+/// @param problem why the member did not answer
+/// @param member null if it did not answer
+record MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
+  private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
+
+  /// The answer of a member.
+  ///
+  /// @param names the names of members by their IDs, as far as the member knows them
+  /// @param shortages what is full, and what to do about it
+  /// @param damages what is damaged on its disk, and what to do about it
+  /// @param corrupt whether the alarm `CORRUPT` is active
+  /// @param fileCheck the daily check of the keyspace's files
+  record Member(
+      String id,
+      Map<String, String> names,
+      String role,
+      @Nullable String leader,
+      long term,
+      long revision,
+      List<String> voters,
+      List<String> learners,
+      long commitIndex,
+      long appliedIndex,
+      long lagEntries,
+      long behindMs,
+      @Nullable Long leaderHeardMs,
+      @Nullable Long confirmedMs,
+      long snapshotIndex,
+      long snapshotBytes,
+      long diskBytes,
+      long electionTimeoutMs,
+      long broadcastMicros,
+      @Nullable Long margin,
+      long leadersLost,
+      long hostedMs,
+      int leaseDriftPercent,
+      int leaderPriority,
+      List<String> diverged,
+      boolean noSpace,
+      List<String> shortages,
+      List<String> damages,
+      boolean corrupt,
+      FileCheck fileCheck,
+      Groups groups) {
+    /// The name of a member with its ID.
+    String named(String member) {
+      String name = names.getOrDefault(member, "");
+      return name.isEmpty() ? member : "%s (%s)".formatted(name, member);
+    }
+  }
+
+  /// How far the member is with the check of files that is running, or was with the last one.
+  record FileCheck(long checkedBytes, long bytes, @Nullable Long completedMs) {
+    static FileCheck of(FileCheckProgress said) {
+      return new FileCheck(said.checkedBytes(), said.bytes(), millis(said.completed()));
+    }
+  }
+
+  /// The state of all groups that the member hosts, in all keyspaces.
+  record Groups(
+      int hosted,
+      int led,
+      int withoutLeader,
+      int lagging,
+      int slow,
+      int diverged,
+      int troubled,
+      List<GroupProblem> troubles) {
+    static Groups of(HostedGroups said) {
+      return new Groups(
+          said.hosted(),
+          said.led(),
+          said.withoutLeader(),
+          said.lagging(),
+          said.slow(),
+          said.diverged(),
+          said.troubled(),
+          said.troubles().stream().map(GroupProblem::of).toList());
+    }
+  }
+
+  /// A group with a problem.
+  record GroupProblem(
+      long group,
+      @Nullable String keyspace,
+      boolean hasLeader,
+      long lagEntries,
+      long behindMs,
+      long slowBroadcastMicros,
+      List<String> diverged) {
+    static GroupProblem of(HostedGroups.Trouble said) {
+      return new GroupProblem(
+          said.group(),
+          said.keyspace().orElse(null),
+          said.hasLeader(),
+          said.lagEntries(),
+          said.behind().toMillis(),
+          micros(said.slowBroadcast()),
+          said.diverged().stream().map(Long::toHexString).toList());
+    }
+
+    String name() {
+      return GroupNames.withNumber(group, Optional.ofNullable(keyspace));
+    }
+  }
+
+  /// Asks a member for its replica of a keyspace.
+  ///
+  /// @param client of this member only
+  static MemberReport ask(Endpoint endpoint, EtcdClient client, String keyspace) {
+    EtcdClient ofKeyspace = client.inKeyspace(keyspace);
+    try {
+      return of(
+          endpoint.toString(),
+          ofKeyspace.describe(),
+          ofKeyspace.fileCheck(),
+          client.status(),
+          MemberNames.of(client));
+    } catch (EtcdException e) {
+      return unreachable(endpoint.toString(), problem(e.failure()));
+    }
+  }
+
+  /// If the member does not answer at all, the text says it without the code.
+  private static String problem(Failure failure) {
+    return NO_ANSWER.contains(failure.code()) && !failure.message().isEmpty()
+        ? failure.message()
+        : failure.toString();
+  }
+
+  static MemberReport unreachable(String endpoint, String problem) {
+    return new MemberReport(endpoint, problem, null);
+  }
+
+  static MemberReport of(
+      String endpoint,
+      ReplicaDescription said,
+      FileCheckProgress fileCheck,
+      NodeStatus status,
+      Map<String, String> memberNames) {
+    return new MemberReport(
+        endpoint,
+        null,
+        new Member(
+            Long.toHexString(said.memberId()),
+            memberNames,
+            said.role(),
+            said.leaderId() == 0 ? null : Long.toHexString(said.leaderId()),
+            said.term(),
+            said.revision(),
+            said.voters().stream().map(Long::toHexString).toList(),
+            said.learners().stream().map(Long::toHexString).toList(),
+            said.commitIndex(),
+            said.appliedIndex(),
+            said.lagEntries(),
+            said.behind().toMillis(),
+            millis(said.leaderHeard()),
+            millis(said.confirmed()),
+            said.snapshotIndex(),
+            said.snapshotBytes(),
+            said.diskBytes(),
+            said.electionTimeout().toMillis(),
+            micros(said.broadcastTime()),
+            boxed(said.margin()),
+            said.leadersLost(),
+            said.hosted().toMillis(),
+            said.leaseDriftPercent(),
+            said.leaderPriority(),
+            said.diverged().stream().map(Long::toHexString).toList(),
+            status.hasNoSpace(),
+            status.shortages(),
+            status.damages(),
+            status.hasCorruptData(),
+            FileCheck.of(fileCheck),
+            Groups.of(said.groups())));
+  }
+
+  private static long micros(Duration time) {
+    return time.toNanos() / 1000;
+  }
+
+  private static @Nullable Long millis(Optional<Duration> age) {
+    return age.map(Duration::toMillis).orElse(null);
+  }
+
+  private static @Nullable Long boxed(OptionalLong number) {
+    return number.isPresent() ? (Long) number.getAsLong() : null;
+  }
+}

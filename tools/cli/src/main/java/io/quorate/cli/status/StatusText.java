@@ -1,0 +1,148 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.Advice;
+import io.quorate.cli.Table;
+import io.quorate.cli.status.MemberReport.FileCheck;
+import io.quorate.cli.status.MemberReport.Member;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The output of `quorate status` for people: a table of replicas, a table of leadership and its
+/// timing, and the problems.
+final class StatusText {
+  private static final String[] REPLICAS = {
+    "ENDPOINT",
+    "MEMBER",
+    "ROLE",
+    "TERM",
+    "REVISION",
+    "APPLIED",
+    "LAG",
+    "BEHIND",
+    "SNAPSHOT",
+    "DISK",
+    "CHECKED"
+  };
+  private static final String[] LEADING = {
+    "ENDPOINT",
+    "LEADS",
+    "PRIORITY",
+    "HEARD",
+    "BROADCAST",
+    "ELECTION TIMEOUT",
+    "LEADER LOST EVERY",
+    "MARGIN"
+  };
+
+  private StatusText() {}
+
+  static void print(List<MemberReport> reports, PrintWriter out) {
+    Table replicas = new Table(REPLICAS);
+    Table leading = new Table(LEADING);
+    for (MemberReport report : reports) {
+      Member member = report.member();
+      if (member == null) {
+        List<String> unknown = new ArrayList<>(Collections.nCopies(REPLICAS.length, "-"));
+        unknown.set(0, report.endpoint());
+        unknown.set(2, "no answer");
+        replicas.row(unknown.toArray(String[]::new));
+      } else {
+        replicas.row(replica(report.endpoint(), member));
+        leading.row(leading(report.endpoint(), member));
+      }
+    }
+    replicas.print(out);
+    if (reports.stream().anyMatch(report -> report.member() != null)) {
+      leading.print(out);
+    }
+    out.println();
+    reports.stream()
+        .filter(report -> report.problem() != null)
+        .forEach(report ->
+            out.println(
+                "no answer from %s: %s"
+                    .formatted(report.endpoint(), Advice.addTo(String.valueOf(report.problem())))));
+    reports.stream()
+        .map(MemberReport::member)
+        .filter(Objects::nonNull)
+        .map(StatusText::membersAsSeenBy)
+        .distinct()
+        .forEach(out::println);
+    ClusterProblems.of(reports).lines().forEach(out::println);
+  }
+
+  private static String[] replica(String endpoint, Member member) {
+    return new String[] {
+      endpoint,
+      member.names().getOrDefault(member.id(), member.id()),
+      member.learners().contains(member.id()) ? "learner" : member.role(),
+      Long.toString(member.term()),
+      Long.toString(member.revision()),
+      Long.toString(member.appliedIndex()),
+      Long.toString(member.lagEntries()),
+      time(member.behindMs()),
+      member.snapshotIndex() == 0
+          ? "-"
+          : member.snapshotIndex() + " (" + bytes(member.snapshotBytes()) + ")",
+      bytes(member.diskBytes()),
+      checked(member.fileCheck())
+    };
+  }
+
+  private static String checked(FileCheck check) {
+    if (check.checkedBytes() < check.bytes()) {
+      return 100 * check.checkedBytes() / check.bytes() + "%";
+    }
+    return check.completedMs() == null ? "-" : time(check.completedMs()) + " ago";
+  }
+
+  private static String[] leading(String endpoint, Member member) {
+    return new String[] {
+      endpoint,
+      "%d of %d".formatted(member.groups().led(), member.groups().hosted()),
+      Integer.toString(member.leaderPriority()),
+      time(member.leaderHeardMs()),
+      member.margin() == null ? "-" : "%.1fms".formatted(member.broadcastMicros() / 1e3),
+      time(member.electionTimeoutMs()),
+      member.leadersLost() == 0
+          ? "> " + time(member.hostedMs())
+          : time(member.hostedMs() / member.leadersLost()),
+      member.margin() == null ? "-" : member.margin() + "x"
+    };
+  }
+
+  private static String membersAsSeenBy(Member member) {
+    String learners =
+        member.learners().isEmpty() ? "" : ", learners " + named(member, member.learners());
+    return "voters " + named(member, member.voters()) + learners;
+  }
+
+  private static String named(Member member, List<String> ids) {
+    return ids.stream().map(member::named).sorted().collect(Collectors.joining(", "));
+  }
+
+  /// In the largest unit with a value of at least ten.
+  static String time(@Nullable Long millis) {
+    if (millis == null) {
+      return "-";
+    }
+    long seconds = millis / 1000;
+    if (seconds < 10) {
+      return millis + "ms";
+    } else if (seconds < 600) {
+      return seconds + "s";
+    } else if (seconds < 36_000) {
+      return seconds / 60 + "min";
+    }
+    return seconds < 864_000 ? seconds / 3600 + "h" : seconds / 86_400 + "d";
+  }
+
+  private static String bytes(long count) {
+    return count < 1 << 20 ? (count + 1023) / 1024 + " KiB" : (count >> 20) + " MiB";
+  }
+}

@@ -1,0 +1,2 @@
+/// `quorate status`: the replicas of each member. `quorate events`: a stream of their events.
+package io.quorate.cli.status;

@@ -1,0 +1,3 @@
+/// `quorate txn`: transactions over keyspaces, from the command line.
+@org.jspecify.annotations.NullMarked
+package io.quorate.cli.txn;

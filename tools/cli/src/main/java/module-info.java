@@ -1,0 +1,56 @@
+/// What all commands share, and the commands that talk to a cluster.
+@org.jspecify.annotations.NullMarked
+module io.quorate.cli {
+  requires static transitive org.jspecify;
+  requires transitive info.picocli;
+  requires transitive io.quorate.client;
+  requires transitive io.quorate.console;
+  requires transitive io.quorate.testkit;
+  requires io.quorate.server;
+  requires transitive tools.jackson.databind;
+  requires ch.qos.logback.classic;
+  requires com.fasterxml.jackson.annotation;
+  requires org.slf4j;
+
+  exports io.quorate.cli to
+      io.quorate.app,
+      io.quorate.bench,
+      io.quorate.check,
+      io.quorate.migrate,
+      io.quorate.simulate,
+      io.quorate.verify;
+  exports io.quorate.cli.keys to
+      io.quorate.app;
+  exports io.quorate.cli.keyspace to
+      io.quorate.app;
+  exports io.quorate.cli.operate to
+      io.quorate.app;
+  exports io.quorate.cli.process to
+      io.quorate.app,
+      io.quorate.bench,
+      io.quorate.simulate,
+      io.quorate.verify;
+  exports io.quorate.cli.status to
+      io.quorate.app;
+  exports io.quorate.cli.txn to
+      io.quorate.app;
+
+  opens io.quorate.cli to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.keys to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.keyspace to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.operate to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.status to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.txn to
+      info.picocli,
+      tools.jackson.databind;
+}

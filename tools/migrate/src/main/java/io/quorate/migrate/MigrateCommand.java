@@ -1,0 +1,185 @@
+package io.quorate.migrate;
+
+import io.quorate.cli.Subcommand;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.migrate.etcd.Migration;
+import io.quorate.migrate.etcd.MigrationException;
+import io.quorate.migrate.zookeeper.TreeMigration;
+import io.quorate.net.tls.TlsFileException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `quorate migrate`.
+@Command(
+    name = "migrate",
+    header = "Copies a running cluster to another one.",
+    description = {
+      "",
+      "Copies keys, leases, users and roles, and then follows the changes, until Ctrl-C. Both sides"
+          + " can be etcd or Quorate. The source is only read. The target must be empty.",
+      "",
+      "To switch, stop the programs that write to the source, wait until this command prints"
+          + " 'equal', end it, and start the programs with the addresses of the target. Nobody else"
+          + " may write to the target before; the command ends if it notices that.",
+      "",
+      "After an interruption, the same command continues where it was.",
+      "",
+      "With --from-zookeeper and --to-zookeeper, it copies the nodes of a running ZooKeeper in the"
+          + " same way, and says at the end what could not be copied.",
+      ""
+    },
+    footer = {
+      "",
+      "Exit codes: 0 both sides are equal (--until-equal); 1 failed, or the target is not suitable;"
+          + " 64 invalid command line; 130 ended by Ctrl-C.",
+      "",
+      "Examples:",
+      "  quorate migrate --from http://old:2379 --to http://new:2379",
+      "  quorate migrate --from http://old:2379 --from-user root \\",
+      "    --to http://new:2379 --until-equal",
+      "  quorate migrate --from-zookeeper old:2181 --to-zookeeper new:2181"
+    })
+public final class MigrateCommand extends Subcommand {
+  private static final int DONE = 0;
+  private static final int FAILED = 1;
+  private static final int INTERRUPTED = 130;
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  @ArgGroup(exclusive = false, heading = "%nSource:%n")
+  private ClusterFlags.@Nullable Source source;
+
+  @ArgGroup(exclusive = false, heading = "%nTarget:%n")
+  private ClusterFlags.@Nullable Target target;
+
+  @ArgGroup(exclusive = false, heading = "%nZooKeeper, instead of source and target:%n")
+  private @Nullable ZooKeeperFlags zooKeeper;
+
+  @Option(names = "--until-equal", description = "End as soon as both sides are equal.")
+  private boolean untilEqual;
+
+  @Option(
+      names = "--no-history",
+      description =
+          "Copy only the present keys, even if the source has its complete history. This is faster,"
+              + " but gives keys other revisions and versions.")
+  private boolean withoutHistory;
+
+  @Option(
+      names = "--overwrite",
+      description =
+          "Accept a target that is not empty, and make it equal to the source: all its other keys"
+              + " are deleted.")
+  private boolean overwrite;
+
+  @Override
+  public Integer call() {
+    try {
+      return zooKeeper == null ? migrateKeys() : migrateNodes(zooKeeper);
+    } catch (EtcdException | MigrationException | IOException e) {
+      err().println("quorate: " + e.getMessage());
+      return FAILED;
+    } catch (InterruptedException _) {
+      return INTERRUPTED;
+    }
+  }
+
+  private int migrateKeys() throws InterruptedException {
+    if (source == null || target == null) {
+      throw usageError(
+          "Missing required option: '%s=URL,...'".formatted(source == null ? "--from" : "--to"));
+    }
+    List<Endpoint> from = endpoints("--from", source);
+    List<Endpoint> to = endpoints("--to", target);
+    checkDifferent("--from", from, "--to", to);
+    try (EtcdClient old = EtcdClient.of(from, TIMEOUT);
+        EtcdClient copy = EtcdClient.of(to, TIMEOUT)) {
+      return migrate(old, copy);
+    }
+  }
+
+  private void checkDifferent(
+      String source, List<Endpoint> from, String target, List<Endpoint> to) {
+    from.stream()
+        .filter(each -> to.stream().anyMatch(other -> isSame(each, other)))
+        .findFirst()
+        .ifPresent(both -> {
+          throw usageError(
+              "%s and %s both name %s:%d".formatted(source, target, both.host(), both.port()));
+        });
+  }
+
+  private static boolean isSame(Endpoint one, Endpoint other) {
+    return one.host().equals(other.host()) && one.port() == other.port();
+  }
+
+  private List<Endpoint> endpoints(String option, ClusterFlags flags) {
+    try {
+      return flags.parsed();
+    } catch (TlsFileException | IllegalArgumentException e) {
+      throw usageError("%s: %s".formatted(option, e.getMessage()));
+    }
+  }
+
+  private int migrate(EtcdClient old, EtcdClient copy) throws InterruptedException {
+    MigrationDisplay display = new MigrationDisplay(err(), progress());
+    try (var _ = new InterruptOnExit();
+        Migration migration =
+            new Migration(
+                old,
+                copy,
+                new Migration.Options(!withoutHistory, overwrite, untilEqual),
+                display)) {
+      boolean equal = runs(migration::run, display);
+      if (migration.hasMarker()) {
+        display.note("after the switch, delete the key quorate-migration at the target");
+      }
+      return equal ? DONE : INTERRUPTED;
+    } finally {
+      display.end();
+    }
+  }
+
+  private int migrateNodes(ZooKeeperFlags flags) throws IOException, InterruptedException {
+    if (source != null || target != null || withoutHistory) {
+      throw usageError("--from-zookeeper cannot be combined with --from, --to or --no-history");
+    }
+    List<Endpoint> from = requireValid(flags::source);
+    List<Endpoint> to = requireValid(flags::target);
+    TreeMigration.Options options =
+        new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
+    checkDifferent("--from-zookeeper", from, "--to-zookeeper", to);
+    MigrationDisplay display = new MigrationDisplay(err(), progress());
+    try (var _ = new InterruptOnExit();
+        TreeMigration migration = new TreeMigration(from, to, options, display)) {
+      boolean equal = runs(migration::run, display);
+      migration.notCopied().forEach(display::note);
+      display.note("versions, zxids and times of nodes differ from those of the source");
+      return equal ? DONE : INTERRUPTED;
+    } finally {
+      display.end();
+    }
+  }
+
+  private interface Copying {
+    void run() throws InterruptedException;
+  }
+
+  /// @return false if it was interrupted
+  private static boolean runs(Copying copying, MigrationDisplay display) {
+    try {
+      copying.run();
+      display.note("both sides are equal");
+      return true;
+    } catch (InterruptedException _) {
+      display.note("stopped; the same command continues here");
+      return false;
+    }
+  }
+}

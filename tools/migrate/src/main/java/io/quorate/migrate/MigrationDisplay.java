@@ -1,0 +1,66 @@
+package io.quorate.migrate;
+
+import io.quorate.cli.StatusLine;
+import io.quorate.migrate.etcd.MigrationListener;
+import io.quorate.migrate.etcd.MigrationProgress;
+import java.io.PrintWriter;
+import java.time.Duration;
+
+/// Prints the progress of a migration every few seconds, and when both sides become equal.
+final class MigrationDisplay implements MigrationListener {
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
+  private static final Duration BETWEEN_UPDATES = Duration.ofMillis(200);
+
+  private final PrintWriter lines;
+  private final StatusLine line;
+  private long lastNanos = System.nanoTime() - BETWEEN_LINES.toNanos();
+  private boolean wasEqual;
+
+  /// @param lines escapes what comes from outside
+  /// @param numbers the same stream for numbers only
+  MigrationDisplay(PrintWriter lines, PrintWriter numbers) {
+    this.lines = lines;
+    this.line = new StatusLine(numbers);
+  }
+
+  @Override
+  public synchronized void progress(MigrationProgress progress) {
+    boolean equal = progress.isEqual();
+    boolean news = equal != wasEqual;
+    wasEqual = equal;
+    Duration pause = line.isTerminal() ? BETWEEN_UPDATES : BETWEEN_LINES;
+    if (!news && System.nanoTime() - lastNanos < pause.toNanos()) {
+      return;
+    }
+    lastNanos = System.nanoTime();
+    line.show(text(progress));
+  }
+
+  static String text(MigrationProgress progress) {
+    return switch (progress) {
+      case MigrationProgress.Keys(long done, long total) ->
+          "%,d of %,d keys (%.0f %%)".formatted(done, total, 100.0 * done / Math.max(1, total));
+      case MigrationProgress.Changes changes when changes.isEqual() ->
+          "equal at revision %,d".formatted(changes.revision());
+      case MigrationProgress.Changes(long revision, long behind, boolean _) ->
+          behind == 0
+              ? "at revision %,d, not compared yet".formatted(revision)
+              : "at revision %,d, %,d behind".formatted(revision, behind);
+      case MigrationProgress.Nodes(long done, long known) ->
+          "%,d nodes copied or compared, %,d more known".formatted(done, known - done);
+      case MigrationProgress.Followed(long zxid, boolean equal) ->
+          (equal ? "equal at zxid 0x%x" : "at zxid 0x%x, not compared yet").formatted(zxid);
+    };
+  }
+
+  @Override
+  public synchronized void note(String message) {
+    end();
+    lines.println(message);
+  }
+
+  /// Ends a line that would be overwritten.
+  synchronized void end() {
+    line.end();
+  }
+}

@@ -1,0 +1,124 @@
+package io.quorate.migrate.etcd;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.RangeResponse;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import io.quorate.client.Found;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.ReadOptions;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/// One side of a migration. Requests that may be executed more than once are repeated until the
+/// cluster answers.
+///
+/// @param name for messages
+record Cluster(String name, EtcdClient client, MigrationListener listener) {
+  static final KeyRange ALL_KEYS = KeyRange.from(Bytes.EMPTY);
+
+  private static final long PAUSE_MILLIS = 500;
+  private static final Set<String> TEMPORARY =
+      Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "INTERNAL", "CANCELLED");
+
+  private static final ReadOptions COUNT =
+      ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT);
+
+  /// @throws EtcdException if the cluster refuses the request
+  <T> T ask(Function<EtcdClient, T> request) throws InterruptedException {
+    boolean told = false;
+    while (true) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      try {
+        return request.apply(client);
+      } catch (EtcdException e) {
+        if (!isTemporary(e.failure())) {
+          throw e;
+        } else if (!told) {
+          listener.note("%s does not answer; trying again (%s)".formatted(name, e.getMessage()));
+          told = true;
+        }
+      }
+      pause();
+    }
+  }
+
+  static void pause() throws InterruptedException {
+    Thread.sleep(PAUSE_MILLIS);
+  }
+
+  /// Whether the cluster may accept the same request later.
+  static boolean isTemporary(Failure failure) {
+    return TEMPORARY.contains(failure.code()) || failure.message().contains("too many requests");
+  }
+
+  /// Waits for the answer to an asynchronous request.
+  static <T> T await(CompletableFuture<T> answer) {
+    try {
+      return answer.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof EtcdException failed) {
+        throw failed;
+      }
+      throw e;
+    }
+  }
+
+  /// The latest revision.
+  long revision() throws InterruptedException {
+    return ask(each -> each.get(KeyRange.key(Marker.KEY), COUNT)).revision();
+  }
+
+  /// How many keys there are.
+  ///
+  /// @param revision 0 for the latest
+  long count(long revision) throws InterruptedException {
+    return ask(each -> each.get(ALL_KEYS, COUNT.atRevision(revision))).count();
+  }
+
+  Found get(KeyRange keys, ReadOptions options) throws InterruptedException {
+    return ask(each -> each.get(keys, options));
+  }
+
+  /// Reads single keys that exist at a revision.
+  List<KeyValue> get(List<Bytes> keys, long revision) throws InterruptedException {
+    return ask(each -> {
+      List<CompletableFuture<RangeResponse>> answers =
+          keys.stream()
+              .map(key ->
+                  each.callAsync(
+                      KVGrpc.getRangeMethod(),
+                      RangeRequest.newBuilder()
+                          .setKey(UnsafeByteOperations.unsafeWrap(key.asBuffer()))
+                          .setRevision(revision)
+                          .build()))
+              .toList();
+      return answers.stream().map(answer -> keyValue(await(answer).getKvs(0))).toList();
+    });
+  }
+
+  private static KeyValue keyValue(io.quorate.api.mvcc.KeyValue stored) {
+    return new KeyValue(
+        Bytes.wrap(stored.getKey().toByteArray()),
+        Bytes.wrap(stored.getValue().toByteArray()),
+        stored.getCreateRevision(),
+        stored.getModRevision(),
+        stored.getVersion(),
+        stored.getLease());
+  }
+
+  /// Whether a request has failed because the history that it needs is compacted.
+  static boolean isCompacted(EtcdException e) {
+    return e.failure().message().contains("required revision has been compacted");
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.migrate.etcd;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.auth.Permission;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthRoleAddRequest;
+import io.quorate.api.etcd.AuthRoleDeleteRequest;
+import io.quorate.api.etcd.AuthRoleGetRequest;
+import io.quorate.api.etcd.AuthRoleGrantPermissionRequest;
+import io.quorate.api.etcd.AuthRoleListRequest;
+import io.quorate.api.etcd.AuthRoleRevokePermissionRequest;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserDeleteRequest;
+import io.quorate.api.etcd.AuthUserGetRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.AuthUserListRequest;
+import io.quorate.api.etcd.AuthUserRevokeRoleRequest;
+import io.quorate.client.Credentials;
+import io.quorate.client.EtcdException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Copies users and roles. Servers do not return passwords, so a new user gets a random one, until
+/// an operator sets another. Only the user of the migration itself keeps its password.
+final class UserCopy {
+  /// Has all permissions, which are not stored.
+  private static final String ROOT = "root";
+
+  private record Accounts(Map<String, Set<Permission>> roles, Map<String, Set<String>> users) {
+    static final Accounts NONE = new Accounts(Map.of(), Map.of());
+  }
+
+  private final Cluster source;
+  private final Cluster target;
+  private Accounts copied = Accounts.NONE;
+
+  UserCopy(Cluster source, Cluster target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  /// Makes the users and roles of the source the same at the target. Others that the target has
+  /// stay, unless this object has copied them.
+  ///
+  /// @return the users who need a new password
+  List<String> copy() throws InterruptedException {
+    Accounts wanted = accounts(source);
+    if (wanted.equals(copied)) {
+      return List.of();
+    }
+    Accounts present = accounts(target);
+    for (Map.Entry<String, Set<Permission>> role : wanted.roles.entrySet()) {
+      copyRole(
+          role.getKey(), role.getValue(), Optional.ofNullable(present.roles.get(role.getKey())));
+    }
+    List<String> added = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> user : wanted.users.entrySet()) {
+      String name = user.getKey();
+      if (!present.users.containsKey(name) && !add(name)) {
+        added.add(name);
+      }
+      copyGrants(name, user.getValue(), present.users.getOrDefault(name, Set.of()));
+    }
+    for (String name : missing(copied.users.keySet(), wanted.users.keySet())) {
+      send(
+          AuthGrpc.getUserDeleteMethod(), AuthUserDeleteRequest.newBuilder().setName(name).build());
+    }
+    for (String name : missing(copied.roles.keySet(), wanted.roles.keySet())) {
+      send(
+          AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteRequest.newBuilder().setRole(name).build());
+    }
+    copied = wanted;
+    return added;
+  }
+
+  private static <T> List<T> missing(Set<T> from, Set<T> in) {
+    return from.stream().filter(each -> !in.contains(each)).toList();
+  }
+
+  private static Accounts accounts(Cluster cluster) throws InterruptedException {
+    Map<String, Set<Permission>> roles = new TreeMap<>();
+    Map<String, Set<String>> users = new TreeMap<>();
+    try {
+      for (String role :
+          ask(cluster, AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+              .getRolesList()) {
+        var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
+        roles.put(
+            role, Set.copyOf(ask(cluster, AuthGrpc.getRoleGetMethod(), request).getPermList()));
+      }
+      for (String user :
+          ask(cluster, AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+              .getUsersList()) {
+        var request = AuthUserGetRequest.newBuilder().setName(user).build();
+        users.put(
+            user, new TreeSet<>(ask(cluster, AuthGrpc.getUserGetMethod(), request).getRolesList()));
+      }
+    } catch (EtcdException e) {
+      if (e.failure().code().equals("UNIMPLEMENTED")) {
+        return Accounts.NONE;
+      }
+      throw e;
+    }
+    return new Accounts(roles, users);
+  }
+
+  private static <Q, R> R ask(Cluster cluster, MethodDescriptor<Q, R> method, Q request)
+      throws InterruptedException {
+    return cluster.ask(client -> client.call(method, request));
+  }
+
+  /// A change that was made before, by a request without an answer, counts as made.
+  private <Q, R> void send(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+    try {
+      ask(target, method, request);
+    } catch (EtcdException e) {
+      String message = e.failure().message();
+      if (!message.contains("already exists")
+          && !message.contains("not found")
+          && !message.contains("is not granted")) {
+        throw e;
+      }
+    }
+  }
+
+  private void copyRole(String role, Set<Permission> wanted, Optional<Set<Permission>> present)
+      throws InterruptedException {
+    if (present.isEmpty()) {
+      send(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(role).build());
+    }
+    if (role.equals(ROOT)) {
+      return;
+    }
+    for (Permission extra : missing(present.orElse(Set.of()), wanted)) {
+      send(
+          AuthGrpc.getRoleRevokePermissionMethod(),
+          AuthRoleRevokePermissionRequest.newBuilder()
+              .setRole(role)
+              .setKey(extra.getKey())
+              .setRangeEnd(extra.getRangeEnd())
+              .build());
+    }
+    for (Permission permission : missing(wanted, present.orElse(Set.of()))) {
+      send(
+          AuthGrpc.getRoleGrantPermissionMethod(),
+          AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build());
+    }
+  }
+
+  /// @return whether the password is known
+  private boolean add(String user) throws InterruptedException {
+    Optional<Credentials> own =
+        source.client().endpoint().credentials().filter(each -> each.user().equals(user));
+    send(
+        AuthGrpc.getUserAddMethod(),
+        AuthUserAddRequest.newBuilder()
+            .setName(user)
+            .setPassword(own.map(Credentials::password).orElseGet(UserCopy::randomPassword))
+            .build());
+    return own.isPresent();
+  }
+
+  private static String randomPassword() {
+    byte[] bytes = new byte[24];
+    new SecureRandom().nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private void copyGrants(String user, Set<String> wanted, Set<String> present)
+      throws InterruptedException {
+    for (String role : missing(present, wanted)) {
+      send(
+          AuthGrpc.getUserRevokeRoleMethod(),
+          AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build());
+    }
+    for (String role : missing(wanted, present)) {
+      send(
+          AuthGrpc.getUserGrantRoleMethod(),
+          AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
+    }
+  }
+}

@@ -1,0 +1,14 @@
+/// The command that moves a running etcd or ZooKeeper to another cluster.
+@org.jspecify.annotations.NullMarked
+module io.quorate.migrate {
+  requires static transitive org.jspecify;
+  requires transitive io.quorate.cli;
+  requires io.quorate.kv;
+  requires io.quorate.zookeeper;
+
+  exports io.quorate.migrate to
+      io.quorate.app;
+
+  opens io.quorate.migrate to
+      info.picocli;
+}

@@ -1,0 +1,277 @@
+package io.quorate.migrate.zookeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.Endpoint;
+import io.quorate.migrate.etcd.MigrationException;
+import io.quorate.migrate.etcd.MigrationListener;
+import io.quorate.migrate.etcd.MigrationProgress;
+import io.quorate.server.FreePorts;
+import io.quorate.server.TestServer;
+import io.quorate.zookeeper.RealZooKeeper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Copies from a real ZooKeeper to a server, both in this process.
+@Timeout(120)
+class ZooKeeperMigrationTest {
+  private static final int TIMEOUT_MILLIS = 20_000;
+  private static final AuthInfo ADMIN = new AuthInfo("digest", "admin:secret");
+
+  @TempDir private Path folder;
+  private final LinkedBlockingQueue<MigrationProgress> progress = new LinkedBlockingQueue<>();
+  private RealZooKeeper zooKeeper;
+  private TestServer quorate;
+  private int port;
+  private ZooKeeper source;
+  private ZooKeeper target;
+
+  @BeforeEach
+  void start() throws Exception {
+    port = FreePorts.find(1).getFirst();
+    quorate =
+        TestServer.alone(
+            folder.resolve("quorate"),
+            TestServer.TIGHT,
+            "--zookeeper-listen=127.0.0.1:" + port,
+            "--zookeeper-super-digest="
+                + DigestAuthenticationProvider.generateDigest(ADMIN.secret()));
+    zooKeeper = new RealZooKeeper(folder.resolve("zookeeper"));
+    source = client(zooKeeper.port());
+    target = client(port);
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    source.close();
+    target.close();
+    zooKeeper.close();
+    quorate.close();
+  }
+
+  private static ZooKeeper client(int port) throws IOException {
+    ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, TIMEOUT_MILLIS, _ -> {});
+    client.addAuthInfo(ADMIN.scheme(), ADMIN.secret().getBytes(UTF_8));
+    return client;
+  }
+
+  @Test
+  void nodes_are_copied_with_data_permissions_and_sequence_numbers() throws Exception {
+    create(source, "/app", "data");
+    source.create("/app/null", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    source.create("/app/empty", new byte[0], Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
+    source.create("/private", bytes("p"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    source.create("/private/below", bytes("b"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    source.create("/session", bytes("s"), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    create(source, "/closed", "");
+    create(source, "/closed/before", "");
+    source.setACL("/closed", Ids.READ_ACL_UNSAFE, -1);
+    create(source, "/queue", "");
+    for (int i = 0; i < 60; i++) {
+      String path = sequential(source);
+      if (i % 2 == 0) {
+        source.delete(path, -1);
+      }
+    }
+
+    assertThat(migrate(false))
+        .singleElement()
+        .asString()
+        .startsWith("not copied: 1 nodes that are ephemeral")
+        .endsWith("(such as /session)");
+    Map<String, String> expected = nodes(source);
+    expected.remove("/session");
+    assertThat(nodes(target)).isEqualTo(expected);
+    assertThat(sequential(target)).isEqualTo("/queue/item-0000000060");
+  }
+
+  @Test
+  void changes_are_followed_until_the_migration_is_interrupted() throws Exception {
+    create(source, "/a", "1");
+    create(source, "/a/b", "1");
+    create(source, "/queue", "");
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    Thread migration =
+        new Thread(() -> {
+          try (TreeMigration running = migration(false, false, ADMIN)) {
+            running.run();
+          } catch (InterruptedException _) {
+            ended.complete(null);
+          } catch (IOException | RuntimeException e) {
+            ended.completeExceptionally(e);
+          }
+        });
+    migration.start();
+    awaitEqual(0);
+    source.setData("/a", bytes("2"), -1);
+    source.delete("/a/b", -1);
+    create(source, "/a/c", "1");
+    create(source, "/a/c/d", "1");
+    sequential(source);
+    source.delete(sequential(source), -1);
+    awaitEqual(zxid(source));
+    assertThat(nodes(target)).isEqualTo(nodes(source));
+    migration.interrupt();
+    ended.get();
+
+    // The same command continues, also with what has changed meanwhile.
+    source.delete("/a/c/d", -1);
+    source.delete("/a/c", -1);
+    source.setACL("/queue", Ids.OPEN_ACL_UNSAFE, -1);
+    source.setACL("/a", Ids.CREATOR_ALL_ACL, -1);
+    assertThat(migrate(false)).isEmpty();
+    assertThat(nodes(target)).isEqualTo(nodes(source));
+    assertThat(sequential(target)).isEqualTo("/queue/item-0000000002");
+  }
+
+  @Test
+  void a_target_that_other_clients_use_is_not_overwritten() throws Exception {
+    create(target, "/mine", "1");
+    assertThatThrownBy(() -> migrate(false))
+        .isInstanceOf(MigrationException.class)
+        .hasMessageStartingWith("the target is not empty (1 nodes below /)");
+    create(source, "/a", "1");
+    migrate(true);
+    assertThat(nodes(target)).isEqualTo(nodes(source));
+
+    target.setData("/a", bytes("of a client that has moved"), -1);
+    assertThatThrownBy(() -> migrate(false))
+        .isInstanceOf(MigrationException.class)
+        .hasMessageStartingWith("another client has changed the target (node /a)");
+    assertThat(target.getData("/a", false, null)).isEqualTo(bytes("of a client that has moved"));
+  }
+
+  @Test
+  void a_client_that_moves_ends_the_migration() throws Exception {
+    create(source, "/a", "1");
+    try (TreeMigration running = migration(false, false, ADMIN)) {
+      CompletableFuture<Void> moved =
+          CompletableFuture.runAsync(() -> {
+            awaitEqual(0);
+            create(target, "/b", "of a client that has moved");
+          });
+      assertThatThrownBy(running::run)
+          .isInstanceOf(MigrationException.class)
+          .hasMessageStartingWith("another client has changed the target (node /b)");
+      moved.get();
+    }
+    assertThat(target.exists("/b", false)).isNotNull();
+  }
+
+  @Test
+  void what_may_not_be_read_is_reported() throws Exception {
+    source.create("/private", bytes("p"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    ACL admin = new ACL(Perms.ALL, source.getACL("/private", new Stat()).getFirst().getId());
+    ACL readers = new ACL(Perms.READ, new Id("world", "anyone"));
+    source.create("/readable", bytes("r"), Arrays.asList(admin, readers), CreateMode.PERSISTENT);
+    try (TreeMigration anonymous = migration(false, true)) {
+      anonymous.run();
+      assertThat(anonymous.notCopied())
+          .singleElement()
+          .asString()
+          .startsWith("not copied: 2 nodes that cannot be read");
+    }
+    assertThat(nodes(target)).containsOnlyKeys("/");
+    assertThat(migrate(false)).isEmpty();
+    assertThat(nodes(target)).isEqualTo(nodes(source));
+  }
+
+  private TreeMigration migration(boolean overwrite, boolean untilEqual, AuthInfo... authInfos)
+      throws IOException, InterruptedException {
+    MigrationListener listener =
+        new MigrationListener() {
+          @Override
+          public void progress(MigrationProgress each) {
+            progress.add(each);
+          }
+
+          @Override
+          public void note(String message) {}
+        };
+    return new TreeMigration(
+        List.of(new Endpoint("127.0.0.1", zooKeeper.port())),
+        List.of(new Endpoint("127.0.0.1", port)),
+        new TreeMigration.Options(List.of(authInfos), overwrite, untilEqual),
+        listener);
+  }
+
+  /// Copies until both sides are equal, and returns what could not be copied.
+  private List<String> migrate(boolean overwrite) throws IOException, InterruptedException {
+    try (TreeMigration migration = migration(overwrite, true, ADMIN)) {
+      migration.run();
+      return migration.notCopied();
+    }
+  }
+
+  private void awaitEqual(long zxid) {
+    try {
+      while (!(progress.take() instanceof MigrationProgress.Followed(long reached, boolean equal)
+          && equal
+          && reached >= zxid)) {}
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static long zxid(ZooKeeper client) throws KeeperException, InterruptedException {
+    return client.setData("/a", client.getData("/a", false, null), -1).getMzxid();
+  }
+
+  private static void create(ZooKeeper client, String path, String data) {
+    try {
+      client.create(path, bytes(data), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    } catch (KeeperException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static String sequential(ZooKeeper client) throws KeeperException, InterruptedException {
+    return client.create(
+        "/queue/item-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+  }
+
+  /// All nodes with their data and permissions.
+  private static Map<String, String> nodes(ZooKeeper client)
+      throws KeeperException, InterruptedException {
+    Map<String, String> all = new TreeMap<>();
+    collect(client, "/", all);
+    return all;
+  }
+
+  private static void collect(ZooKeeper client, String path, Map<String, String> all)
+      throws KeeperException, InterruptedException {
+    String data = Arrays.toString(client.getData(path, false, null));
+    all.put(path, data + client.getACL(path, new Stat()));
+    for (String name : client.getChildren(path, false)) {
+      if (!name.equals("zookeeper")) {
+        collect(client, path.equals("/") ? "/" + name : path + "/" + name, all);
+      }
+    }
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}

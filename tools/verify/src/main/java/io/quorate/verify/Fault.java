@@ -1,0 +1,86 @@
+package io.quorate.verify;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Something that happens to a cluster and ends after a while.
+enum Fault {
+  KILL(Need.NOTHING, ProcessFaults::kill),
+  PAUSE(Need.NOTHING, ProcessFaults::pause),
+  RESTART(Need.NOTHING, ProcessFaults::restart),
+  UPGRADE(Need.NOTHING, ProcessFaults::upgrade),
+  MEMBERS(Need.ETCD_API, MemberFaults::replace),
+  DAMAGE(Need.ETCD_API, MemberFaults::damage),
+  PARTITION(Need.PROXY, NetworkFaults::partition),
+  BRIDGE(Need.PROXY, NetworkFaults::bridge),
+  ONE_WAY(Need.PROXY, NetworkFaults::oneWay),
+  SLOW(Need.PROXY, NetworkFaults::slow),
+  POWER(Need.AGENT, MachineFaults::losePower),
+  SLOW_SYNCS(Need.SYNCS, MachineFaults::slowSyncs),
+  FAILED_SYNCS(Need.SYNCS, MachineFaults::failedSyncs),
+  FULL_DISK(Need.AGENT, MachineFaults::fullDisk),
+  CLOCK(Need.AGENT, MachineFaults::wrongTime),
+  /// No cluster survives it, so it shows that lost data are found.
+  LOST_SYNCS(Need.AGENT, MachineFaults::lostSyncs);
+
+  /// What has begun.
+  ///
+  /// @param leavesMajority whether the cluster must answer meanwhile
+  /// @param end ends it
+  record Happening(String description, boolean leavesMajority, Runnable end) {
+    /// Something that leaves a majority.
+    Happening(String description, Runnable end) {
+      this(description, true, end);
+    }
+  }
+
+  /// What a system must allow.
+  enum Need {
+    NOTHING(""),
+    ETCD_API("its members do not change with etcd's API"),
+    PROXY("no proxy can tell its servers' messages apart"),
+    SYNCS("its servers take no Java agent, and strace is missing or not permitted"),
+    AGENT("its servers take no Java agent");
+
+    private final String reason;
+
+    Need(String reason) {
+      this.reason = reason;
+    }
+
+    /// Why faults that need this are not available.
+    String reason() {
+      return reason;
+    }
+  }
+
+  private final Need need;
+
+  @SuppressWarnings("ImmutableEnumChecker") // a method without state
+  private final Function<FaultTarget, Happening> begin;
+
+  Fault(Need need, Function<FaultTarget, Happening> begin) {
+    this.need = need;
+    this.begin = begin;
+  }
+
+  /// The name for `--faults`.
+  String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  Need need() {
+    return need;
+  }
+
+  Happening begin(FaultTarget target) {
+    return begin.apply(target);
+  }
+
+  /// All that a cluster can survive.
+  static List<Fault> all() {
+    return Stream.of(values()).filter(each -> each != LOST_SYNCS).toList();
+  }
+}

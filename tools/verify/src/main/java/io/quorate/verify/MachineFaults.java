@@ -1,0 +1,87 @@
+package io.quorate.verify;
+
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.verify.agent.MachineFault;
+import java.util.List;
+import java.util.Optional;
+
+/// Disks and clocks that fail.
+final class MachineFaults {
+  /// What lets a disk or a clock fail: the agent in the server, or a tool outside of it.
+  @FunctionalInterface
+  interface Machines {
+    void cause(long pid, MachineFault fault);
+  }
+
+  private MachineFaults() {}
+
+  /// Nodes end, and lose what they have not synced.
+  static Fault.Happening losePower(FaultTarget target) {
+    List<ServerProcess> nodes = target.oneOrAll();
+    endWithoutPower(target, nodes);
+    return new Fault.Happening(
+        "%s loses power".formatted(FaultTarget.names(nodes)),
+        nodes.size() == 1,
+        () -> nodes.forEach(ServerProcess::start));
+  }
+
+  private static void endWithoutPower(FaultTarget target, List<ServerProcess> nodes) {
+    cause(target, nodes, MachineFault.POWER_LOSS);
+    for (ServerProcess node : nodes) {
+      var _ =
+          LocalCluster.await(
+              node.name() + " to end", () -> Optional.of(node).filter(each -> !each.isAlive()));
+    }
+  }
+
+  static Fault.Happening slowSyncs(FaultTarget target) {
+    return forAWhile(target, MachineFault.SLOW_SYNCS, "%s has a slow disk");
+  }
+
+  /// The disk does not sync any more. After that a server must not go on, so it is restarted.
+  static Fault.Happening failedSyncs(FaultTarget target) {
+    ServerProcess node = target.anyNode();
+    cause(target, List.of(node), MachineFault.FAILED_SYNCS);
+    return new Fault.Happening(
+        "%s cannot sync its disk".formatted(node.name()),
+        () -> {
+          node.kill();
+          node.start();
+        });
+  }
+
+  static Fault.Happening fullDisk(FaultTarget target) {
+    return forAWhile(target, MachineFault.FULL_DISK, "%s has a full disk");
+  }
+
+  static Fault.Happening wrongTime(FaultTarget target) {
+    return forAWhile(target, MachineFault.WRONG_TIME, "the clock of %s is an hour late");
+  }
+
+  /// The disks only pretend to sync, until the power fails.
+  static Fault.Happening lostSyncs(FaultTarget target) {
+    List<ServerProcess> nodes = target.cluster().nodes();
+    cause(target, nodes, MachineFault.LOST_SYNCS);
+    return new Fault.Happening(
+        "no disk syncs, and then each node loses power",
+        false,
+        () -> {
+          endWithoutPower(target, nodes);
+          nodes.forEach(ServerProcess::start);
+        });
+  }
+
+  private static Fault.Happening forAWhile(FaultTarget target, MachineFault fault, String words) {
+    List<ServerProcess> nodes = target.oneOrAll();
+    cause(target, nodes, fault);
+    return new Fault.Happening(
+        words.formatted(FaultTarget.names(nodes)),
+        nodes.size() == 1,
+        () -> cause(target, nodes, MachineFault.NONE));
+  }
+
+  private static void cause(FaultTarget target, List<ServerProcess> nodes, MachineFault fault) {
+    nodes.forEach(node -> target.machines().cause(node.pid(), fault));
+  }
+}

@@ -1,0 +1,161 @@
+package io.quorate.verify;
+
+import io.quorate.client.ClusterMember;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/// Members that leave the cluster, or lose data. Others have copies of these data.
+final class MemberFaults {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private MemberFaults() {}
+
+  /// One member leaves, or loses its disk. Then a new one with an empty disk takes its place.
+  static Fault.Happening replace(FaultTarget target) {
+    target.awaitCopies();
+    ServerProcess node = target.anyNode();
+    long id = FaultTarget.status(node).memberId();
+    boolean isLost = target.random().nextBoolean();
+    if (isLost) {
+      node.kill();
+    } else {
+      remove(target.cluster().others(node), id);
+    }
+    return new Fault.Happening(
+        (isLost ? "%s has lost its disk" : "%s has left the cluster").formatted(node.name()),
+        () -> replace(target, node, id));
+  }
+
+  private static void replace(FaultTarget target, ServerProcess node, long id) {
+    List<ServerProcess> others = target.cluster().others(node);
+    remove(others, id);
+    node.kill();
+    LocalCluster.delete(node.dataFolder());
+    change(
+        others,
+        "a new member in the place of " + node.name(),
+        client -> {
+          var _ = client.addMember(List.of(node.peerUrl()));
+        },
+        members -> members.stream().anyMatch(each -> each.peerUrls().contains(node.peerUrl())));
+    target.replacementFor(node).start();
+    target.awaitCopies();
+  }
+
+  private static void remove(List<ServerProcess> through, long id) {
+    Predicate<List<ClusterMember>> isRemoved =
+        members -> members.stream().noneMatch(each -> each.id() == id);
+    change(through, "a member to leave", client -> client.removeMember(id), isRemoved);
+  }
+
+  /// Requests a change until the members are as wanted. It may be refused for a while, such as
+  /// after a restart, and may be made although its client got no answer.
+  private static void change(
+      List<ServerProcess> through,
+      String what,
+      Consumer<EtcdClient> change,
+      Predicate<List<ClusterMember>> isMade) {
+    var _ =
+        LocalCluster.await(
+            what,
+            () -> {
+              try (EtcdClient client =
+                  EtcdClient.of(through.stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
+                if (!isMade.test(client.members())) {
+                  change.accept(client);
+                }
+                return Optional.of(client.members()).filter(isMade);
+              } catch (EtcdException _) {
+                return Optional.empty();
+              }
+            });
+  }
+
+  /// A stopped node loses a file, a part of one, or a bit.
+  static Fault.Happening damage(FaultTarget target) {
+    target.awaitCopies();
+    ServerProcess node = target.anyNode();
+    long id = FaultTarget.status(node).memberId();
+    node.kill();
+    String what = damageAFile(node.dataFolder(), target.random());
+    return new Fault.Happening(
+        "%s %s".formatted(node.name(), what), () -> startOrReplace(target, node, id));
+  }
+
+  private static String damageAFile(Path folder, RandomGenerator random) {
+    try (Stream<Path> all = Files.walk(folder)) {
+      List<Path> files = all.filter(MemberFaults::hasContent).sorted().toList();
+      Path file = files.get(random.nextInt(files.size()));
+      String name = folder.relativize(file).toString();
+      switch (random.nextInt(4)) {
+        case 0 -> {
+          Files.delete(file);
+          return "has lost the file " + name;
+        }
+        case 1 -> {
+          try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            content.setLength(random.nextLong(content.length()));
+            return "has lost all after byte %d of %s".formatted(content.length(), name);
+          }
+        }
+        default -> {
+          return "has a wrong bit in byte %d of %s".formatted(flipBit(file, random), name);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot damage a file in " + folder, e);
+    }
+  }
+
+  private static boolean hasContent(Path file) {
+    try {
+      return Files.isRegularFile(file) && Files.size(file) > 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static long flipBit(Path file, RandomGenerator random) throws IOException {
+    try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+      long at = random.nextLong(content.length());
+      content.seek(at);
+      int before = content.read();
+      content.seek(at);
+      content.write(before ^ (1 << random.nextInt(Byte.SIZE)));
+      return at;
+    }
+  }
+
+  /// A server may refuse to start with damaged files. Then an operator replaces it.
+  private static void startOrReplace(FaultTarget target, ServerProcess node, long id) {
+    node.start();
+    boolean isReady =
+        LocalCluster.await(
+            node.name() + " to be ready or to end",
+            () ->
+                node.isAlive()
+                    ? LocalCluster.status(node)
+                        .filter(status -> status.knowsLeader())
+                        .map(_ -> true)
+                    : Optional.of(false));
+    if (isReady) {
+      target.awaitCopies();
+    } else {
+      replace(target, node, id);
+    }
+  }
+}
