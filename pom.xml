@@ -63,13 +63,11 @@
     <quorate.test.java></quorate.test.java>
     <!-- The toolchain finds it. -->
     <quorate.javadoc>javadoc</quorate.javadoc>
-    <!-- -Dquorate.rewrite=true lets tests over text fixtures and generated docs write what they expect. -->
-    <quorate.rewrite>false</quorate.rewrite>
-    <!-- How much is tested: quick, ci or full (CONTRIBUTING.md). The profiles at the end choose the tags for it. -->
-    <quorate.effort>quick</quorate.effort>
+    <!-- The tags of tests that do not run. The profiles for -Dquorate.effort change them (CONTRIBUTING.md). -->
     <quorate.test.excluded>system | campaign</quorate.test.excluded>
-    <!-- Modules whose tests mostly wait, or share nothing, run two classes at a time. -->
+    <!-- Modules whose tests mostly wait, or share nothing, run several classes at a time. -->
     <quorate.test.parallel>false</quorate.test.parallel>
+    <quorate.test.classes>4</quorate.test.classes>
     <skipTests>false</skipTests>
     <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
       links, so a wrong one would break the build with some JDKs only. `.ci/run` sets this to "reference/private". -->
@@ -87,8 +85,9 @@
     <quorate.test.options>-ea --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx1g ${quorate.test.jvm}</quorate.test.options>
     <surefire.version>3.6.0</surefire.version>
 
-    <!-- Annotations (compile time only) and the checks that read them. -->
+    <!-- Annotations for null and for the public API, and the checks that read them. -->
     <jspecify.version>1.0.1</jspecify.version>
+    <apiguardian.version>1.1.2</apiguardian.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Tests. -->
@@ -177,6 +176,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apiguardian</groupId>
+        <artifactId>apiguardian-api</artifactId>
+        <version>${apiguardian.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
@@ -311,6 +315,10 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -365,7 +373,8 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-module</arg>
+              <!-- SurfaceTest checks which types the public API names, instead of "exports". -->
+              <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic,-module,-exports</arg>
               <arg>-Xdoclint:all/private</arg>
               <arg>-Xdoclint:-missing</arg>
               <arg>-Xdoclint:${quorate.references}</arg>
@@ -401,9 +410,11 @@
             <excludedGroups>${quorate.test.excluded}</excludedGroups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <quorate.effort>${quorate.effort}</quorate.effort>
-              <quorate.rewrite>${quorate.rewrite}</quorate.rewrite>
+              <!-- A new node fills a segment of its log with zeros. This one still has room for the longest write. -->
+              <quorate.wal.segmentBytes>12582912</quorate.wal.segmentBytes>
               <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
+              <junit.jupiter.execution.parallel.config.fixed.parallelism>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             </systemPropertyVariables>
             <jvm>${quorate.test.java}</jvm>
             <excludes>
@@ -422,9 +433,9 @@
             <excludedGroups>${quorate.test.excluded}</excludedGroups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <quorate.effort>${quorate.effort}</quorate.effort>
-              <quorate.rewrite>${quorate.rewrite}</quorate.rewrite>
               <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
+              <junit.jupiter.execution.parallel.config.fixed.parallelism>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             </systemPropertyVariables>
             <includes>
               <include>**/*ProcessTest.java</include>
@@ -477,6 +488,8 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- It is not marked as thread-safe, but the only state that it shares is a cache, which it fills for
+        this POM before any module is built. .mvn/jvm.config hides Maven's warning about that. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.2.0</version>

@@ -13,6 +13,7 @@
   <description>Programs that use Quorate: embedded, and as a client</description>
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
     <dependency>

@@ -12,6 +12,10 @@
   <artifactId>quorate-runtime</artifactId>
   <name>Quorate :: runtime</name>
   <description>Nodes, groups and replicas: protocols meet disk, network and clients. Needs Java 25</description>
+
+  <properties>
+    <quorate.test.parallel>true</quorate.test.parallel>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -14,6 +14,7 @@
   <description>Transactions over keyspaces: coordinator, register and recovery over groups</description>
   <properties>
     <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
     <dependency>

@@ -16,6 +16,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
   <dependencies>
     <dependency>

@@ -16,6 +16,7 @@
     <!-- Simulated objects die young, if the young generation is large. -->
     <quorate.test.jvm>${quorate.test.optimising} -XX:NewRatio=1 -Xms512m</quorate.test.jvm>
     <quorate.test.parallel>true</quorate.test.parallel>
+    <quorate.test.classes>2</quorate.test.classes>
   </properties>
   <dependencies>
     <dependency>

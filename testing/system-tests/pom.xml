@@ -16,6 +16,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <quorate.test.parallel>true</quorate.test.parallel>
+    <quorate.test.classes>2</quorate.test.classes>
   </properties>
 
   <dependencies>
@@ -23,14 +24,6 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-app</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- It creates the AOT cache, which halves the time in which a server starts. -->
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-dist</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <!-- Tests make certificates. -->

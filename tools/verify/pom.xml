@@ -15,6 +15,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <quorate.test.parallel>true</quorate.test.parallel>
   </properties>
 
   <dependencies>

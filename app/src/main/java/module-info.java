@@ -16,8 +16,6 @@ module io.quorate.app {
   requires jul.to.slf4j;
   requires org.slf4j;
 
-  exports io.quorate.app;
-
   opens io.quorate.app to
       info.picocli,
       tools.jackson.databind;

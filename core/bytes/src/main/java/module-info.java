@@ -2,6 +2,7 @@
 /// text.
 @org.jspecify.annotations.NullMarked
 module io.quorate.bytes {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
 
   exports io.quorate.bytes;

@@ -1,15 +1,27 @@
 /// etcd's key-value semantics as a pure, deterministic, single-writer state machine.
 @org.jspecify.annotations.NullMarked
 module io.quorate.kv {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires transitive io.quorate.bytes;
 
   exports io.quorate.kv;
-  exports io.quorate.kv.session;
-  exports io.quorate.kv.tree;
-  exports io.quorate.kv.watch;
 
-  // For the module that keeps the change log in files.
+  // Internal packages, for our own modules only.
+  exports io.quorate.kv.session to
+      io.quorate.server,
+      io.quorate.serversimulator,
+      io.quorate.simulator;
+  exports io.quorate.kv.tree to
+      io.quorate.bench,
+      io.quorate.migrate,
+      io.quorate.server,
+      io.quorate.serversimulator,
+      io.quorate.simulator,
+      io.quorate.verify,
+      io.quorate.zookeeper;
+  exports io.quorate.kv.watch to
+      io.quorate.server;
   exports io.quorate.kv.mvcc to
       io.quorate.store;
 }

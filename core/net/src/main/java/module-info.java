@@ -1,6 +1,7 @@
 /// Peer connections and frames: bytes only.
 @org.jspecify.annotations.NullMarked
 module io.quorate.net {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires transitive io.quorate.bytes;
   requires transitive io.netty.buffer;

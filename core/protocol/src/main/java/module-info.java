@@ -1,6 +1,7 @@
 /// Consensus protocols as pure state machines: input in, effects out.
 @org.jspecify.annotations.NullMarked
 module io.quorate.protocol {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires transitive io.quorate.bytes;
 
@@ -8,8 +9,15 @@ module io.quorate.protocol {
   exports io.quorate.protocol.commit;
   exports io.quorate.protocol.commit.decisionlog;
   exports io.quorate.protocol.multipaxos;
-  exports io.quorate.protocol.paxos;
   exports io.quorate.protocol.raft;
-  exports io.quorate.protocol.scenario;
-  exports io.quorate.protocol.zab;
+
+  // Internal packages, for our own modules only.
+  exports io.quorate.protocol.paxos to
+      io.quorate.runtime,
+      io.quorate.simulator;
+  exports io.quorate.protocol.scenario to
+      io.quorate.simulator;
+  exports io.quorate.protocol.zab to
+      io.quorate.runtime,
+      io.quorate.simulator;
 }

@@ -1,6 +1,7 @@
 /// Nodes, groups and replicas: where protocols meet disk, network and clients.
 @org.jspecify.annotations.NullMarked
 module io.quorate.runtime {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires static transitive com.google.errorprone.annotations;
   requires transitive io.quorate.bytes;
@@ -11,14 +12,18 @@ module io.quorate.runtime {
   requires org.slf4j;
 
   exports io.quorate.runtime;
-  exports io.quorate.runtime.codec;
   exports io.quorate.runtime.event;
   exports io.quorate.runtime.observation;
   exports io.quorate.runtime.register;
   exports io.quorate.runtime.session;
 
   // Internal packages, for our own modules only.
+  exports io.quorate.runtime.codec to
+      io.quorate.server,
+      io.quorate.simulator;
   exports io.quorate.runtime.node to
+      io.quorate.bench,
+      io.quorate.server,
       io.quorate.simulator,
       io.quorate.transaction;
   exports io.quorate.runtime.rebuild to

@@ -6,5 +6,10 @@ module io.quorate.store {
   requires transitive io.quorate.runtime;
   requires org.slf4j;
 
-  exports io.quorate.store;
+  exports io.quorate.store to
+      io.quorate.server,
+      io.quorate.serversimulator,
+      io.quorate.simulator,
+      io.quorate.transaction,
+      io.quorate.zookeeper;
 }

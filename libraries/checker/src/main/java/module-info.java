@@ -1,6 +1,7 @@
 /// Decides whether a consistency model allows a recorded history, and explains violations.
 @org.jspecify.annotations.NullMarked
 module io.quorate.checker {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
 
   exports io.quorate.checker;

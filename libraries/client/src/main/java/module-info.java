@@ -1,6 +1,7 @@
 /// A small client of etcd's v3 API, and the load generator.
 @org.jspecify.annotations.NullMarked
 module io.quorate.client {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires static transitive com.google.errorprone.annotations;
   requires transitive io.quorate.api;
@@ -19,7 +20,7 @@ module io.quorate.client {
 
   exports io.quorate.client;
 
-  // Internal packages, for transactions over databases.
+  // Internal packages, for our own modules only.
   exports io.quorate.client.decision to
       io.quorate.jta;
   exports io.quorate.client.timer to

@@ -6,5 +6,8 @@ module io.quorate.backup {
   requires transitive io.quorate.kv;
   requires com.google.protobuf;
 
-  exports io.quorate.backup;
+  exports io.quorate.backup to
+      io.quorate.app,
+      io.quorate.server,
+      io.quorate.serversimulator;
 }

@@ -8,5 +8,12 @@ module io.quorate.flags {
   requires io.quorate.bytes;
   requires org.yaml.snakeyaml;
 
-  exports io.quorate.server.flags;
+  exports io.quorate.server.flags to
+      io.quorate.app,
+      io.quorate.check,
+      io.quorate.cli,
+      io.quorate.server,
+      io.quorate.serversimulator,
+      io.quorate.testkit,
+      io.quorate.zookeeper;
 }

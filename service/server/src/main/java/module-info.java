@@ -27,7 +27,10 @@ module io.quorate.server {
   requires jdk.management;
   requires org.slf4j;
 
-  exports io.quorate.server;
+  exports io.quorate.server to
+      io.quorate.app,
+      io.quorate.serversimulator,
+      io.quorate.testkit;
   exports io.quorate.server.backup to
       io.quorate.app,
       io.quorate.serversimulator;

@@ -10,17 +10,34 @@ module io.quorate.simulator {
   requires tools.jackson.core;
   requires tools.jackson.databind;
 
-  exports io.quorate.simulator;
-  exports io.quorate.simulator.commit;
-  exports io.quorate.simulator.event;
-  exports io.quorate.simulator.fault;
-  exports io.quorate.simulator.invariant;
-  exports io.quorate.simulator.probe;
-  exports io.quorate.simulator.recording;
-  exports io.quorate.simulator.scaling;
-  exports io.quorate.simulator.timing;
-  exports io.quorate.simulator.workload;
-  exports io.quorate.simulator.world;
+  exports io.quorate.simulator to
+      io.quorate.serversimulator,
+      io.quorate.simulate;
+  exports io.quorate.simulator.commit to
+      io.quorate.simulate;
+  exports io.quorate.simulator.event to
+      io.quorate.serversimulator;
+  exports io.quorate.simulator.fault to
+      io.quorate.serversimulator,
+      io.quorate.simulate;
+  exports io.quorate.simulator.invariant to
+      io.quorate.serversimulator;
+  exports io.quorate.simulator.probe to
+      io.quorate.serversimulator,
+      io.quorate.simulate;
+  exports io.quorate.simulator.recording to
+      io.quorate.console,
+      io.quorate.simulate;
+  exports io.quorate.simulator.scaling to
+      io.quorate.simulate;
+  exports io.quorate.simulator.timing to
+      io.quorate.simulate;
+  exports io.quorate.simulator.workload to
+      io.quorate.serversimulator,
+      io.quorate.simulate;
+  exports io.quorate.simulator.world to
+      io.quorate.serversimulator,
+      io.quorate.simulate;
 
   uses io.quorate.simulator.ServerSimulation;
 

@@ -2,6 +2,7 @@
 /// histories are checked.
 @org.jspecify.annotations.NullMarked
 module io.quorate.testkit {
+  requires static transitive org.apiguardian.api;
   requires static transitive org.jspecify;
   requires transitive io.quorate.client;
   requires java.management;

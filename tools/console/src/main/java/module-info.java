@@ -7,5 +7,9 @@ module io.quorate.console {
   requires jdk.httpserver;
   requires org.slf4j;
 
-  exports io.quorate.console;
+  exports io.quorate.console to
+      io.quorate.app,
+      io.quorate.check,
+      io.quorate.cli,
+      io.quorate.simulate;
 }

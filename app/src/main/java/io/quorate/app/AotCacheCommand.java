@@ -44,6 +44,7 @@ import picocli.CommandLine.Command;
       "Replaces the AOT cache beside the jars, which only one version of the JDK can use.",
       "Run it after the installation of another JDK, as the owner of the files."
     })
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 final class AotCacheCommand extends Subcommand {
   private static final int NODES = 3;
   private static final int CLIENTS = 100;

@@ -84,7 +84,20 @@ class DeploymentTest {
   @Test
   void the_runtime_of_the_image_has_all_modules_that_the_server_requires() throws IOException {
     Set<String> required = new TreeSet<>();
-    for (String module : List.of("net", "wal", "kv", "runtime", "server", "client", "app")) {
+    for (String module :
+        List.of(
+            "core/net",
+            "core/wal",
+            "core/kv",
+            "core/runtime",
+            "libraries/client",
+            "service/flags",
+            "service/grpc",
+            "service/server",
+            "service/zookeeper",
+            "tools/cli",
+            "tools/verify",
+            "app")) {
       Pattern pattern = Pattern.compile("requires (?:transitive )?((?:java|jdk)\\.[\\w.]+);");
       Path descriptor = ROOT.resolve(module, "src/main/java/module-info.java");
       pattern

@@ -1,5 +1,7 @@
 package io.quorate.bytes;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -8,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.CRC32C;
+import org.apiguardian.api.API;
 
 /// An immutable sequence of bytes. It is equal by content and ordered as unsigned bytes, and its
 /// CRC-32C is computed at most once.
@@ -17,6 +20,7 @@ import java.util.zip.CRC32C;
 /// keeps all of it in memory.
 ///
 /// Instances may be shared between threads.
+@API(status = STABLE)
 public final class Bytes implements Comparable<Bytes> {
   /// The empty sequence.
   public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);

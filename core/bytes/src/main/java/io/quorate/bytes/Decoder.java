@@ -1,10 +1,14 @@
 package io.quorate.bytes;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what an [Encoder] wrote, from memory or from a stream.
@@ -13,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// malformed input never causes a huge allocation. Used by one thread.
 ///
 /// @param <E> the exception for malformed input
+@API(status = STABLE)
 public final class Decoder<E extends Exception> {
   /// Reads up to `length` bytes; fewer if there are no more.
   @FunctionalInterface
@@ -49,6 +54,7 @@ public final class Decoder<E extends Exception> {
   }
 
   /// As [#of(Bytes, Function)], for a parcel with its payloads.
+  @API(status = INTERNAL)
   public static <E extends Exception> Decoder<E> of(Parcel parcel, Function<String, E> error) {
     return new Decoder<>(parcel.head(), parcel.payloads().iterator(), null, error);
   }
@@ -179,6 +185,7 @@ public final class Decoder<E extends Exception> {
   }
 
   /// Returns the parcel's next payload.
+  @API(status = INTERNAL)
   public Bytes payload() throws E {
     if (!payloads.hasNext()) {
       throw malformed("a payload is missing");

@@ -1,11 +1,15 @@
 package io.quorate.bytes;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// Encodes numbers, texts and byte sequences one after the other; a [Decoder] reads them in the
 /// same order. Commands, snapshots, log records and peer messages are all encoded with it. Numbers
@@ -19,6 +23,7 @@ import java.util.List;
 ///
 /// An encoder of [#ofLength] is used once. Others can be reused after [#toParcel], [#writeTo] or
 /// [#clear]. Used by one thread.
+@API(status = STABLE)
 public final class Encoder {
   /// The size of the longest varint.
   public static final int MAX_VARINT_BYTES = 10;
@@ -149,6 +154,7 @@ public final class Encoder {
   }
 
   /// Adds a payload of the [Parcel]. It is referred to, not copied.
+  @API(status = INTERNAL)
   public Encoder payload(Bytes payload) {
     if (payloads.isEmpty()) {
       payloads = new ArrayList<>();
@@ -171,6 +177,7 @@ public final class Encoder {
   }
 
   /// Returns what was written, with the payloads, and clears the encoder.
+  @API(status = INTERNAL)
   public Parcel toParcel() {
     Parcel parcel = new Parcel(Bytes.wrap(Arrays.copyOf(array, position)), payloads);
     clear();

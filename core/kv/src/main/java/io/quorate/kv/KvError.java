@@ -1,7 +1,12 @@
 package io.quorate.kv;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// The reason for refusing a request. Nearly all are errors of etcd; the server maps them to codes
 /// and texts. Stored results contain the positions of these constants.
+@API(status = STABLE)
 public enum KvError implements KvResult, RangeResult, TxnResult, HashResult {
   /// "key is not provided".
   EMPTY_KEY,

@@ -1,7 +1,12 @@
 package io.quorate.net;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Where a node listens: a host name or address, a TCP port from 1 to 65535, and whether it speaks
 /// TLS there.
+@API(status = STABLE)
 public record HostPort(String host, int port, boolean tls) {
   public HostPort {
     if (host.isBlank()) {

@@ -1,5 +1,7 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /// The members of a group. Majorities are computed only here.
 ///
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 /// @param voters the voters; while joint, the new ones
 /// @param outgoing the previous voters while joint; otherwise empty
 /// @param learners members without a vote
+@API(status = STABLE)
 public record Configuration(List<NodeId> voters, List<NodeId> outgoing, List<NodeId> learners) {
   /// For a server that does not know its group yet. It has no members and no quorum.
   public static final Configuration UNKNOWN = new Configuration(List.of(), List.of(), List.of());

@@ -1,11 +1,14 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 
 /// A consensus protocol that orders a log, as the runtime sees it.
 ///
@@ -116,6 +119,7 @@ public interface Engine {
   /// @param configuration the members in force, committed or not
   /// @param configurationIndex the entry that says so, or the snapshot's last; committed if it is
   ///   not above `commitIndex`
+  @API(status = STABLE)
   record Status(
       NodeId self,
       String role,

@@ -1,9 +1,13 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.Arrays;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The names of the protocols that can order a group's log.
+@API(status = STABLE)
 public enum EngineName {
   RAFT("raft"),
   MULTI_PAXOS("multi-paxos");

@@ -1,9 +1,12 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.leadership.Timeouts;
 import io.quorate.protocol.raft.ClockDrift;
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Timeouts and limits of a consensus engine, Raft or Multi-Paxos. Safety does not depend on them,
 /// except that leases depend on the bound for clock drift.
@@ -19,6 +22,7 @@ import java.util.Optional;
 /// @param leases if present, a Raft leader answers reads without a round of heartbeats while a
 ///   quorum has promised not to elect another; the value bounds the drift of the clocks that
 ///   measure this. Multi-Paxos has no leases and ignores it.
+@API(status = STABLE)
 public record EngineOptions(
     Duration electionTimeout,
     Duration heartbeatInterval,

@@ -1,8 +1,11 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// What a protocol reports to its replica.
 public sealed interface Event {
@@ -83,6 +86,7 @@ public sealed interface Event {
 
   /// A change of the members was refused, and has no effect.
   record ChangeRefused(RequestId id, ChangeRefused.Reason reason) implements Event {
+    @API(status = STABLE)
     public enum Reason {
       /// This node does not lead.
       NOT_LEADER,
@@ -113,6 +117,7 @@ public sealed interface Event {
 
   /// The leadership was not transferred.
   record TransferRefused(long number, TransferRefused.Reason reason) implements Event {
+    @API(status = STABLE)
     public enum Reason {
       /// This node does not lead.
       NOT_LEADER,

@@ -1,6 +1,11 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Identifies a node of a cluster. Shown in hexadecimal, as etcd shows member ids.
+@API(status = STABLE)
 public record NodeId(long value) implements Comparable<NodeId> {
   @Override
   public int compareTo(NodeId other) {

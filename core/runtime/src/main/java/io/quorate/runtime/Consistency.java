@@ -1,8 +1,12 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// What a query may see.
+@API(status = STABLE)
 public sealed interface Consistency {
   /// Everything that was acknowledged anywhere before the query began. Needs a leader and a quorum.
   Consistency LINEARIZABLE = new Linearizable();

@@ -1,10 +1,13 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.NodeId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.apiguardian.api.API;
 
 /// Replicas of a group have different states, although they have applied the same log.
 ///
@@ -12,6 +15,7 @@ import java.util.TreeSet;
 /// @param nodes the replicas that differ from a majority of the voters; if no state has a majority,
 ///   all replicas that differ from one another
 /// @param decided whether a majority has the same state
+@API(status = STABLE)
 public record Divergence(long index, SortedSet<NodeId> nodes, boolean decided) {
   public Divergence {
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));

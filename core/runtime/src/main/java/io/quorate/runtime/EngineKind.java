@@ -1,5 +1,8 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
@@ -19,9 +22,11 @@ import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.wal.LogRecord;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The protocol that orders a group's log. It is the same on all nodes and never changes. Messages
 /// of another protocol are ignored.
+@API(status = STABLE)
 public sealed interface EngineKind {
   /// The engine of this name with its default settings.
   static EngineKind of(EngineName name) {
@@ -34,18 +39,22 @@ public sealed interface EngineKind {
   EngineName name();
 
   /// An engine for a new group.
+  @API(status = INTERNAL)
   Engine found(NodeId self, EngineOptions options, Configuration founders);
 
   /// The record with which a new group's log begins.
+  @API(status = INTERNAL)
   LogRecord founding(RecordCodec codec, long group, Configuration founders);
 
   /// The log of a node that has lost its votes and promises in a group, and has fetched this
   /// snapshot since. It continues after the snapshot, and the node gives no vote or promise of an
   /// epoch up to `highest` that could contradict a lost one.
+  @API(status = INTERNAL)
   List<LogRecord> rebuilt(
       RecordCodec codec, long group, NodeId self, Engine.Epoch highest, SnapshotHead snapshot);
 
   /// Whether this is a message of this protocol.
+  @API(status = INTERNAL)
   boolean speaks(Message message);
 
   record Raft() implements EngineKind {
@@ -54,22 +63,26 @@ public sealed interface EngineKind {
       return EngineName.RAFT;
     }
 
+    @API(status = INTERNAL)
     @Override
     public Engine found(NodeId self, EngineOptions options, Configuration founders) {
       return new io.quorate.protocol.raft.Raft(self, options, RaftState.initial(founders));
     }
 
+    @API(status = INTERNAL)
     @Override
     public LogRecord founding(RecordCodec codec, long group, Configuration founders) {
       return codec.encodeBase(group, new SnapshotHead(0, 0, founders));
     }
 
+    @API(status = INTERNAL)
     @Override
     public List<LogRecord> rebuilt(
         RecordCodec codec, long group, NodeId self, Engine.Epoch highest, SnapshotHead snapshot) {
       return codec.encode(group, RaftWrite.rebuilt(self, highest.number(), snapshot));
     }
 
+    @API(status = INTERNAL)
     @Override
     public boolean speaks(Message message) {
       return message instanceof RaftMessage;
@@ -93,21 +106,25 @@ public sealed interface EngineKind {
       return EngineName.MULTI_PAXOS;
     }
 
+    @API(status = INTERNAL)
     @Override
     public Engine found(NodeId self, EngineOptions options, Configuration founders) {
       return engine(self, options, MultiPaxosState.initial(founders));
     }
 
+    @API(status = INTERNAL)
     @Override
     public LogRecord founding(RecordCodec codec, long group, Configuration founders) {
       return codec.encode(
           group, new MultiPaxosRecord.LogStarted(new SnapshotHead(0, 0, founders), false));
     }
 
+    @API(status = INTERNAL)
     public Engine engine(NodeId self, EngineOptions options, MultiPaxosState state) {
       return new io.quorate.protocol.multipaxos.MultiPaxos(self, options, quorums, state);
     }
 
+    @API(status = INTERNAL)
     @Override
     public List<LogRecord> rebuilt(
         RecordCodec codec, long group, NodeId self, Engine.Epoch highest, SnapshotHead snapshot) {
@@ -115,6 +132,7 @@ public sealed interface EngineKind {
       return codec.encode(group, MultiPaxosWrite.rebuilt(ballot, snapshot));
     }
 
+    @API(status = INTERNAL)
     @Override
     public boolean speaks(Message message) {
       return message instanceof MultiPaxosMessage;

@@ -1,11 +1,15 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /// How far a state machine has come with a command when [StateMachine#begin] returns.
 ///
 /// @param <R> the result of the command
+@API(status = STABLE)
 public sealed interface Execution<R> {
   /// The command is executed.
   record Done<R>(R result) implements Execution<R> {}

@@ -1,5 +1,8 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
@@ -19,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 
 /// A client's handle on a group, at one node. Any node of the group will do: it forwards commands
 /// to the leader and answers when it has applied them itself.
@@ -32,12 +36,14 @@ import java.util.function.Predicate;
 ///
 /// @param <S> the state machine
 /// @param <R> the result of its commands
+@API(status = STABLE)
 public final class Group<S extends StateMachine<R>, R> {
   private final Node node;
   private final Replica<S, R> replica;
   private final ClientRequests<S, R> requests;
 
   /// Called by the node.
+  @API(status = INTERNAL)
   @SuppressWarnings("exports") // only a node can call it
   public Group(Node node, Replica<S, R> replica) {
     this.node = node;
@@ -210,11 +216,17 @@ public final class Group<S extends StateMachine<R>, R> {
   /// Whether all members are known to understand this version of the peer messages, see
   /// [io.quorate.runtime.codec.PeerMessage.Version]. The version of a member is not known before it
   /// has connected since this node was started. To be called on the node's thread.
+  ///
+  /// @deprecated internal to the server
+  @Deprecated
   public boolean areMembersAtLeast(int version) {
     return replica.areMembersAtLeast(version);
   }
 
   /// Identifies this run of the process: random, and another one after each start.
+  ///
+  /// @deprecated internal to the server
+  @Deprecated
   public long origin() {
     return node.origin;
   }

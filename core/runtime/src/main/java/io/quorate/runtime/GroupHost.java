@@ -1,5 +1,7 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
@@ -8,9 +10,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import org.apiguardian.api.API;
 
 /// A node as seen by the code that decides which groups it hosts and where its peers are.
 /// [LiveNode] is one; the simulator has its own.
+@API(status = INTERNAL)
 public interface GroupHost {
   /// Hosts a group that is ordered by the engine of [NodeOptions]; see
   /// [io.quorate.runtime.node.Node#host].

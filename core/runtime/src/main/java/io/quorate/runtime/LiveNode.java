@@ -1,5 +1,8 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
@@ -10,6 +13,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvents;
 import io.quorate.runtime.node.Node;
+import io.quorate.runtime.node.NodeHandle;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
 import io.quorate.runtime.register.RegisterLimits;
@@ -30,11 +34,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /// A [Node] in production: on sockets, a disk and a thread of its own.
 ///
 /// [#open] it, [#host] the groups, [#start] it. If the disk fails or an invariant is violated, the
 /// node stops permanently, logs the reason, and completes [#failure].
+@API(status = STABLE)
 public final class LiveNode implements GroupHost, AutoCloseable {
   /// How long a stop waits for the disk.
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
@@ -132,6 +138,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   private final NodeLoop loop;
   private final Node node;
   private final PeerConnections peers;
+  private final NodeHandle handle;
 
   private LiveNode(Settings settings, NodeDirectory directory) {
     this.settings = settings;
@@ -139,6 +146,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     this.loop = driver.loop;
     this.node = driver.node;
     this.peers = driver.peers;
+    this.handle = new LiveHandle(driver, this);
   }
 
   /// Reads the node's log, or creates one. If something durable on the disk is missing or altered,
@@ -196,6 +204,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// The identity of the node whose log a directory holds, if it holds one.
   ///
   /// @throws RuntimeException if the directory is in use or damaged; the message says which
+  @API(status = INTERNAL)
   public static Optional<Identity> identity(Path directory) {
     return NodeDirectory.identity(directory);
   }
@@ -224,6 +233,8 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return loop.call(() -> node.host(group, engine, founders, stateMachine));
   }
 
+  /// @deprecated internal to the server
+  @Deprecated
   @Override
   public void useNames(EventNames names) {
     driver.onLoop(() -> {
@@ -239,12 +250,18 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   /// The groups that this node's log knows and that are not hosted yet; see [Node#unhosted].
+  ///
+  /// @deprecated internal to the server
+  @Deprecated
   @Override
   public SortedSet<Long> unhosted() {
     return loop.call(node::unhosted);
   }
 
   /// Whether this node has dropped the group, in this life or an earlier one.
+  ///
+  /// @deprecated internal to the server
+  @Deprecated
   @Override
   public boolean hasDropped(long group) {
     return loop.call(() -> node.hasDropped(group));
@@ -282,41 +299,11 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return loop.call(() -> Map.copyOf(node.peers.addresses()));
   }
 
+  /// @deprecated internal to the server
+  @Deprecated
   @Override
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
     return loop.call(() -> node.peers.areAtLeast(version, nodes));
-  }
-
-  /// Suggests addresses that another member has named, to be tried besides those of [#locate]. A
-  /// node that was down while members were replaced or moved learns the new addresses from the log,
-  /// but cannot acknowledge the log to a leader whose address it lacks. This replaces earlier
-  /// suggestions. Nothing is stored, so an outdated suggestion does no harm.
-  public void suggest(Map<NodeId, List<HostPort>> addresses) {
-    driver.executeUnlessStopped(() -> peers.suggest(addresses));
-  }
-
-  /// Whether a peer sends to this node to which this node cannot send; see [#suggest]. To be called
-  /// on the node's loop.
-  public boolean hasOneWayPeer() {
-    return peers.network().hasOneWayPeer();
-  }
-
-  /// From now on answers inquiries of processes that do not know the cluster yet; see
-  /// [io.quorate.net.PeerNetwork#answerInquiries].
-  public void answerInquiries(LongFunction<Bytes> answers) {
-    driver.onLoop(() -> peers.network().answerInquiries(answers));
-  }
-
-  /// Lets `check` decide about each node that this one meets for the first time, before they
-  /// exchange anything. To be called before [#start].
-  public void checkNewPeers(PeerCheck check) {
-    driver.onLoop(() -> peers.checkNewPeers(check));
-  }
-
-  /// From now on answers requests of HTTP at the port for the other nodes; see
-  /// [io.quorate.net.PeerNetwork#answerPageRequests].
-  public void answerPageRequests(Function<String, Bytes> pages) {
-    driver.onLoop(() -> peers.network().answerPageRequests(pages));
   }
 
   /// Listens for the other nodes, connects to them and begins.
@@ -327,51 +314,13 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   /// See [Node#coordinatorLog].
+  ///
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
   @Override
   public CoordinatorLog coordinatorLog() {
     return node.coordinatorLog;
-  }
-
-  /// The event loop of the node's thread, for further sockets on it.
-  public NodeLoop loop() {
-    return loop;
-  }
-
-  /// The traffic of its peer connections until now.
-  public Traffic traffic() {
-    return peers.network().traffic();
-  }
-
-  /// The number and size of its writes to the log until now.
-  public WriteStatistics logWrites() {
-    return driver.log.writes();
-  }
-
-  /// The syncs of its state files until now.
-  public WriteStatistics stateWrites() {
-    return driver.snapshots().stateWrites();
-  }
-
-  /// The snapshots that it has written until now.
-  public WriteStatistics snapshotWrites() {
-    return driver.snapshots().snapshotWrites();
-  }
-
-  /// Whether its log has no room but the reserve, so that it takes no commands. May be called by
-  /// any thread.
-  public boolean logIsFull() {
-    return driver.log.full();
-  }
-
-  /// Whether the reserve is used up as well, so that it takes no entries. May be called by any
-  /// thread.
-  public boolean logIsSpent() {
-    return driver.log.reserveExhausted();
-  }
-
-  /// See [io.quorate.runtime.node.DiskState#stalls].
-  public boolean diskStalls() {
-    return node.disk.stalls();
   }
 
   /// The node's events, for monitoring.
@@ -433,5 +382,98 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @Override
   public long now() {
     return driver.task.now();
+  }
+
+  /// For Quorate's own modules.
+  @API(status = INTERNAL)
+  @SuppressWarnings("exports") // only they can use it
+  public NodeHandle handle() {
+    return handle;
+  }
+
+  // ---- what releases have offered of the handle
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public void suggest(Map<NodeId, List<HostPort>> addresses) {
+    handle.suggest(addresses);
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public boolean hasOneWayPeer() {
+    return handle.hasOneWayPeer();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public void answerInquiries(LongFunction<Bytes> answers) {
+    handle.answerInquiries(answers);
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public void checkNewPeers(PeerCheck check) {
+    handle.checkNewPeers(check);
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public void answerPageRequests(Function<String, Bytes> pages) {
+    handle.answerPageRequests(pages);
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public NodeLoop loop() {
+    return handle.loop();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public Traffic traffic() {
+    return handle.traffic();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public WriteStatistics logWrites() {
+    return handle.logWrites();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public WriteStatistics stateWrites() {
+    return handle.stateWrites();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  @API(status = INTERNAL)
+  public WriteStatistics snapshotWrites() {
+    return handle.snapshotWrites();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public boolean logIsFull() {
+    return handle.logIsFull();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public boolean logIsSpent() {
+    return handle.logIsSpent();
+  }
+
+  /// @deprecated internal to the server
+  @Deprecated
+  public boolean diskStalls() {
+    return handle.diskStalls();
   }
 }

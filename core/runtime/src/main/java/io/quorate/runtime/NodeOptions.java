@@ -1,9 +1,12 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.raft.RaftOptions;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth;
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// The limits and timeouts of a node.
 ///
@@ -17,6 +20,7 @@ import java.time.Duration;
 /// @param commandBytesMax the longest command, in bytes; at most [#COMMAND_BYTES_LIMIT]
 /// @param leaderPriority how much this node is preferred as a leader, from 0 to 100; a leader
 ///   transfers the leadership to a voter with a higher priority than its own
+@API(status = STABLE)
 public record NodeOptions(
     EngineKind engine,
     EngineOptions engineOptions,

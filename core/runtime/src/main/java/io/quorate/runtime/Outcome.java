@@ -1,11 +1,15 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// How a request to a group has ended. [Unknown] is not a failure: the request may have been
 /// executed.
 ///
 /// Requests to a server end with the same three cases, of the type `io.quorate.client.Outcome`.
+@API(status = STABLE)
 public sealed interface Outcome<R> {
   /// Returns the result. This is for programs that treat all failures alike; others distinguish the
   /// outcomes with a `switch`.

@@ -1,12 +1,16 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// Decides about a peer that a node meets for the first time; see [LiveNode#checkNewPeers].
+@API(status = INTERNAL)
 @FunctionalInterface
 public interface PeerCheck {
   /// Called on the node's thread, so it must not block.

@@ -1,5 +1,8 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterOutcome;
@@ -10,6 +13,7 @@ import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /// A client's handle on one group of write-once registers at this node. Registers are not created:
 /// each name is one, and empty until it is written. They need no leader, only a quorum of the
@@ -17,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// May be used by any thread. What depends on a future runs on the node's thread and must not
 /// block. A future always completes with an outcome.
+@API(status = STABLE)
 public final class Registers {
   private final RequestQueue requests;
   private final OpenRequests open = new OpenRequests();
@@ -24,6 +29,7 @@ public final class Registers {
   private final RegisterReplica replica;
 
   /// Called by the node.
+  @API(status = INTERNAL)
   @SuppressWarnings("exports") // only a node can call it
   public Registers(RequestQueue requests, Duration timeout, RegisterReplica replica) {
     this.requests = requests;

@@ -1,8 +1,11 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.Engine;
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The status of a replica. Times are those of its node ([LiveNode#now]).
 ///
@@ -20,6 +23,7 @@ import java.util.Optional;
 /// @param isMarginLost whether that is more than a tenth of the election timeout, and the group is
 ///   not quiescent
 /// @param divergence if replicas of the group have different states
+@API(status = STABLE)
 public record ReplicaStatus(
     Engine.Status engine,
     long hostedAt,

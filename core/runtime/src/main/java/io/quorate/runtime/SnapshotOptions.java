@@ -1,5 +1,9 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// When a replica takes a snapshot of its state, and how much of its log then stays.
 ///
 /// A large state is not written for every few commands: if its last snapshot is larger than
@@ -17,6 +21,7 @@ package io.quorate.runtime;
 /// @param memoryBytesMax about how much memory the logs of all groups may take; beyond that the
 ///   groups with the longest logs take a snapshot and keep nothing; three times as much while a
 ///   member fetches a snapshot
+@API(status = STABLE)
 public record SnapshotOptions(
     long everyBytes,
     long everyCommands,

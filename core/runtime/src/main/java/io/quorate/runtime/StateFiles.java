@@ -1,5 +1,7 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.wal.snapshot.StateFile;
@@ -8,10 +10,12 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// Lets a state machine keep parts of its state in files on the node's disk. Snapshots name these
 /// files instead of containing them ([StateMachine.View#files]), so they stay small however large
 /// the state is.
+@API(status = STABLE)
 public interface StateFiles {
   /// Creates a file with a new name. To be called in [#background] work, or on the thread that
   /// loads a snapshot. The state uses the file until [#release].
@@ -72,10 +76,16 @@ public interface StateFiles {
 
     /// Another member's answer to an earlier question. It may still have something that is missing,
     /// but says nothing about the present question.
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default void answeredLate(Bytes part) {}
 
     /// Whether the last answer says that the other member cannot get the part with its log either:
     /// it has executed the commands that made it, and does not have it.
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default boolean isMissingElsewhere() {
       return false;
     }
@@ -83,6 +93,9 @@ public interface StateFiles {
     /// Whether a restart of this node would miss the part again, whatever the disk can read then.
     /// If not, [#notFoundWithout] has to make it so: a part that came back here would be lost for
     /// the other members.
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default boolean isMissingForGood() {
       return true;
     }
@@ -92,12 +105,18 @@ public interface StateFiles {
     /// @param members those that have answered without the part, and may still get it with their
     ///   log or read it again; this node if only itself is left. The part is lost when they have
     ///   given it up, which takes room on their disks
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default void undecided(Collection<NodeId> members) {}
 
     /// As [#notFound] with `false`.
     ///
     /// @param members those that have not answered. If there are none, nobody has the part at
     ///   present, but a member that is behind may still get it with its log
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default void notFoundWithout(Collection<NodeId> members) {
       notFound(false);
     }
@@ -112,12 +131,18 @@ public interface StateFiles {
     ///
     /// @param since every member executes the commands after this log entry without the part. The
     ///   answers to the questions of others should say so ([#lostElsewhere])
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default void lost(long since) {
       notFound(true);
     }
 
     /// What [#lost] was told on another member that has answered the present question;
     /// `Long.MAX_VALUE` if none has taken the part for lost.
+    ///
+    /// @deprecated internal to Quorate's key-value store; keep the default
+    @Deprecated
     default long lostElsewhere() {
       return Long.MAX_VALUE;
     }

@@ -1,5 +1,7 @@
 package io.quorate.runtime;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.apiguardian.api.API;
 
 /// The state that a group replicates. Every replica applies the same commands in the same order. So
 /// the state must depend on nothing else: no clock, no randomness, no order of hash tables.
@@ -18,6 +21,7 @@ import java.util.concurrent.Callable;
 ///
 /// @param <R> the result of a command, which the client gets that has submitted the command on this
 ///   node
+@API(status = STABLE)
 public interface StateMachine<R> {
   /// Gives the state machine access to files on the node's disk, in which it may keep parts of its
   /// state. Called once when a node hosts the group, before any other method.

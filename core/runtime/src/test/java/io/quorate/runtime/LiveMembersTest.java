@@ -127,13 +127,13 @@ class LiveMembersTest {
 
     start(3, true);
     LiveNode back = Optional.ofNullable(nodes.get(new NodeId(3))).orElseThrow();
-    await(() -> back.loop().call(back::hasOneWayPeer));
+    await(() -> back.handle().loop().call(back.handle()::hasOneWayPeer));
     assertThat(back.addresses()).doesNotContainKey(added);
-    back.suggest(places);
+    back.handle().suggest(places);
     leave(2).close();
     put("b");
     assertThat(read()).containsExactly("a", "b");
-    assertThat(back.loop().call(back::hasOneWayPeer)).isFalse();
+    assertThat(back.handle().loop().call(back.handle()::hasOneWayPeer)).isFalse();
   }
 
   /// All members have to answer, but its disk does not contain the address of the new one.

@@ -116,7 +116,7 @@ class LiveNodeTest {
     LiveNode node = LiveNode.open(settings(CLUSTER, SELF));
     Runnable callback =
         () -> node.close(Duration.ofSeconds(10), LiveNodeTest::threadThatCannotStart);
-    assertThatThrownBy(() -> CompletableFuture.runAsync(callback, node.loop()).join())
+    assertThatThrownBy(() -> CompletableFuture.runAsync(callback, node.handle().loop()).join())
         .hasCauseInstanceOf(OutOfMemoryError.class);
     node.close();
     LiveNode.open(settings(CLUSTER, SELF)).close();
@@ -192,8 +192,8 @@ class LiveNodeTest {
     try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> first = node.host(GROUP, new Notes());
       node.start();
-      assertThat(node.hasDropped(7)).isTrue();
-      assertThat(node.hasDropped(GROUP)).isFalse();
+      assertThat(node.handle().groups().hasDropped(7)).isTrue();
+      assertThat(node.handle().groups().hasDropped(GROUP)).isFalse();
       assertThat(first.submit(Bytes.utf8("bar")).join()).isEqualTo(new Done<>(2, 4L));
     }
   }
@@ -252,7 +252,8 @@ class LiveNodeTest {
               throw new IllegalStateException("cannot deal with it");
             }
           };
-      node.loop()
+      node.handle()
+          .loop()
           .call(() -> {
             reader.set(node.events().subscribe(news).orElseThrow());
             return true;

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 ///
 /// Texts that are damaged are fetched from other members. The command `copy 3` adds the text of
 /// note 3 again, so it needs that.
+@SuppressWarnings("deprecation") // a part of MissingParts is deprecated for users only
 final class NotesInFiles extends Notes {
   static final String COPY = "copy ";
   static final String LOST = "lost";

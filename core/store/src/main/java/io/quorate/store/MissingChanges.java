@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 /// others have.
 ///
 /// Owned by the node's thread.
+@SuppressWarnings("deprecation") // a part of MissingParts is deprecated for users only
 final class MissingChanges implements StateFiles.MissingParts {
   private static final int NAMED_KEYS_MAX = 10;
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /// A server without other members starts after one of its files was damaged. It must have all keys
 /// that it had, no others, and all values except for the damaged ones.
+@SuppressWarnings("deprecation") // a part of MissingParts is deprecated for users only
 class DamagedStartTest {
   private static final int KEYS = 60;
 

@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Damaged pages of several members, which have executed the same commands.
+@SuppressWarnings("deprecation") // a part of MissingParts is deprecated for users only
 class RepairTest {
   /// Has no cached values.
   private static final class Member {

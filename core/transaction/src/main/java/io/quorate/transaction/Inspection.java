@@ -1,5 +1,8 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
@@ -18,12 +21,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Lists the transactions that are not finished, and ends one, for operators.
 ///
 /// May be called by any thread; answers come on the node's.
+@API(status = STABLE)
 public final class Inspection {
   /// The transactions that are not finished.
   ///
@@ -86,6 +91,7 @@ public final class Inspection {
   private final Coordinator coordinator;
   private final CoordinatorContext context;
 
+  @API(status = INTERNAL)
   public Inspection(Coordinator coordinator) {
     this.coordinator = coordinator;
     this.context = coordinator.context();

@@ -77,9 +77,13 @@ public final class LegacyCoordinatorLog {
       LegacyCoordinatorLog old = read(file);
       CompletableFuture<Boolean> durable = new CompletableFuture<>();
       var _ = node.failure().thenAccept(durable::completeExceptionally);
-      node.loop()
+      node.handle()
+          .loop()
           .execute(() ->
-              node.coordinatorLog().adopt(old.commits, old.complete, () -> durable.complete(true)));
+              node.handle()
+                  .groups()
+                  .coordinatorLog()
+                  .adopt(old.commits, old.complete, () -> durable.complete(true)));
       var _ = durable.join();
       old.remove(file);
       LOG.info("{}: moved {} commits to the log of the node", file, old.commits.size());

@@ -10,12 +10,12 @@ public record NodeScheduler(LiveNode node) implements Scheduler {
 
   @Override
   public void execute(Runnable action) {
-    node.loop().execute(action);
+    node.handle().loop().execute(action);
   }
 
   @Override
   public void schedule(Duration delay, Runnable action) {
-    node.loop().schedule(delay, action);
+    node.handle().loop().schedule(delay, action);
   }
 
   @Override

@@ -1,6 +1,11 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// How a prepared transaction is decided.
+@API(status = STABLE)
 public enum Protocol {
   /// By an entry of the replicated decision log, which every member can read.
   DECISION_LOG,

@@ -1,5 +1,8 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
@@ -7,6 +10,7 @@ import io.quorate.protocol.commit.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// What a keyspace stores with a prepared transaction, for recovery and operators. Also encodes the
 /// transaction's id, by which the keyspace identifies it.
@@ -14,6 +18,7 @@ import java.util.Optional;
 /// @param begunMillis when it began, by its coordinator's clock; shown to operators
 /// @param participants the names of all its keyspaces
 /// @param protocol how it is decided
+@API(status = STABLE)
 public record TransactionMetadata(long begunMillis, List<String> participants, Protocol protocol) {
   private static final int VERSION = 2;
 
@@ -21,6 +26,7 @@ public record TransactionMetadata(long begunMillis, List<String> participants, P
     participants = List.copyOf(participants);
   }
 
+  @API(status = INTERNAL)
   public Bytes encode() {
     Encoder out = new Encoder();
     out.u8(VERSION).flag(protocol == Protocol.TWO_PHASE).u64(begunMillis).u16(participants.size());
@@ -40,6 +46,7 @@ public record TransactionMetadata(long begunMillis, List<String> participants, P
   }
 
   /// @throws IllegalArgumentException if it is not what [#encode] wrote
+  @API(status = INTERNAL)
   public static TransactionMetadata decode(Bytes encoded) {
     Decoder<IllegalArgumentException> in = Decoder.of(encoded, IllegalArgumentException::new);
     int version = in.u8();

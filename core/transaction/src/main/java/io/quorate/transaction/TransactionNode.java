@@ -1,5 +1,8 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
 import io.quorate.runtime.CoordinatorLog;
@@ -13,9 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 
 /// Keyspaces and transactions on an embedded node. To be created before the node starts, with the
 /// same arguments on every node of the cluster.
+@API(status = STABLE)
 public final class TransactionNode implements Participants {
   private final SortedMap<String, Participant> keyspaces;
   private final Coordinator coordinator;
@@ -62,7 +67,7 @@ public final class TransactionNode implements Participants {
     });
     return new TransactionNode(
         self,
-        node.coordinatorLog(),
+        node.handle().groups().coordinatorLog(),
         node.host(decisions, new DecisionLogMachine()),
         participants,
         new NodeScheduler(node),
@@ -75,6 +80,7 @@ public final class TransactionNode implements Participants {
     recovery.start();
   }
 
+  @API(status = INTERNAL)
   public Coordinator coordinator() {
     return coordinator;
   }
@@ -88,16 +94,20 @@ public final class TransactionNode implements Participants {
     return new Transactions(coordinator, this);
   }
 
+  @API(status = INTERNAL)
   @Override
   public Optional<Participant> find(String keyspace) {
     return Optional.ofNullable(keyspaces.get(keyspace));
   }
 
+  @API(status = INTERNAL)
   @Override
   public List<Participant> all() {
     return List.copyOf(keyspaces.values());
   }
 
+  /// @deprecated internal to the coordinator
+  @Deprecated
   @Override
   public boolean isDropped(NodeId participant) {
     return false;

@@ -1,6 +1,9 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// Limits and timeouts of transactions.
 ///
@@ -15,6 +18,7 @@ import java.time.Duration;
 /// @param openMax transactions that a coordinator has open at once
 /// @param epochLength transactions after which a coordinator takes the next epoch, so that the
 ///   decision log can remove the earlier ones
+@API(status = STABLE)
 public record TransactionOptions(
     Duration voteTimeout,
     Duration retry,

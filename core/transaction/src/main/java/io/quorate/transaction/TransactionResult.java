@@ -1,5 +1,8 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.kv.Conflict;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
@@ -10,8 +13,10 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 
 /// The result of a transaction for its client.
+@API(status = STABLE)
 public sealed interface TransactionResult {
   /// The transaction is committed. Each keyspace has applied its part, or will.
   ///
@@ -62,6 +67,7 @@ public sealed interface TransactionResult {
     record InvalidRequest(String what) implements AbortReason {}
 
     /// @param refusal a keyspace's answer, which is no success
+    @API(status = INTERNAL)
     static AbortReason of(Participant keyspace, KvResult refusal) {
       return switch (refusal) {
         case Conflict conflict -> new Conflicting(keyspace.name(), conflict);

@@ -1,5 +1,8 @@
 package io.quorate.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
@@ -28,10 +31,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Runs transactions for programs that embed a node, and repeats them if they conflict with others.
 /// Blocks, so it must not be used on the node's thread; virtual threads will do.
+@API(status = STABLE)
 public final class Transactions {
   /// An aborted transaction begins again for this long.
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
@@ -58,6 +63,7 @@ public final class Transactions {
   private final Coordinator coordinator;
   private final Participants keyspaces;
 
+  @API(status = INTERNAL)
   public Transactions(Coordinator coordinator, Participants keyspaces) {
     this.coordinator = coordinator;
     this.keyspaces = keyspaces;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
+import io.quorate.runtime.CoordinatorLog;
 import io.quorate.runtime.LiveNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,9 +136,14 @@ class LegacyCoordinatorLogTest {
   }
 
   private static void assertHolds(LiveNode node, boolean complete, TransactionId... ids) {
-    assertThat(node.loop().call(() -> node.coordinatorLog().commits().keySet()))
+    assertThat(
+            node.handle()
+                .loop()
+                .call(() -> node.handle().groups().coordinatorLog().commits().keySet()))
         .containsExactly(ids);
-    assertThat(node.loop().call(() -> node.coordinatorLog().isComplete(1))).isEqualTo(complete);
+    assertThat(
+            node.handle().loop().call(() -> node.handle().groups().coordinatorLog().isComplete(1)))
+        .isEqualTo(complete);
   }
 
   @Test
@@ -183,7 +190,26 @@ class LegacyCoordinatorLogTest {
     try (LiveNode node = start()) {
       LegacyCoordinatorLog.migrate(folder, node);
       assertHolds(node, false);
-      assertThat(new TreeMap<>(node.coordinatorLog().commits())).doesNotContainKey(ENDED);
+      assertThat(new TreeMap<>(node.handle().groups().coordinatorLog().commits()))
+          .doesNotContainKey(ENDED);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // programs of earlier releases call these methods
+  void a_commit_of_a_program_is_durable_until_it_has_ended() {
+    try (LiveNode node = start()) {
+      CoordinatorLog log = node.coordinatorLog();
+      CompletableFuture<Void> durable = new CompletableFuture<>();
+      Runnable commit =
+          () -> log.commit(COMMITTED, List.of(new NodeId(7)), () -> durable.complete(null));
+      node.loop().execute(() -> log.begin(1, commit));
+      durable.join();
+      assertThat(node.loop().call(log::hasRoom)).isTrue();
+      assertThat(node.loop().call(log::size)).isEqualTo(1);
+    }
+    try (LiveNode node = start()) {
+      assertHolds(node, true, COMMITTED);
     }
   }
 }

@@ -23,9 +23,10 @@ public record WalOptions(int segmentBytes, int batchBytesMax, Executor backgroun
     }
   }
 
-  /// Segments of 64 MiB, batches of 4 MiB.
+  /// Segments of 64 MiB, batches of 4 MiB. Tests that start many nodes set shorter segments with
+  /// the system property `quorate.wal.segmentBytes`.
   public WalOptions(Executor background) {
-    this(64 << 20, 4 << 20, background);
+    this(Integer.getInteger("quorate.wal.segmentBytes", 64 << 20), 4 << 20, background);
   }
 
   public WalOptions withSegmentBytes(int bytes) {

@@ -1,7 +1,10 @@
 package io.quorate.checker;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Operations of a history that violate a model by themselves, whatever the other operations did.
 ///
@@ -9,6 +12,7 @@ import java.util.Optional;
 ///   within its time limit
 /// @param why an explanation for people
 /// @param misfit the operation that fits nowhere in any order of the others, if there is one
+@API(status = STABLE)
 public record CounterExample(List<Operation> operations, String why, Optional<Operation> misfit) {
   private static final int DRAWN_MAX = 30;
 

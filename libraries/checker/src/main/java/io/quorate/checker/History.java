@@ -1,5 +1,7 @@
 package io.quorate.checker;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -8,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// The operations of some processes in the order of their calls.
 ///
 /// It does not contain failed operations, because they did not take effect.
+@API(status = STABLE)
 public record History(List<Operation> operations) {
   public History {
     operations = List.copyOf(operations);

@@ -1,13 +1,17 @@
 package io.quorate.checker;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// A consistency model: it says which histories it allows.
 ///
 /// [io.quorate.checker.order.Linearizable] and [io.quorate.checker.order.Sequential] require one
 /// order of all operations that a sequential specification allows. Models with other requirements
 /// (an order for each process, a graph without certain cycles) can implement this interface.
+@API(status = STABLE)
 public interface Model {
   /// Checks a history. [#objection] must accept all of its operations.
   Verdict check(History history, Limit limit);

@@ -1,8 +1,11 @@
 package io.quorate.checker;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apiguardian.api.API;
 
 /// One call of a client, with its answer if there was one.
 ///
@@ -15,6 +18,7 @@ import java.util.stream.IntStream;
 /// @param result the value of the answer, [Nil#NIL] if there was none
 /// @param call the place of the call among all calls and answers of its history
 /// @param answer the place of the answer, [#NEVER] if the outcome is unknown
+@API(status = STABLE)
 public record Operation(
     long process, String name, Object argument, Object result, int call, int answer) {
   /// The place of the answer of a pending operation: it may take effect at any time after its call,

@@ -1,6 +1,11 @@
 package io.quorate.checker;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// The result of checking a history against a model. [Holds] and [Violated] are proofs.
+@API(status = STABLE)
 public sealed interface Verdict {
   /// The model allows the history.
   record Holds() implements Verdict {}

@@ -1,8 +1,12 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// The amount of a load.
+@API(status = DEPRECATED)
 public sealed interface Amount {
   /// A number of requests, failed ones included.
   ///

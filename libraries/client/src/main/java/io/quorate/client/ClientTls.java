@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.Tls;
 import io.quorate.net.tls.TlsFileException;
@@ -8,8 +10,10 @@ import io.quorate.net.tls.TlsOptions.Trust;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// TLS of clients.
+@API(status = STABLE)
 public final class ClientTls {
   private static final List<String> PROTOCOLS = List.of("h2");
 

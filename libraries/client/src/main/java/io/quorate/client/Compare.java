@@ -1,11 +1,15 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.Compare.CompareResult;
 import io.quorate.api.etcd.Compare.CompareTarget;
 import io.quorate.bytes.Bytes;
+import org.apiguardian.api.API;
 
 /// A condition of a [Txn]: it compares a key, as it is when the transaction is executed, with what
 /// is given here.
+@API(status = STABLE)
 public final class Compare {
   /// How the key's part is related to the given one. Values are ordered as unsigned bytes.
   public enum Relation {

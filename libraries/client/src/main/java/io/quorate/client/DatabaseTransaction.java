@@ -1,11 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.client.decision.StoredDecision;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// A transaction over databases that is committed, but not known to be finished in all of them. The
 /// module `jta` writes these transactions.
@@ -15,6 +18,7 @@ import java.util.Set;
 /// @param databases the names of its data sources
 /// @param hasCoordinator whether the instance that has committed it is alive. Otherwise another one
 ///   finishes the transaction
+@API(status = STABLE)
 public record DatabaseTransaction(
     String id, Instant decided, List<String> databases, boolean hasCoordinator) {
   /// All keys about transactions over databases begin with this.

@@ -1,11 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.net.tls.Tls;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The address at which a node serves clients.
 ///
@@ -13,6 +16,7 @@ import java.util.Optional;
 /// @param port 1 to 65535
 /// @param tls absent for plain text
 /// @param credentials the user who sends requests; absent if the server needs none
+@API(status = STABLE)
 public record Endpoint(
     String host, int port, Optional<Tls> tls, Optional<Credentials> credentials) {
   public Endpoint {

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
@@ -46,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// A client of an etcd v3 cluster, with a connection to each of the given nodes.
 ///
@@ -67,6 +70,7 @@ import java.util.function.Function;
 /// make further requests. The other methods block. All may be called by any thread.
 ///
 /// The timeout covers a request with all its repetitions.
+@API(status = STABLE)
 public final class EtcdClient implements AutoCloseable {
   private final UnaryCalls calls;
 

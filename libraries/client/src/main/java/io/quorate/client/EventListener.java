@@ -1,6 +1,11 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Receives the events of a server.
+@API(status = STABLE)
 public interface EventListener {
   void happened(ServerEvent event);
 

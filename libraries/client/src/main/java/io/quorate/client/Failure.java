@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.grpc.Status;
 import io.quorate.net.SocketError;
 import io.quorate.net.tls.TlsFailure;
@@ -9,12 +11,14 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Why a request did not succeed.
 ///
 /// @param code the name of the gRPC status code, as `UNAVAILABLE`
 /// @param message from the server or the transport; may be empty
+@API(status = STABLE)
 public record Failure(String code, String message) {
   /// How the transport's description of every failed connection begins. The reason is in the cause.
   private static final String IO_EXCEPTION = "io exception";

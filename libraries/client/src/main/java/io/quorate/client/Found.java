@@ -1,14 +1,18 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.RangeResponse;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The result of a read.
 ///
 /// @param revision the keyspace's revision at the node that answered
 /// @param keyValues in ascending order of keys
 /// @param count how many keys the range has; more than returned if the read had a limit
+@API(status = STABLE)
 public record Found(long revision, List<KeyValue> keyValues, long count) {
   public Found {
     keyValues = List.copyOf(keyValues);

@@ -1,11 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.replica.GroupTrouble;
 import io.quorate.api.replica.Groups;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The status of all groups that a member hosts.
 ///
@@ -18,6 +21,7 @@ import java.util.Optional;
 /// @param diverged in how many the states of replicas differ
 /// @param troubled how many have any of these problems
 /// @param troubles the worst of those
+@API(status = STABLE)
 public record HostedGroups(
     int hosted,
     int led,

@@ -1,10 +1,15 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
+import org.apiguardian.api.API;
+
 /// The keys of a load: numbers below `space`, in decimal with leading zeros.
 ///
 /// @param size of a key, in bytes; has room for the digits of the largest number
 /// @param space how many different keys, 1 or more
 /// @param sequential one key after the other, then again from the first; otherwise random keys
+@API(status = DEPRECATED)
 public record KeyPlan(int size, long space, boolean sequential) {
   public KeyPlan {
     if (space < 1) {

@@ -1,11 +1,15 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
+import org.apiguardian.api.API;
 
 /// The keys that a request is about.
 ///
 /// @param first the first key
 /// @param end the first key after the range; empty for one key only, a zero byte for no end
+@API(status = STABLE)
 public record KeyRange(Bytes first, Bytes end) {
   private static final Bytes LOWEST = Bytes.wrap(new byte[1]);
 

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.keyspace.KeyspaceInfo;
+import org.apiguardian.api.API;
 
 /// A keyspace of a cluster.
 ///
@@ -8,6 +11,7 @@ import io.quorate.api.keyspace.KeyspaceInfo;
 /// @param engine the protocol of its group
 /// @param quotaBytes the size in bytes from which on only deletions are accepted; -1 for no limit
 /// @param bytesInUse the size of all versions of its keys, as far as the node that was asked knows
+@API(status = STABLE)
 public record Keyspace(
     String name, long group, KeyspaceEngine engine, long quotaBytes, long bytesInUse) {
   static Keyspace of(KeyspaceInfo info) {

@@ -1,9 +1,13 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.keyspace.Engine;
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The protocol that orders a keyspace's log.
+@API(status = STABLE)
 public enum KeyspaceEngine {
   RAFT,
   MULTI_PAXOS;

@@ -1,9 +1,13 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
 import org.HdrHistogram.Histogram;
+import org.apiguardian.api.API;
 
 /// The latencies of successful requests, each exact to 0.1 %; all are zero if there was none.
+@API(status = DEPRECATED)
 public record Latencies(
     Duration mean, Duration p50, Duration p90, Duration p99, Duration p999, Duration max) {
   static Latencies of(Histogram nanos) {

@@ -1,16 +1,20 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Tells who leads an election, at first and after each change. Leaders that were replaced before
 /// the caller has asked are left out.
 ///
 /// For one caller at a time.
+@API(status = STABLE)
 public final class LeaderWatch implements AutoCloseable {
   private final Supplier<CompletableFuture<Watch>> start;
   private final Supplier<CompletableFuture<Optional<KeyValue>>> leader;

@@ -1,7 +1,10 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /// A lease of this client. Keys that were put with it exist until it ends. The client renews it in
 /// the background as long as the lease is open.
@@ -11,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 /// lost if no renewal succeeds in time, or if someone else revokes it. A lost lease stays lost.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public final class Lease implements AutoCloseable {
   private final LeaseKeeper keeper;
   private final long id;

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.etcd.LeaseGrantRequest;
@@ -17,9 +19,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Grants leases and renews them at a steady rate.
+///
+/// @deprecated internal to `quorate bench`; run that command
+@API(status = DEPRECATED)
+@Deprecated
 public final class LeaseLoad implements AutoCloseable {
   private static final int GRANTS_AT_A_TIME = 200;
   private static final long STEP_NANOS = 10_000_000;

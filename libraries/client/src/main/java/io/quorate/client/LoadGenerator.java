@@ -1,10 +1,13 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// Puts a [load][LoadPlan] on an etcd v3 cluster, and measures latency and throughput.
 ///
@@ -13,6 +16,10 @@ import java.util.function.Consumer;
 ///
 /// A few event loops run all clients, because the generator often shares its machine with the
 /// servers that it measures.
+///
+/// @deprecated internal to `quorate bench`; run that command
+@API(status = DEPRECATED)
+@Deprecated
 public final class LoadGenerator implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SWEEP = Duration.ofMillis(100);

@@ -1,7 +1,10 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// A load for a cluster.
 ///
@@ -14,6 +17,7 @@ import java.util.List;
 /// @param requestTimeout after which a request is cancelled and counted as an error
 /// @param eventLoops the number of threads
 /// @param seed for random keys
+@API(status = DEPRECATED)
 public record LoadPlan(
     List<Endpoint> endpoints,
     int connections,

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// The progress of a step of a load.
 ///
@@ -9,6 +12,7 @@ import java.time.Duration;
 /// @param done requests of this step that have ended, with errors
 /// @param errors failed requests among them
 /// @param ended whether this is the step's last report
+@API(status = DEPRECATED)
 public record LoadProgress(
     Step step, Amount amount, Duration elapsed, long done, long errors, boolean ended) {
   /// The steps of a load, in their order.

@@ -1,9 +1,12 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// The measurements of a load, without filling and warm-up.
 ///
@@ -11,6 +14,7 @@ import java.util.Map;
 /// @param missed reads among them that found no key
 /// @param elapsed from the first request to the last response
 /// @param errors how often each occurred, most frequent first
+@API(status = DEPRECATED)
 public record LoadResult(
     long succeeded, long missed, Duration elapsed, Latencies latencies, Map<Failure, Long> errors) {
   public LoadResult {

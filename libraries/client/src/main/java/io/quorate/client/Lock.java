@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.KVGrpc;
@@ -11,6 +13,7 @@ import io.quorate.bytes.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// A lock that this client holds until it is closed or lost.
 ///
@@ -20,6 +23,7 @@ import java.util.function.Function;
 /// let them refuse a lower one than they have seen.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public sealed class Lock implements AutoCloseable permits Leadership {
   private static final Failure LOST =
       new Failure("FAILED_PRECONDITION", "the client does not hold the lock any more");

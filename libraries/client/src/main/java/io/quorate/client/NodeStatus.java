@@ -1,7 +1,10 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.StatusResponse;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// The status of a node.
 ///
@@ -13,6 +16,7 @@ import java.util.List;
 /// @param appliedIndex the last index it has applied; 0 from an etcd before 3.4
 /// @param learner whether it has no vote
 /// @param errors as etcd names them: no leader, and the active alarms
+@API(status = STABLE)
 public record NodeStatus(
     String version,
     long clusterId,

@@ -1,12 +1,16 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.bytes.Bytes;
+import org.apiguardian.api.API;
 
 /// An operation of a [Txn].
+@API(status = STABLE)
 public final class Op {
   private final RequestOp message;
 

@@ -1,6 +1,11 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
+import org.apiguardian.api.API;
+
 /// The kind of requests of a load.
+@API(status = DEPRECATED)
 public sealed interface Operation {
   /// The size of the values, in bytes.
   int valueSize();

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// How a write ended. A program either distinguishes the three cases with a `switch`, or takes the
 /// result with [#orElseThrow]. A write whose outcome it ignores may have failed.
@@ -9,6 +12,7 @@ import java.util.function.Function;
 /// `io.quorate.runtime.Outcome`.
 ///
 /// @param <T> the result of an executed write
+@API(status = STABLE)
 public sealed interface Outcome<T> {
   /// Returns the result if the write was executed.
   ///

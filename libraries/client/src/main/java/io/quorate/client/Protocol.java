@@ -1,6 +1,11 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// How a transaction over several keyspaces is decided.
+@API(status = STABLE)
 public enum Protocol {
   /// By an entry of the replicated decision log. If the coordinator is lost, other members end the
   /// transaction.

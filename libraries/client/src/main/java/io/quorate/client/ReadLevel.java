@@ -1,10 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The consistency of a read: what it must see. The levels between the first and the last one need
 /// a session ([EtcdClient#inSession], [Session]) and are answered by any node that has what the
 /// session depends on. etcd answers them with a linearizable read.
+@API(status = STABLE)
 public enum ReadLevel {
   /// Every write that was acknowledged before the read began. Needs a majority.
   LINEARIZABLE,

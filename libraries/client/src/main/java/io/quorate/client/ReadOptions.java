@@ -1,7 +1,10 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// How to read a range, and what to return of it.
 ///
@@ -12,6 +15,7 @@ import java.util.Optional;
 /// @param maxStaleness the read sees every write that was acknowledged longer ago than this, at
 ///   most a day. It needs a majority only if the node's state is older
 /// @param minRevision the node waits until it has this revision; 0 for any
+@API(status = STABLE)
 public record ReadOptions(
     ReadLevel level,
     long revision,

@@ -1,11 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.replica.DescribeResponse;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 
 /// The status of a member's replica of a keyspace, and of all groups that it hosts.
 ///
@@ -30,6 +33,7 @@ import java.util.OptionalLong;
 /// @param diverged members whose state differs from that of the majority, or, if there is none,
 ///   from any other
 /// @param groups all groups that the member hosts
+@API(status = STABLE)
 public record ReplicaDescription(
     long memberId,
     String role,

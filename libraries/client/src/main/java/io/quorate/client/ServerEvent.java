@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorate.api.observation.Observation;
@@ -9,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /// An event of a server; see the service `quorate.v1.Observations`.
 ///
@@ -18,6 +21,7 @@ import java.util.Map;
 /// @param kind such as `leader_elected`
 /// @param facts details by name: numbers, text, booleans, or lists of text; ids of servers are in
 ///   hexadecimal
+@API(status = STABLE)
 public record ServerEvent(
     long sequence, Instant at, long group, String kind, Map<String, Object> facts) {
   /// The kind of an event that this client does not know, because it is too old.

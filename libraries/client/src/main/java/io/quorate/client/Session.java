@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
@@ -27,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// Retries writes, and has each executed at most once (Raft thesis §6.3). Reads see what the
 /// session has written and read before, at any node, as far as their [ReadLevel] requires.
@@ -41,6 +44,7 @@ import java.util.function.Function;
 /// clusters [#open] fails with `UNIMPLEMENTED`.
 ///
 /// Methods block, and may be called by many threads at once.
+@API(status = STABLE)
 public final class Session implements AutoCloseable {
   /// Writes that may be open at once; others wait.
   private static final int OPEN_MAX = 100;

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,6 +20,7 @@ import io.quorate.api.session.ExecuteResponse;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// What a session has read and written in one keyspace, as far as its next reads depend on it
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// May be used by many threads and clients at once. Each request sees the state that the answers
 /// before it have left. After requests at the same time, reads may wait for more than their level
 /// requires.
+@API(status = STABLE)
 public final class SessionState {
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18})\\.([A-Za-z0-9_-]{1,1000})");
 

@@ -1,11 +1,15 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.transaction.TransactionId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// The id of a transaction over keyspaces, as operators see it: `owner/epoch/sequence`. The owner
 /// is the id of the member that coordinates it, in hexadecimal.
+@API(status = STABLE)
 public record TransactionName(long owner, long epoch, long sequence) {
   private static final Pattern FORM = Pattern.compile("([0-9a-f]{1,16})/(-?\\d{1,18})/(\\d{1,18})");
 

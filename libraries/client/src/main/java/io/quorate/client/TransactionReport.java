@@ -1,15 +1,19 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.transaction.Decision;
 import io.quorate.api.transaction.ListResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The transactions over keyspaces that are not finished.
 ///
 /// @param unreachable keyspaces that did not answer; transactions may be prepared there
 /// @param resolutions the last transactions that operators have ended, the oldest first
+@API(status = STABLE)
 public record TransactionReport(
     List<Unfinished> transactions, List<String> unreachable, List<Resolution> resolutions) {
   /// @param begun by the coordinator's clock; the beginning of 1970 if it is not known

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
@@ -35,6 +37,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions over several keyspaces of a Quorate cluster. They are atomic and strict
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All requests of an attempt go to one node. If it does not answer, the next attempt goes to the
 /// next node. Methods block, and may be called by many threads at once.
+@API(status = STABLE)
 public final class Transactions implements AutoCloseable {
   /// The message of an error begins with this if the transaction is certainly not committed.
   private static final String NOTHING_DONE = "quorate: nothing was done";

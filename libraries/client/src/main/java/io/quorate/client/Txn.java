@@ -1,7 +1,10 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.api.etcd.TxnRequest;
+import org.apiguardian.api.API;
 
 /// A transaction of one keyspace, as etcd's `txn`: compares keys, and then executes the operations
 /// of one of two lists, all of them in one revision or none.
@@ -14,6 +17,7 @@ import io.quorate.api.etcd.TxnRequest;
 /// keyspaces, or one that computes what it writes from what it reads, is one of [Transactions].
 ///
 /// Immutable: each method returns another transaction.
+@API(status = STABLE)
 @CheckReturnValue
 public final class Txn {
   private final TxnRequest request;

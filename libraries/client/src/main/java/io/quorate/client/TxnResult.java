@@ -1,10 +1,13 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.DeleteRangeResponse;
 import io.quorate.api.etcd.ResponseOp;
 import io.quorate.api.etcd.TxnResponse;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The result of a [Txn].
 ///
@@ -13,6 +16,7 @@ import java.util.Optional;
 /// @param revision the keyspace's revision after it; the `modRevision` of the keys that it has put
 /// @param found what each executed [Op#get(Bytes)] has found, in their order
 /// @param deleted what each executed [Op#delete(Bytes)] has deleted, in their order
+@API(status = STABLE)
 public record TxnResult(
     boolean succeeded, long revision, List<Found> found, List<Deleted> deleted) {
   public TxnResult {

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Returns the changes of a range of keys, each exactly once and in the order of revisions.
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// that one. A caller that is too slow loses nothing until the changes are compacted.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public final class Watch implements AutoCloseable {
   private final WatchCreateRequest request;
   private final ResumingStream<WatchRequest, WatchResponse> stream;

@@ -1,10 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.api.mvcc.Event;
 import io.quorate.bytes.Bytes;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// A change of one key.
+@API(status = STABLE)
 public sealed interface WatchEvent {
   Bytes key();
 

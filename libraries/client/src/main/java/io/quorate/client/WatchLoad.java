@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -22,10 +24,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// Measures how fast a cluster delivers changes: all watchers watch the same prefix, and each put
 /// is an event for each of them.
+///
+/// @deprecated internal to `quorate bench`; run that command
+@API(status = DEPRECATED)
+@Deprecated
 public final class WatchLoad implements AutoCloseable {
   private static final int HIGHEST_SECONDS = 3600;
 

@@ -1,9 +1,14 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Where a watch begins, and what it returns.
 ///
 /// @param revision the revision of the first changes; 0 for those after the start of the watch
 /// @param previous whether events contain what a key had before
+@API(status = STABLE)
 public record WatchOptions(long revision, boolean previous) {
   /// All changes after the start of the watch.
   public static final WatchOptions DEFAULT = new WatchOptions(0, false);

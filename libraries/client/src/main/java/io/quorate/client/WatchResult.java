@@ -1,8 +1,12 @@
 package io.quorate.client;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// What a [Watch] returns.
+@API(status = STABLE)
 public sealed interface WatchResult {
   /// Keys have changed.
   ///

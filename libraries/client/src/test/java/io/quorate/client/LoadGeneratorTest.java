@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 class LoadGeneratorTest {
   private static final List<Endpoint> ENDPOINTS = List.of(new Endpoint("fake", 1));
   private static final Operation.Put PUT = new Operation.Put(16);

@@ -1,5 +1,7 @@
 package io.quorate.jta;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Transactions;
@@ -29,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
+import org.apiguardian.api.API;
 
 /// Transactions over several databases.
 ///
@@ -45,6 +48,7 @@ import javax.sql.XADataSource;
 /// A transaction is committed when its decision is in the replicated log of the cluster. So any
 /// instance of the application finishes what another one has left behind, if it has data sources
 /// with the same names. Thread-safe.
+@API(status = STABLE)
 public final class QuorateTransactions implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 

@@ -1,8 +1,12 @@
 package io.quorate.jta;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import jakarta.transaction.RollbackException;
+import org.apiguardian.api.API;
 
 /// A transaction of [QuorateTransactions#run] was not committed, or not as a whole.
+@API(status = STABLE)
 public final class TransactionFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,11 @@
 package io.quorate.jta;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /// How transactions work. Immutable: each `with` method returns another instance.
 ///
@@ -15,6 +18,7 @@ import java.util.List;
 ///   connections until it ends
 /// @param awaitsDatabases whether a commit returns only when all databases show it. Otherwise it
 ///   returns when the decision is durable
+@API(status = STABLE)
 public record TransactionSettings(
     List<Endpoint> endpoints,
     Duration timeout,

@@ -1,17 +1,21 @@
 package io.quorate.jta;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadLevel;
 import io.quorate.jta.commit.KeyChanges;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// A keyspace of the cluster, as a part of the transaction of the calling thread. What the
 /// transaction writes takes effect in the same moment as its decision.
 ///
 /// If a key that the transaction has read has changed by then, the transaction is rolled back.
 /// Thread-safe.
+@API(status = STABLE)
 public final class TransactionalKeyspace {
   private final Manager manager;
   private final EtcdClient client;

@@ -9,6 +9,7 @@ import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
 import io.quorate.runtime.LiveNode;
+import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.backup.KeyspaceBackup;
 import io.quorate.server.cluster.LocalMember;
@@ -92,6 +93,7 @@ public final class EtcdServer implements AutoCloseable {
     this.options = options;
     this.node = node;
     LiveNode live = node.live();
+    NodeHandle handle = node.handle();
     long clusterId = node.localMember().cluster();
     SecureRandom random = new SecureRandom();
     this.core =
@@ -99,7 +101,7 @@ public final class EtcdServer implements AutoCloseable {
             options,
             clusterId,
             node.founders(),
-            live,
+            handle.groups(),
             new NodeScheduler(live),
             node.options().requestTimeout(),
             () -> newId(random),
@@ -108,15 +110,15 @@ public final class EtcdServer implements AutoCloseable {
             StoreOptions.DEFAULT);
     this.inquiry =
         new MemberInquiry(
-            new InquiryClient(live.loop(), tls.peers(), options.timing().electionTimeout()),
+            new InquiryClient(handle.loop(), tls.peers(), options.timing().electionTimeout()),
             clusterId,
             node.localMember().self().value());
     Optional<RestoredFrom> restored = RestoredFrom.read(options.dataFolder());
-    live.answerInquiries(asker ->
+    handle.answerInquiries(asker ->
         core.membership().clusterInfo(clusterId, options.engine().word(), restored, asker));
     restored.ifPresent(
-        from -> live.checkNewPeers(new RestoredPeers(from, options.ids().memberIds(), inquiry)));
-    live.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
+        from -> handle.checkNewPeers(new RestoredPeers(from, options.ids().memberIds(), inquiry)));
+    handle.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
     var _ = live.failure().thenAccept(failure::complete);
     var _ = live.removal().thenRun(() -> removal.complete(null));
     int cores = Runtime.getRuntime().availableProcessors();
@@ -125,7 +127,7 @@ public final class EtcdServer implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             Math.max(1, cores / 2),
             new DefaultThreadFactory("clients"),
-            live.loop().transport().ioHandlers());
+            handle.loop().transport().ioHandlers());
     this.workers = WorkerThreads.start(cores, answeringBytesMax(options, bounds), clientLoops);
     live.start();
     reconcilePeriodically();
@@ -135,7 +137,7 @@ public final class EtcdServer implements AutoCloseable {
     this.alarms = core.alarms(this::shortages);
     ClientMemory memory = new ClientMemory(bounds.clientBytesMax());
     this.ports =
-        new ServerPorts(options, bounds, clientLoops, live.loop().transport(), tls, memory);
+        new ServerPorts(options, bounds, clientLoops, handle.loop().transport(), tls, memory);
     this.services =
         core.services(
             bounds.clientBytesMax(),
@@ -155,7 +157,7 @@ public final class EtcdServer implements AutoCloseable {
     }
     // Loops that have ended before are noticed, too. A failed start ends them itself.
     stopIfLoopEnds(clientLoops);
-    stopIfLoopEnds(live.loop().eventLoopGroup());
+    stopIfLoopEnds(handle.loop().eventLoopGroup());
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     // As in etcd, streams whose clients require a leader end after a while without one.
     repeat(
@@ -384,8 +386,8 @@ public final class EtcdServer implements AutoCloseable {
                 keyspace.requests()::probe));
     List<MetricSource> sources = new ArrayList<>(more);
     sources.addAll(core.metrics());
-    sources.add(new StorageMetrics(node.live(), node::diskBytes));
-    sources.add(new PeerMetrics(node.live()::traffic));
+    sources.add(new StorageMetrics(node.handle(), node::diskBytes));
+    sources.add(new PeerMetrics(node.handle()::traffic));
     sources.add(alarms);
     sources.add(health);
     sources.add(new ProcessMetrics());
@@ -396,7 +398,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private List<String> shortages() {
     List<String> shortages = new ArrayList<>(core.shortages());
-    if (node.live().logIsFull()) {
+    if (node.handle().logIsFull()) {
       shortages.add(
           "the disk with %s is full; free space on it"
               .formatted(options.walFolder().orElse(options.dataFolder())));
@@ -423,7 +425,7 @@ public final class EtcdServer implements AutoCloseable {
         options.timing().electionTimeout().multipliedBy(3),
         () -> {
           boolean isCutOff =
-              core.cluster().status().engine().leader().isEmpty() || node.live().hasOneWayPeer();
+              core.cluster().status().engine().leader().isEmpty() || node.handle().hasOneWayPeer();
           if (isCutOff && !removal.isDone()) {
             askMembers();
           }
@@ -438,13 +440,13 @@ public final class EtcdServer implements AutoCloseable {
     node.localMember().members().values().forEach(others::addAll);
     node.live().addresses().values().forEach(others::addAll);
     others.removeAll(HttpUrl.hostPorts(options.addresses().advertisePeers()));
-    inquiry.ask(others, () -> removal.complete(null), node.live()::suggest);
+    inquiry.ask(others, () -> removal.complete(null), node.handle()::suggest);
   }
 
   /// Runs the task periodically on the node's thread. The server stops if the task fails: a partly
   /// executed task cannot be repeated, and without it the server would not follow changes any more.
   void repeat(Duration interval, Runnable task) {
-    node.live()
+    node.handle()
         .loop()
         .schedule(
             interval,

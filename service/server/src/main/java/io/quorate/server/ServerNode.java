@@ -10,6 +10,7 @@ import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.flags.FlagException;
@@ -205,5 +206,9 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  NodeHandle handle() {
+    return live.handle();
   }
 }

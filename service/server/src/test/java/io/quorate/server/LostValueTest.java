@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -59,10 +60,14 @@ class LostValueTest {
         first.put("large" + i, 1 << 20);
       }
       first.await("a copy of the keys", () -> stateFiles(files).size() > 1);
-      for (int i = 0; i < 200; i++) {
-        first.put("small", i);
-      }
-      first.await("a snapshot with it", () -> describe(first).getSnapshotIndex() > 200);
+
+      // The next snapshot is due 100 entries after the last one, wherever that was taken.
+      first.await(
+          "a snapshot with it",
+          () -> {
+            IntStream.range(0, 50).forEach(i -> first.put("small", i));
+            return describe(first).getSnapshotIndex() > 200;
+          });
       lastRevision = first.kv().txn(putIfEqual("decided")).getHeader().getRevision();
     }
     damageValue(files);

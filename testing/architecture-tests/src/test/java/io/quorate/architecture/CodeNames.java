@@ -15,7 +15,8 @@ final class CodeNames {
   private final Set<String> names = new HashSet<>();
   private final Map<String, Set<String>> members = new HashMap<>();
 
-  /// All names of the project, from what was compiled.
+  /// All names of the project, from what was compiled. Tests are also known by their sources,
+  /// because the system tests may be compiled later.
   static CodeNames ofProject() {
     CodeNames vocabulary = new CodeNames();
     for (String module : Project.modules()) {
@@ -23,8 +24,9 @@ final class CodeNames {
       vocabulary.names.add(module);
       Project.files(folder.resolve("target/classes"), ".class").forEach(vocabulary::addType);
       Project.files(folder.resolve("target/test-classes"), ".class").forEach(vocabulary::addType);
+      Project.files(folder.resolve("src/test/java"), "Test.java").forEach(vocabulary::addFile);
       Project.files(folder.resolve("src/main/resources/META-INF/scenarios"), ".txt")
-          .forEach(vocabulary::addScenario);
+          .forEach(vocabulary::addFile);
     }
     return vocabulary;
   }
@@ -43,8 +45,8 @@ final class CodeNames {
                 .contains(word.substring(dot + 1)));
   }
 
-  private void addScenario(Path file) {
-    names.add(file.getFileName().toString().replaceFirst("\\.txt$", ""));
+  private void addFile(Path file) {
+    names.add(file.getFileName().toString().replaceFirst("\\.\\w+$", ""));
   }
 
   private void addType(Path classFile) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.module.ModuleDescriptor;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,7 +121,7 @@ class ModulesTest {
 
   /// The modules of this project that a module requires, by their folders.
   private static Set<String> required(String module) {
-    return ModuleDescriptor.read(ByteBuffer.wrap(descriptor(module))).requires().stream()
+    return Project.descriptor(module).requires().stream()
         .map(ModuleDescriptor.Requires::name)
         .filter(name -> name.startsWith("io.quorate."))
         .map(name -> byJavaName(name.substring("io.quorate.".length())))

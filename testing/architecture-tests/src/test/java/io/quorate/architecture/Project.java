@@ -3,6 +3,8 @@ package io.quorate.architecture;
 import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.module.ModuleDescriptor;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ public final class Project {
     return folders().stream().map(folder -> folder.getFileName().toString()).toList();
   }
 
-  static Path folder(String module) {
+  public static Path folder(String module) {
     return folders().stream().filter(folder -> folder.endsWith(module)).findFirst().orElseThrow();
   }
 
@@ -37,7 +39,7 @@ public final class Project {
   }
 
   /// All modules that have main classes.
-  static List<String> shippedModules() {
+  public static List<String> shippedModules() {
     return modules().stream()
         .filter(module -> Files.isDirectory(folder(module).resolve("src/main/java")))
         .toList();
@@ -90,5 +92,10 @@ public final class Project {
         .results()
         .map((MatchResult found) -> found.group(1))
         .toList();
+  }
+
+  public static ModuleDescriptor descriptor(String module) {
+    return ModuleDescriptor.read(
+        ByteBuffer.wrap(bytes(folder(module).resolve("target/classes/module-info.class"))));
   }
 }

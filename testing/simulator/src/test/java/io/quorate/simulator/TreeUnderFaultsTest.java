@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// ZooKeeper's sessions and nodes under all default faults.
 class TreeUnderFaultsTest {
   private static final int SEEDS = Effort.seeds(1, 50);
-  private static final long FIRST = Effort.firstSeed(1);
+
+  /// The first two seeds make few changes, so they are not enough for a quick build.
+  private static final long FIRST = Effort.firstSeed(Effort.amount(3, 1));
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

@@ -26,7 +26,7 @@ class VerifyProcessTest {
 
   @TempDir private Path folder;
 
-  /// In an ordinary build only the default engine, with what shows most in a short time.
+  /// In CI only the default engine, with what shows most in a short time.
   static Stream<Arguments> trials() {
     if (!Effort.isFull()) {
       return Stream.of(

@@ -1,6 +1,11 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// A check of a cluster has failed.
+@API(status = STABLE)
 public final class CheckFailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

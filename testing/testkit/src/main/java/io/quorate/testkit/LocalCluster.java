@@ -1,5 +1,7 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -21,8 +23,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /// A cluster of server processes on free loopback ports of this machine.
+@API(status = STABLE)
 public final class LocalCluster implements AutoCloseable {
   /// A machine that is busy with other things may need minutes to start a cluster.
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -315,5 +319,34 @@ public final class LocalCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + folder, e);
     }
+  }
+
+  /// @deprecated use [#withProxy]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public static LocalCluster wired(
+      Path folder, int size, List<String> command, List<String> moreFlags, long seed) {
+    return withProxy(folder, size, command, moreFlags, seed);
+  }
+
+  /// @deprecated use [#newMember]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public ServerProcess joining(String... ownFlags) {
+    return newMember(ownFlags);
+  }
+
+  /// @deprecated use [#replacementFor(ServerProcess)]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public ServerProcess joiningInPlaceOf(ServerProcess former) {
+    return replacementFor(former);
+  }
+
+  /// @deprecated use [#remove]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public void forget(ServerProcess node) {
+    remove(node);
   }
 }

@@ -1,12 +1,16 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.testkit.wire.LinkConditions;
 import io.quorate.testkit.wire.PeerLink;
 import io.quorate.testkit.wire.PeerProxy;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /// The network between the nodes of a cluster, with one link for each direction.
+@API(status = STABLE)
 public final class PeerNetwork {
   private final PeerProxy proxy;
   private final List<ServerProcess> nodes;

@@ -1,5 +1,7 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -11,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// One node of a [QuorateServer]. It keeps its address and its data while it is stopped.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public final class QuorateNode {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

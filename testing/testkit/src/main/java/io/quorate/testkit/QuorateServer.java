@@ -1,5 +1,7 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A server for the tests of an application: one node or a cluster of several, with etcd's API on
@@ -44,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// Elsewhere, close it yourself. The data are in a temporary directory, which closing deletes.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public class QuorateServer implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -1,19 +1,25 @@
 package io.quorate.testkit;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.client.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A server process. After its end it can be started again with the same data.
+@API(status = STABLE)
 public final class ServerProcess {
   private static final int LAST_LINES = 15;
 
@@ -198,6 +204,24 @@ public final class ServerProcess {
   /// The process, for measurements from outside.
   public long pid() {
     return started().pid();
+  }
+
+  /// The resident memory of the process. Unknown on systems without `/proc`.
+  ///
+  /// @deprecated read the metric `process_resident_memory_bytes`
+  @Deprecated
+  public OptionalLong residentBytes() {
+    Path status = Path.of("/proc", Long.toString(pid()), "status");
+    try {
+      return Files.readAllLines(status).stream()
+          .filter(line -> line.startsWith("VmRSS:"))
+          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+          .findFirst();
+    } catch (NoSuchFileException e) {
+      return OptionalLong.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Process started() {

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated // it counts threads
 class QuorateClusterTest {
   private static final Bytes KEY = Bytes.utf8("key");
 

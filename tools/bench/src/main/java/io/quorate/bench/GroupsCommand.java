@@ -155,12 +155,13 @@ final class GroupsCommand extends Subcommand {
 
       long heap = heap();
       long framesBefore = frames(nodes);
-      long bytesBefore = nodes.stream().mapToLong(node -> node.traffic().bytesSent()).sum();
+      long bytesBefore =
+          nodes.stream().mapToLong(node -> node.handle().traffic().bytesSent()).sum();
       Duration cpuBefore = Quorate.processorTime();
       Thread.sleep(Duration.ofSeconds(seconds));
       double cpu = Quorate.processorTime().minus(cpuBefore).toMillis() / 10.0 / seconds;
       double frames = (double) (frames(nodes) - framesBefore) / seconds;
-      long bytesAfter = nodes.stream().mapToLong(node -> node.traffic().bytesSent()).sum();
+      long bytesAfter = nodes.stream().mapToLong(node -> node.handle().traffic().bytesSent()).sum();
       double bytes = (double) (bytesAfter - bytesBefore) / seconds;
       return new Report(count, electedMillis, cpu, frames, bytes, heap, syncsForAll(nodes, first));
     } finally {
@@ -197,11 +198,11 @@ final class GroupsCommand extends Subcommand {
   }
 
   private static long batches(List<LiveNode> nodes) {
-    return nodes.stream().mapToLong(node -> node.logWrites().batches()).sum();
+    return nodes.stream().mapToLong(node -> node.handle().logWrites().batches()).sum();
   }
 
   private static long frames(List<LiveNode> nodes) {
-    return nodes.stream().mapToLong(node -> node.traffic().framesSent()).sum();
+    return nodes.stream().mapToLong(node -> node.handle().traffic().framesSent()).sum();
   }
 
   /// The used heap after a garbage collection.

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
 /// The base of benchmarks with a large store: it starts and fills three servers on this machine.
 ///
 /// @param <R> the result, a record
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 abstract sealed class LargeStoreCommand<R> extends Subcommand
     permits JoinCommand, SnapshotsCommand {
   private static final int NODES = 3;

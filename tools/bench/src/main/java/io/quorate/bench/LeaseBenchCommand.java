@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
     header = "Measures the renewal of leases.",
     description = {"", "Grants leases, then renews each of them at a fixed interval."},
     footer = {"", "Exit codes: 0 all renewals succeeded; 1 some did not; 64 invalid options."})
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 final class LeaseBenchCommand extends RunningClusterCommand {
   @Option(
       names = "--leases",

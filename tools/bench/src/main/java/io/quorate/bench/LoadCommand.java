@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 all requests succeeded; 1 at least one failed; 64 invalid options."
     })
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 abstract sealed class LoadCommand extends RunningClusterCommand {
   private static final int CONNECTIONS_MAX = 100;
   private static final int KEY_SIZE = 16;

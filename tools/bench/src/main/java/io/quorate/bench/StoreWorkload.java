@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 ///
 /// @param puts the number of puts; they go round the keys
 /// @param valueSize in bytes
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 record StoreWorkload(long puts, long keys, int valueSize) {
   private static final int KEY_SIZE = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
           + " the time from the answer to a put to its event."
     },
     footer = {"", "Exit codes: 0 all events were received; 1 some were not; 64 invalid options."})
+@SuppressWarnings("deprecation") // the load generator is deprecated for users only
 final class WatchBenchCommand extends RunningClusterCommand {
   private static final int TIMEOUT_SECONDS = 120;
 

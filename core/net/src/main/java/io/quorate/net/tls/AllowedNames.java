@@ -1,12 +1,16 @@
 package io.quorate.net.tls;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
+import org.apiguardian.api.API;
 
 /// Which certificates are accepted among those that a trusted authority signed.
+@API(status = STABLE)
 public sealed interface AllowedNames {
   /// The reason for rejecting this certificate. Empty if it is accepted.
   Optional<String> complaint(X509Certificate certificate);

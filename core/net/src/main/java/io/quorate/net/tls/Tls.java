@@ -1,5 +1,8 @@
 package io.quorate.net.tls;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -16,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// the log says why. The check takes less time than a handshake, so it runs on the same thread.
 ///
 /// Thread-safe.
+@API(status = STABLE)
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
@@ -86,6 +91,7 @@ public final class Tls {
   /// The context for the next accepted connection.
   ///
   /// @throws IllegalStateException if this node has no certificate
+  @API(status = INTERNAL)
   public SslContext acceptor() {
     return current().acceptor();
   }
@@ -94,6 +100,7 @@ public final class Tls {
   /// for the host that is passed to the handler.
   ///
   /// @throws SSLException if this node's certificate cannot be used
+  @API(status = INTERNAL)
   public SslContext dialer() throws SSLException {
     return current().dialer();
   }

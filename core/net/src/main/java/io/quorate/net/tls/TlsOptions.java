@@ -1,8 +1,11 @@
 package io.quorate.net.tls;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The TLS configuration of one port of a node, and of the connections that belong to it.
 ///
@@ -20,6 +23,7 @@ import java.util.Optional;
 /// @param newest the newest version to use, not older than `oldest`
 /// @param applicationProtocols offered by ALPN on accepted connections, in order of preference;
 ///   empty for none
+@API(status = STABLE)
 public record TlsOptions(
     Optional<KeyPairFiles> own,
     Optional<KeyPairFiles> dialing,

@@ -1,6 +1,11 @@
 package io.quorate.net.tls;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// The supported versions of TLS.
+@API(status = STABLE)
 public enum TlsVersion {
   TLS_1_2("TLSv1.2"),
   TLS_1_3("TLSv1.3");

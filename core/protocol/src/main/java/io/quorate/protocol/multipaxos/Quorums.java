@@ -1,9 +1,12 @@
 package io.quorate.protocol.multipaxos;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 
 /// The sizes of the quorums. Any two majorities share an acceptor, but Paxos needs less: a prepare
 /// quorum has to share one with every accept quorum ("Flexible Paxos", Howard, Malkhi and
@@ -12,6 +15,7 @@ import java.util.function.Predicate;
 ///
 /// @param prepare how many promises a leader needs; 0 for a majority
 /// @param accept how many acceptors have to accept a value; 0 for a majority
+@API(status = STABLE)
 public record Quorums(int prepare, int accept) {
   public static final Quorums MAJORITIES = new Quorums(0, 0);
 
@@ -66,5 +70,12 @@ public record Quorums(int prepare, int accept) {
   @Override
   public String toString() {
     return areMajorities() ? "majorities" : "prepare=" + prepare + " accept=" + accept;
+  }
+
+  /// @deprecated use [#areValidFor]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public boolean fit(Configuration configuration) {
+    return areValidFor(configuration);
   }
 }

@@ -1,10 +1,15 @@
 package io.quorate.protocol.raft;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Bounds the drift of each server's clock. In one second of real time a clock advances by at least
 /// `1000 - perMille` and at most `1000 + perMille` milliseconds. The clock of a virtual machine
 /// that is suspended or migrated may stand still, which exceeds any bound.
 ///
 /// @param perMille from 0 to 999
+@API(status = STABLE)
 public record ClockDrift(int perMille) {
   public ClockDrift {
     if (perMille < 0 || perMille > 999) {

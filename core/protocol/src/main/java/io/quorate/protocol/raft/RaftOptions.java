@@ -1,12 +1,16 @@
 package io.quorate.protocol.raft;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import io.quorate.protocol.EngineOptions;
 import java.time.Duration;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The former name of [EngineOptions], which configures every engine.
 ///
 /// @deprecated use [EngineOptions]; `appendBytes` is called [EngineOptions#maxMessageBytes] there
+@API(status = DEPRECATED)
 @Deprecated
 public record RaftOptions(
     Duration electionTimeout,

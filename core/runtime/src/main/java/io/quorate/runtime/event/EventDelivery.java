@@ -1,8 +1,12 @@
 package io.quorate.runtime.event;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Instant;
+import org.apiguardian.api.API;
 
 /// What a reader of [NodeEvents] receives.
+@API(status = STABLE)
 public sealed interface EventDelivery {
   /// One event.
   ///

@@ -1,9 +1,16 @@
 package io.quorate.runtime.event;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import io.quorate.protocol.NodeId;
+import org.apiguardian.api.API;
 
 /// Groups and nodes as the log shows them: the number, and the name if the application has given
 /// one. Thread-safe.
+///
+/// @deprecated internal to the node; implement [EventNames]
+@API(status = DEPRECATED)
+@Deprecated
 public final class LogNames {
   private volatile EventNames names = EventNames.NONE;
 

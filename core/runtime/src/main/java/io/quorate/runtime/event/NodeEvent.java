@@ -1,12 +1,16 @@
 package io.quorate.runtime.event;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.SortedSet;
+import org.apiguardian.api.API;
 
 /// An event that a node has seen itself. What an event says about other nodes may already be out of
 /// date.
+@API(status = STABLE)
 public sealed interface NodeEvent {
   /// An event of one group on this node.
   sealed interface OfGroup extends NodeEvent {

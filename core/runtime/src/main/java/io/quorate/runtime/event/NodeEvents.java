@@ -1,5 +1,7 @@
 package io.quorate.runtime.event;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.runtime.event.EventDelivery.Delivered;
 import io.quorate.runtime.event.EventDelivery.Missed;
 import java.time.InstantSource;
@@ -10,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.apiguardian.api.API;
 
 /// The most recent events of a node, for a limited number of subscribers. One thread adds events
 /// and never waits for a subscriber.
@@ -28,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 ///
 /// Each slot holds an event with its sequence number. A reader that finds a higher number than it
 /// expects has been overtaken, so no locks are needed.
+@API(status = STABLE)
 public final class NodeEvents {
   private final InstantSource clock;
   private final int maxReaders;

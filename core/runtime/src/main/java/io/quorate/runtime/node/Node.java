@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [RequestQueue#submit], [#durable] and [DiskState#stalls] may be called by any thread, everything
 /// else on the driving thread only.
+@SuppressWarnings("deprecation") // LogNames is deprecated for users only
 public final class Node {
   /// Between two steps of the state machines' maintenance. A step takes a fraction of that, so that
   /// the requests on all nodes of a machine hardly wait for it.

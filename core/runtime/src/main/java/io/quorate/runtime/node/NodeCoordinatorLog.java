@@ -41,8 +41,7 @@ final class NodeCoordinatorLog implements CoordinatorLog {
       records.completeFrom(0);
     }
     node.writes.addAll(records.encode(node.codec));
-    node.writes.whenDurable(durable);
-    node.ports.wakeUp().run();
+    whenDurable(durable);
   }
 
   @Override
@@ -53,5 +52,34 @@ final class NodeCoordinatorLog implements CoordinatorLog {
   @Override
   public boolean isCommitted(TransactionId transaction) {
     return records.commits().containsKey(transaction);
+  }
+
+  @Override
+  @Deprecated
+  public void begin(long epoch, Runnable then) {
+    if (records.completeFrom().isEmpty()) {
+      records.completeFrom(epoch);
+      node.writes.add(node.codec.encodeCommitsComplete(epoch));
+    }
+    whenDurable(then);
+  }
+
+  @Override
+  @Deprecated
+  public boolean hasRoom() {
+    return !node.ports.log().reserveExhausted();
+  }
+
+  @Override
+  @Deprecated
+  public void commit(TransactionId transaction, List<NodeId> participants, Runnable durable) {
+    records.committed(transaction, participants);
+    node.writes.add(node.codec.encodeCommitted(transaction, participants));
+    whenDurable(durable);
+  }
+
+  private void whenDurable(Runnable action) {
+    node.writes.whenDurable(action);
+    node.ports.wakeUp().run();
   }
 }

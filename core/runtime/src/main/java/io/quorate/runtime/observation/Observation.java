@@ -1,13 +1,17 @@
 package io.quorate.runtime.observation;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.SortedSet;
+import org.apiguardian.api.API;
 
 /// An event of a node under its former name.
 ///
 /// @deprecated use [io.quorate.runtime.event.NodeEvent]
+@API(status = DEPRECATED)
 @Deprecated
 public sealed interface Observation {
   /// See [io.quorate.runtime.event.NodeEvent.OfGroup].

@@ -1,14 +1,18 @@
 package io.quorate.runtime.observation;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import io.quorate.runtime.event.EventDelivery;
 import io.quorate.runtime.event.NodeEvents;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// The last events of a node under their former names.
 ///
 /// @deprecated use [NodeEvents], which [io.quorate.runtime.LiveNode#events] returns
+@API(status = DEPRECATED)
 @Deprecated
 public final class Observations {
   private final NodeEvents events;

@@ -1,5 +1,9 @@
 package io.quorate.runtime.register;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// Limits the memory of a group of registers. All nodes should have the same limits: an acceptor
 /// rejects new registers when its table is full, but does not check the sizes that another node
 /// allows.
@@ -8,6 +12,7 @@ package io.quorate.runtime.register;
 ///   was only read
 /// @param nameBytesMax the longest name, in bytes
 /// @param valueBytesMax the longest value, in bytes
+@API(status = STABLE)
 public record RegisterLimits(int registersMax, int nameBytesMax, int valueBytesMax) {
   public static final RegisterLimits DEFAULT = new RegisterLimits(4096, 256, 4096);
 

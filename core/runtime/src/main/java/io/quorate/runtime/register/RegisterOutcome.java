@@ -1,8 +1,12 @@
 package io.quorate.runtime.register;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
+import org.apiguardian.api.API;
 
 /// The result of a request to a register.
+@API(status = STABLE)
 public sealed interface RegisterOutcome {
   /// The register contains this value for good. After a write this may be another value that was
   /// chosen first.

@@ -1,13 +1,17 @@
 package io.quorate.runtime.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 
 /// Encodes the results of commands, such as `ResultCodec.of(Bytes::utf8, Bytes::toUtf8)` for text.
 /// The group keeps them in memory and in snapshots: if a client repeats a command because the
 /// answer was lost, it gets the first result. Every replica must encode the same result as the same
 /// bytes.
+@API(status = STABLE)
 public interface ResultCodec<R> {
   static <R> ResultCodec<R> of(Function<R, Bytes> encoder, Function<Bytes, R> decoder) {
     return of(encoder, decoder, _ -> true);

@@ -1,5 +1,7 @@
 package io.quorate.runtime.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Consistency;
@@ -11,6 +13,7 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A group that repeats a command until its outcome is known, and executes it at most once, even if
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <S> the state machine
 /// @param <R> the result of its commands
+@API(status = STABLE)
 @SuppressWarnings("deprecation") // Session is deprecated for programs only
 public final class RetryingGroup<S extends StateMachine<R>, R> {
   private final Group<Sessions<S, R>, SessionResult<R>> group;

@@ -1,5 +1,7 @@
 package io.quorate.runtime.session;
 
+import static org.apiguardian.api.API.Status.DEPRECATED;
+
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Attempts;
@@ -15,6 +17,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /// A client's session with a group through one node. A command is retried until its outcome is
 /// known or it was tried [#ATTEMPTS_MAX] times. It is executed at most once, even if leaders change
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @deprecated use a [RetryingGroup], which opens sessions by itself. The client of a server has
 ///   another class with this name
+@API(status = DEPRECATED)
 @Deprecated
 public final class Session<S extends StateMachine<R>, R> {
   /// How often a command is submitted. The node itself retries each submission until the request

@@ -1,6 +1,11 @@
 package io.quorate.runtime.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// The result of a command to [Sessions].
+@API(status = STABLE)
 public sealed interface SessionResult<R> {
   /// The command was executed, now or earlier with the same number.
   record Executed<R>(R result) implements SessionResult<R> {}

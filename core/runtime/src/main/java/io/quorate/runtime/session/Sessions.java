@@ -1,5 +1,8 @@
 package io.quorate.runtime.session;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.runtime.Execution;
@@ -15,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.apiguardian.api.API;
 
 /// A state machine with a table of sessions in front of it. Commands come from a [Session], or from
 /// [#plainCommand] if they belong to none. The group refuses others.
 ///
 /// @param <S> the state machine
 /// @param <R> the result of its commands
+@API(status = STABLE)
 public final class Sessions<S extends StateMachine<R>, R>
     implements StateMachine<SessionResult<R>> {
   private static final Bytes PLAIN_HEAD = plainCommand(Bytes.EMPTY);
@@ -51,11 +56,13 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// The first random id of a session, or 0 before that. It identifies the history of this group:
   /// it is another one if the group was restored, created again, or has lost data
   /// ([#commandsAfterLoss]).
+  @API(status = INTERNAL)
   public long history() {
     return table.history();
   }
 
   /// Whether all members know random ids, since one was used before.
+  @API(status = INTERNAL)
   public boolean hasRandomIds() {
     return history() != 0;
   }
@@ -71,6 +78,7 @@ public final class Sessions<S extends StateMachine<R>, R>
   }
 
   /// What precedes the command in the result of [#plainCommand], for those who encode both at once.
+  @API(status = INTERNAL)
   public static Bytes plainHead() {
     return PLAIN_HEAD;
   }
@@ -78,6 +86,7 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// Opens a session whose id is the index of the command. A session in another history of the
   /// group, for example before its data were lost, can have the same id. So use
   /// [#openCommand(long)] when all members know it.
+  @API(status = INTERNAL)
   public static Bytes openCommand() {
     return new SessionCommand.OpenAtIndex().encode();
   }
@@ -86,6 +95,7 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// group. The result contains the id. To be submitted only if all members know this command.
   ///
   /// @param random a random number above 0, drawn for this command
+  @API(status = INTERNAL)
   public static Bytes openCommand(long random) {
     if (random < 1) {
       throw new IllegalArgumentException("the id of a session must be above 0, not " + random);
@@ -99,16 +109,19 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// @param number identifies the command within the session, from 1
   /// @param lowest the lowest number whose result the client may still need. Results of lower
   ///   numbers are discarded, and commands with lower numbers are refused from now on
+  @API(status = INTERNAL)
   public static Bytes executeCommand(long session, long number, long lowest, Bytes command) {
     return new SessionCommand.Execute(session, number, lowest, command).encode();
   }
 
   /// What precedes the command in the result of [#executeCommand].
+  @API(status = INTERNAL)
   public static Bytes executeHead(long session, long number, long lowest) {
     return executeCommand(session, number, lowest, Bytes.EMPTY);
   }
 
   /// Closes a session.
+  @API(status = INTERNAL)
   public static Bytes closeCommand(long session) {
     return new SessionCommand.Close(session).encode();
   }
@@ -121,6 +134,7 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// session ever had a random id, all releases know the commands.
   ///
   /// @param random a random number above 0, drawn for this call
+  @API(status = INTERNAL)
   public List<Bytes> commandsAfterLoss(long random) {
     List<Bytes> commands = new ArrayList<>();
     table.ids().forEach(session -> commands.add(closeCommand(session)));

@@ -69,6 +69,7 @@ import org.slf4j.LoggerFactory;
 /// is lost. So the next request to that member may take longer.
 ///
 /// Owned by the node's thread.
+@SuppressWarnings("deprecation") // a part of MissingParts is deprecated for users only
 public final class StateParts {
   private static final Logger LOG = LoggerFactory.getLogger(StateParts.class);
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(100).toNanos();

@@ -18,8 +18,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated // it reads the log
 class NodeEventLogTest {
   private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(LiveNode.class);
   private static final NodeId ONE = new NodeId(0xa1);

@@ -1,5 +1,8 @@
 package io.quorate.wal.snapshot;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.wal.Disk;
 import io.quorate.wal.DiskFile;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /// A file that holds a part of a group's state besides its snapshots. It is only appended to.
 /// Snapshots name the files that they need ([Part]).
@@ -22,6 +26,7 @@ import java.util.regex.Pattern;
 ///
 /// Only the run of a node that has created a file appends to it. The file is closed when nobody
 /// refers to this object any more. If it is deleted before, its pages can still be read.
+@API(status = STABLE)
 public final class StateFile {
   static final String SUFFIX = ".state";
 
@@ -52,6 +57,7 @@ public final class StateFile {
     /// several parts.
     ///
     /// @return where the last one ends
+    @API(status = INTERNAL)
     public long salvage(PageVisitor pages) throws IOException {
       try {
         return new IntactBlocks(file.file, file.path, length).visit(pages);
@@ -73,12 +79,14 @@ public final class StateFile {
     /// Reads the last page, if it has so many bytes and is not long.
     ///
     /// @throws DamagedSnapshotException if it has not, or is damaged
+    @API(status = INTERNAL)
     public Bytes readLast(int bytes) throws IOException {
       return file.read(length - Block.HEADER_BYTES - bytes, bytes);
     }
   }
 
   /// Gets the pages that are left of a damaged file.
+  @API(status = INTERNAL)
   public interface PageVisitor {
     /// @param endOfLast where the last page has ended; before `offset` if something is damaged
     ///   between them
@@ -156,6 +164,7 @@ public final class StateFile {
   }
 
   /// The name of a group's file with this number.
+  @API(status = INTERNAL)
   public static String name(long group, long number) {
     return "%016x-%016x%s".formatted(group, number, SUFFIX);
   }
@@ -314,12 +323,14 @@ public final class StateFile {
   }
 
   /// Where the last block of a page begins. A page of more than 256 KiB has several.
+  @API(status = INTERNAL)
   public static long lastBlock(long offset, int length) {
     int before = Math.max(0, length - 1) / Block.BODY_BYTES_MAX;
     return offset + (long) before * Block.BYTES_MAX;
   }
 
   /// Where the next page begins.
+  @API(status = INTERNAL)
   public static long end(long offset, int length) {
     int before = Math.max(0, length - 1) / Block.BODY_BYTES_MAX;
     return offset + length + (before + 1L) * Block.HEADER_BYTES;

@@ -1,5 +1,7 @@
 package io.quorate.checker.order;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.CounterExample;
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apiguardian.api.API;
 
 /// Linearizability: each operation seems to take effect at one moment between its call and its
 /// answer (Herlihy and Wing, "Linearizability: a correctness condition for concurrent objects").
@@ -30,6 +33,7 @@ import java.util.stream.IntStream;
 /// the object is. So each part is searched alone.
 ///
 /// @param specification the sequential behaviour of the object
+@API(status = STABLE)
 public record Linearizable(Specification<?> specification) implements Model {
   private static final int NEAR = 50;
 

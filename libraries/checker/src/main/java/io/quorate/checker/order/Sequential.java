@@ -1,5 +1,7 @@
 package io.quorate.checker.order;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.CounterExample;
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 
 /// Sequential consistency: all operations seem to take effect in one order, which keeps the order
 /// of the calls of each process (Lamport, "How to make a multiprocessor computer that correctly
@@ -24,6 +27,7 @@ import java.util.function.UnaryOperator;
 /// it is hard even if each value is written once.
 ///
 /// @param specification the sequential behaviour of the object
+@API(status = STABLE)
 public record Sequential(Specification<?> specification) implements Model {
   /// The core for transactions decides most histories of registers. If values are repeated, the
   /// search through states can be faster. So both get a short time in turn, and then a longer one.

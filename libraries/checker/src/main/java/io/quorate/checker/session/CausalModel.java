@@ -1,5 +1,7 @@
 package io.quorate.checker.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
 import io.quorate.checker.Model;
@@ -8,12 +10,14 @@ import io.quorate.checker.Verdict;
 import io.quorate.checker.specification.Registers;
 import java.util.Locale;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Causal consistency of registers without an order of all writes, so that replicas may disagree
 /// about concurrent ones for ever. [SessionModel] with all guarantees is causal consistency with
 /// one order.
 ///
 /// Definitions and names follow Bouajjani et al., "On verifying causal consistency".
+@API(status = STABLE)
 public record CausalModel(Kind kind, Registers<?> registers) implements Model {
   /// What clients may rely on.
   public enum Kind {

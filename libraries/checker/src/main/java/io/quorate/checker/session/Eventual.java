@@ -1,5 +1,7 @@
 package io.quorate.checker.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.CounterExample;
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Eventual consistency of registers: when no more writes come, all reads of a key return the same
 /// value, which was written. If a key was written, this is not its initial value.
@@ -21,6 +24,7 @@ import java.util.Optional;
 /// passed. So the history contains an operation named `settled` at that moment. The model looks at
 /// the reads from there to the next write of the same key. Pending writes may still take effect
 /// then, each of them once. A history without such reads is undecided.
+@API(status = STABLE)
 public record Eventual(Registers<?> registers) implements Model {
   /// The name of the operation after which replicas agree.
   public static final String SETTLED = "settled";

@@ -1,9 +1,13 @@
 package io.quorate.checker.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// What a client may rely on when its requests reach different replicas (Terry et al., "Session
 /// guarantees for weakly consistent replicated data").
+@API(status = STABLE)
 public enum SessionGuarantee {
   /// A read sees all earlier writes of its client.
   READ_YOUR_WRITES,

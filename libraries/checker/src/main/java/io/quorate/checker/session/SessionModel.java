@@ -1,5 +1,7 @@
 package io.quorate.checker.session;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
 import io.quorate.checker.Model;
@@ -9,6 +11,7 @@ import io.quorate.checker.specification.Registers;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// Some session guarantees for registers: all replicas apply the writes in one order, and each read
 /// returns the last write to its key among those that its client must have seen, or a later one.
@@ -16,6 +19,7 @@ import java.util.Set;
 /// All four guarantees together are causal convergence.
 ///
 /// @param guarantees at least one
+@API(status = STABLE)
 public record SessionModel(Set<SessionGuarantee> guarantees, Registers<?> registers)
     implements Model {
   public SessionModel {

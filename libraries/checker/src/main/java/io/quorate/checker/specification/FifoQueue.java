@@ -1,5 +1,7 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.ArrayList;
@@ -11,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// A queue: `enqueue` of a value, `dequeue` of the oldest, `drain` of all. A `dequeue` with the
 /// answer `nil` found the queue empty.
 ///
 /// A `drain` returns a list of values. It is a loop of `dequeue` that ends when the queue is empty,
 /// so other operations may take effect between its steps.
+@API(status = STABLE)
 public record FifoQueue(NilResult nil) implements Specification<List<Object>> {
   private static final String DRAIN = "drain";
 

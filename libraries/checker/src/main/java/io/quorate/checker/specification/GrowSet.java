@@ -1,5 +1,7 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.Collection;
@@ -8,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /// A set that only grows: `add` of an element, `read` of all elements in any order.
+@API(status = STABLE)
 public record GrowSet(NilResult nil) implements Specification<GrowSet.Elements> {
   /// The elements as a linked list, the last one first. States share their tails: otherwise the
   /// states of a long history would need memory in proportion to the square of its length.

@@ -1,11 +1,14 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// A map: `put` of `[key, value]` and `get` of a key, which may be written `key` or `[key, nil]`
 /// and answered `value` or `[key, value]`; `cas` of `[key, [expected, new]]` or `[key, expected,
@@ -16,6 +19,7 @@ import java.util.Optional;
 /// then.
 ///
 /// @param initialValue the value of a key that was never written
+@API(status = STABLE)
 public record KeyValue(Object initialValue, NilResult nil)
     implements Registers<Map<Object, Object>> {
   private static final String CAS = "cas";

@@ -1,5 +1,7 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.ArrayList;
@@ -12,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 
 /// One object for each key, as in histories that split a test by keys: each value is `[key value]`,
 /// where `value` is what the object alone would have.
 ///
 /// @param object the behaviour of each object
 /// @param <S> the states of one object
+@API(status = STABLE)
 public record Keyed<S>(Specification<S> object) implements Specification<Map<Object, S>> {
   /// Operations whose value is `nil` without a key.
   private static final Set<String> WITHOUT_VALUE =

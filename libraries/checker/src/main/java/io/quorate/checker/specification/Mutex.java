@@ -1,14 +1,18 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// A lock with one holder at a time: `acquire` and `release`. A process may release a lock that
 /// another one has acquired.
+@API(status = STABLE)
 public record Mutex() implements Specification<Boolean> {
   @Override
   public Boolean initial() {

@@ -1,15 +1,19 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// One register: `read`, `write` of a value and, if it has it, `cas` of `[expected, new]`. A `cas`
 /// that found another value than the expected one has failed, so it is not part of a history.
 ///
 /// @param initialValue the value that it holds at the beginning
 /// @param swaps whether it has `cas`
+@API(status = STABLE)
 public record Register(Object initialValue, NilResult nil, boolean swaps)
     implements Registers<Object> {
   @Override

@@ -1,15 +1,19 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Operation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// Objects whose independent parts are registers. Each operation observes the value of one
 /// register, or writes it, or both. The checker has a much faster search for these objects.
 ///
 /// @param <S> the states of all registers together
+@API(status = STABLE)
 public interface Registers<S> extends Specification<S> {
   /// The value that each register holds at the beginning.
   Object initialValue();

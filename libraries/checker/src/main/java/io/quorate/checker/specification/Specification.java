@@ -1,9 +1,12 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /// The sequential behaviour of an object: its answers if operations run one after the other.
 ///
@@ -11,6 +14,7 @@ import java.util.Set;
 /// counter-examples smaller.
 ///
 /// @param <S> its states: immutable, with equality
+@API(status = STABLE)
 public interface Specification<S> {
   S initial();
 

@@ -1,13 +1,17 @@
 package io.quorate.checker.specification;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// A register that counts its changes, as in Jepsen's tests of etcd: `read`, `write` and `cas` of
 /// `[version value]`. The version of a change is the one that results from it. A version or value
 /// of `nil` is not known. The first version is 0.
+@API(status = STABLE)
 public record VersionedRegister() implements Specification<VersionedRegister.Versioned> {
   /// What the register holds.
   public record Versioned(long version, Object value) {

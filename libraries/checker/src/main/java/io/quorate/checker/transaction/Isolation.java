@@ -1,7 +1,10 @@
 package io.quorate.checker.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /// The isolation levels of transactions. Names and definitions follow Adya ("Weak consistency: a
 /// generalized theory and optimistic implementations for distributed transactions"), Bailis et al.
@@ -10,6 +13,7 @@ import java.util.Locale;
 ///
 /// Not every level is comparable with every other: `serializable` allows a client to see an older
 /// state than before, which `read-atomic` does not.
+@API(status = STABLE)
 public enum Isolation {
   /// The writes of transactions have one order.
   READ_UNCOMMITTED,

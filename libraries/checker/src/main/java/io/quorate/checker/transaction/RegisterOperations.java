@@ -1,5 +1,7 @@
 package io.quorate.checker.transaction;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
+
 import io.quorate.checker.Limit;
 import io.quorate.checker.Operation;
 import io.quorate.checker.Verdict;
@@ -12,12 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// Operations on registers as transactions of one or two steps.
 ///
 /// Sequential consistency is strong session serializability then, and linearizability is strict
 /// serializability. This is much faster than a search through states if most values are written
 /// once to a register.
+@API(status = INTERNAL)
 public final class RegisterOperations {
   private final TransactionHistory history;
   private final Map<Integer, Operation> operations = new HashMap<>();

@@ -1,9 +1,14 @@
 package io.quorate.checker.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
+import org.apiguardian.api.API;
+
 /// One access of a transaction to one key.
 ///
 /// @param value what the step wrote, appended or read. [io.quorate.checker.Nil#NIL] if there was
 ///   nothing to read, and for a read without an answer
+@API(status = STABLE)
 public record Step(Kind kind, Object key, Object value) {
   /// A key is either written or appended to. A read of a key with appends returns the list of all
   /// appended values.

@@ -1,5 +1,7 @@
 package io.quorate.checker.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.History;
 import io.quorate.checker.MalformedHistoryException;
 import io.quorate.checker.Nil;
@@ -17,11 +19,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apiguardian.api.API;
 
 /// The transactions of some processes in the order of their calls, as arrays of ints.
 ///
 /// A million steps need about 20 MB, in addition to their keys and values. Failed transactions are
 /// a part of the history: nobody may read what they wrote.
+@API(status = STABLE)
 public final class TransactionHistory {
   /// What a read returned if nothing was written before: the initial value, or an empty list.
   static final int INITIAL = 0;

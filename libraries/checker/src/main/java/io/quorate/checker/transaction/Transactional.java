@@ -1,5 +1,7 @@
 package io.quorate.checker.transaction;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.checker.History;
 import io.quorate.checker.Limit;
 import io.quorate.checker.Model;
@@ -8,11 +10,13 @@ import io.quorate.checker.Verdict;
 import io.quorate.checker.transaction.Judge.Judgement;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 
 /// An isolation level for transactions that read, write and append.
 ///
 /// In a [History], a transaction is an operation named `txn`. Its argument and its result are lists
 /// of [Step]s. A [TransactionHistory] needs much less memory.
+@API(status = STABLE)
 public record Transactional(Isolation level) implements Model {
   static final String NAME = "txn";
 

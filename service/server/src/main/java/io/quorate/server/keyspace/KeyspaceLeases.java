@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 
 /// What clients ask about the remaining time of a keyspace's leases. Their grants and revocations
 /// are commands.
+@SuppressWarnings("deprecation") // Group.origin is deprecated for users only
 public final class KeyspaceLeases {
   /// How long a client waits for the leader's answer about a lease.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

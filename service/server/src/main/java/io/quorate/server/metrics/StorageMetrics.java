@@ -1,17 +1,17 @@
 package io.quorate.server.metrics;
 
-import io.quorate.runtime.LiveNode;
+import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.wal.WriteStatistics;
 import java.util.function.LongSupplier;
 
 /// Metrics of the node's disk.
 public final class StorageMetrics implements MetricSource {
-  private final LiveNode node;
+  private final NodeHandle node;
   private final LongSupplier diskBytes;
 
   /// @param diskBytes returns the disk space that the node uses
-  public StorageMetrics(LiveNode node, LongSupplier diskBytes) {
+  public StorageMetrics(NodeHandle node, LongSupplier diskBytes) {
     this.node = node;
     this.diskBytes = diskBytes;
   }

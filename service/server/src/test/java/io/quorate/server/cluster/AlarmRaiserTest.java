@@ -73,7 +73,8 @@ class AlarmRaiserTest {
   /// has its outcome after those of the raiser.
   private Set<Alarm> alarmsAfter(AlarmRaiser raiser, Problems problems) throws Exception {
     for (int i = 0; i < 4; i++) {
-      node.loop()
+      node.handle()
+          .loop()
           .call(() -> {
             raiser.reconcile(problems);
             return true;
@@ -126,12 +127,14 @@ class AlarmRaiserTest {
         NodeOptions.DEFAULT.withRequestsMax(1, 1 << 24).withRequestTimeout(Duration.ofMillis(500)));
     disarm(UNKNOWN); // waits for the leader
     Group<ClusterState, ClusterAnswer> withoutQuorum =
-        node.loop()
+        node.handle()
+            .loop()
             .call(() -> node.host(2, Configuration.of(List.of(SELF, OTHER)), new ClusterState()));
     AlarmRaiser raiser = raiser(false);
     Problems problems = new Problems(1, true, Set.of());
     var waiting = withoutQuorum.submit(new AlarmCommand(UNKNOWN, false).encode());
-    node.loop()
+    node.handle()
+        .loop()
         .call(() -> {
           raiser.reconcile(problems);
           return true;

@@ -198,7 +198,7 @@ class LockQueueTest {
     enter(server, HOLDER);
     Call waiting = enter(server, CLIENT);
     CompletableFuture<Boolean> isOverloaded = new CompletableFuture<>();
-    node.loop().execute(isOverloaded::join); // answers nobody meanwhile
+    node.handle().loop().execute(isOverloaded::join); // answers nobody meanwhile
     while (!keyspace.keys().query(Consistency.SERIALIZABLE, _ -> true).isDone()) {}
     waiting.abandon();
     isOverloaded.complete(true);
@@ -228,7 +228,8 @@ class LockQueueTest {
   @Test
   void calls_that_were_given_up_before_they_began_leave_nothing() throws Exception {
     List<Call> calls = List.of(new Call(), new Call(), new Call());
-    node.loop() // so no call is answered before it is given up
+    node.handle()
+        .loop() // so no call is answered before it is given up
         .call(() -> {
           for (Call call : calls) {
             server.queue.enter(name, CLIENT, Bytes.EMPTY, call, call.acquired::complete);

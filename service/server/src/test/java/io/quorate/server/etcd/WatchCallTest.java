@@ -121,7 +121,7 @@ class WatchCallTest {
   private void put(int valueBytes) throws Exception {
     Command.Put put = new Command.Put(KEY, Bytes.wrap(new byte[valueBytes]));
     keyspace.keys().submit(put).get(20, TimeUnit.SECONDS);
-    CompletableFuture.runAsync(() -> {}, node.loop())
+    CompletableFuture.runAsync(() -> {}, node.handle().loop())
         .get(20, TimeUnit.SECONDS); // published by then
   }
 

@@ -167,7 +167,8 @@ class HostedKeyspacesTest {
           new KeyspaceCommand.Create(
                   "orders", Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0), 1, false)
               .encode());
-      node.loop()
+      node.handle()
+          .loop()
           .call(() -> {
             keyspaces.reconcile();
             assertThat(keyspaces.missingVotes().or(keyspaces::missingData)).isEmpty();

@@ -41,6 +41,6 @@ public final class LoneNode {
             EngineName.RAFT,
             quota),
         new StoreMemory(Quota.NONE),
-        node.loop());
+        node.handle().loop());
   }
 }

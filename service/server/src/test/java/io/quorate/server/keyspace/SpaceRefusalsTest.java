@@ -73,13 +73,14 @@ class SpaceRefusalsTest {
   /// Checks the refusals, and returns how often some were right. The second query has its outcome
   /// after that of the check.
   private long confirmed() throws Exception {
-    node.loop()
+    node.handle()
+        .loop()
         .call(() -> {
           keyspace.size().confirmRefusals();
           return true;
         });
     var _ = keyspace.keys().query(Consistency.LINEARIZABLE, _ -> true).get(20, TimeUnit.SECONDS);
-    return node.loop().call(() -> keyspace.problems().refusals());
+    return node.handle().loop().call(() -> keyspace.problems().refusals());
   }
 
   @Test
@@ -125,7 +126,8 @@ class SpaceRefusalsTest {
   void a_refusal_does_not_count_while_the_replica_may_be_old() throws Exception {
     stop();
     start(LoneNode.SELF, OTHER);
-    var _ = node.loop().call(() -> keyspace.keys().replica().apply(1, KvCodec.encode(PUT)));
+    var _ =
+        node.handle().loop().call(() -> keyspace.keys().replica().apply(1, KvCodec.encode(PUT)));
     assertThat(keyspace.size().hasRoomFor(GROWTH)).isFalse();
     assertThat(confirmed()).isZero();
     assertThat(confirmed()).isZero();

@@ -1,38 +1,27 @@
 package io.quorate.architecture.surface;
 
+import io.quorate.architecture.Project;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The classes of a module, from its folder or its jar.
+/// Finds and reads the classes of the build.
 final class Classes {
   private static final String ENDING = ".class";
 
   private Classes() {}
 
-  /// @param any class of the module
-  static List<Class<?>> ofModuleWith(Class<?> any) {
+  static List<Class<?>> of(String module) {
     try {
-      Path place = Path.of(any.getProtectionDomain().getCodeSource().getLocation().toURI());
-      if (Files.isDirectory(place)) {
-        return below(place);
-      }
-      try (FileSystem jar =
-          FileSystems.newFileSystem(URI.create("jar:" + place.toUri()), Map.of())) {
-        return below(jar.getPath("/"));
-      }
-    } catch (IOException | URISyntaxException e) {
-      throw new IllegalStateException("cannot list the classes beside " + any, e);
+      return below(Project.folder(module).resolve("target/classes"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,10 +3,8 @@ package io.quorate.architecture.surface;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import io.quorate.checker.History;
-import io.quorate.client.EtcdClient;
-import io.quorate.jta.QuorateTransactions;
-import io.quorate.runtime.LiveNode;
+import io.quorate.architecture.Project;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -24,54 +22,60 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /// The types that users program against, with their public members.
 ///
-/// These are all public types of the packages below, and those of other packages that the file
-/// names already: to add one, write its kind and name into the file. Public types inside a type
-/// belong to it. A member whose signature names any other type of this project is not for users.
+/// A type belongs to them if it has the annotation [API] with another status than `INTERNAL`. Its
+/// public members and nested types then do so too, unless they are marked `INTERNAL`.
 final class JavaSurface {
-  private static final Set<String> PACKAGES =
-      Set.of(
-          "io.quorate.checker",
-          "io.quorate.checker.order",
-          "io.quorate.checker.specification",
-          "io.quorate.checker.transaction",
-          "io.quorate.client",
-          "io.quorate.jta",
-          "io.quorate.runtime",
-          "io.quorate.runtime.event");
-
-  /// What the server needs of a node, real or simulated, and the checker's models of each other.
-  private static final Set<String> INTERNAL =
-      Set.of(
-          "io.quorate.checker.transaction.RegisterOperations",
-          "io.quorate.runtime.CoordinatorLog",
-          "io.quorate.runtime.GroupHost",
-          "io.quorate.runtime.PeerCheck");
-
-  private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.[\\w.]*\\w");
+  /// Those of the package `io.quorate.api` are generated, and listed as protocol buffers.
+  private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.(?!api\\.)[\\w.]*\\w");
 
   private final Listing listing = new Listing();
 
   private JavaSurface() {}
 
-  /// @param known what the file lists
-  static Listing list(Listing known) {
+  static Listing list() {
     JavaSurface surface = new JavaSurface();
-    Stream.concat(
-            Stream.of(History.class, EtcdClient.class, LiveNode.class, QuorateTransactions.class)
-                .flatMap(any -> Classes.ofModuleWith(any).stream())
-                .filter(type -> PACKAGES.contains(type.getPackageName())),
-            known.things().stream().flatMap(thing -> Classes.named(lastWord(thing)).stream()))
-        .distinct()
-        .filter(type -> isPublic(type) && !INTERNAL.contains(type.getName()))
+    Project.shippedModules().stream()
+        .flatMap(module -> Classes.of(module).stream())
+        .filter(JavaSurface::isPromised)
         .forEach(surface::list);
-    Set<String> types =
-        surface.listing.things().stream().map(JavaSurface::lastWord).collect(toSet());
-    surface.listing.removeParts(part ->
-        !OWN_TYPE.matcher(part).results().map(MatchResult::group).allMatch(types::contains));
     return surface.listing;
+  }
+
+  /// The members whose signatures name a type of this project that the listing lacks.
+  static List<String> withUnpromisedTypes(Listing listing) {
+    Set<String> types = listing.things().stream().map(JavaSurface::lastWord).collect(toSet());
+    return listing.parts(part ->
+        !OWN_TYPE.matcher(part).results().map(MatchResult::group).allMatch(types::contains));
+  }
+
+  /// The packages of the listed types.
+  static Set<String> packages(Listing listing) {
+    return listing.things().stream()
+        .map(thing -> lastWord(thing).replaceFirst("\\.[A-Z].*", ""))
+        .collect(toSet());
+  }
+
+  private static boolean isPromised(Class<?> type) {
+    Class<?> outer = type.getDeclaringClass();
+    return isPublic(type)
+        && !isInternal(type)
+        && (type.isAnnotationPresent(API.class) || (outer != null && isPromised(outer)));
+  }
+
+  private static boolean isInternal(AnnotatedElement element) {
+    API mark = element.getAnnotation(API.class);
+    return mark != null && mark.status() == API.Status.INTERNAL;
+  }
+
+  /// An internal supertype is a detail of the implementation.
+  private static boolean isForUsers(Type parent) {
+    Class<?> type =
+        (Class<?>) (parent instanceof ParameterizedType generic ? generic.getRawType() : parent);
+    return !type.getName().startsWith("io.quorate.") || isPromised(type);
   }
 
   private static String lastWord(String thing) {
@@ -90,21 +94,21 @@ final class JavaSurface {
             Stream.ofNullable(type.getGenericSuperclass()),
             Arrays.stream(type.getGenericInterfaces()))
         .filter(parent -> parent != Object.class && parent != Record.class && !type.isEnum())
+        .filter(JavaSurface::isForUsers)
         .forEach(parent -> listing.add(thing, "is " + text(parent)));
     for (Field field : type.getDeclaredFields()) {
-      if (Modifier.isPublic(field.getModifiers())) {
+      if (Modifier.isPublic(field.getModifiers()) && !isInternal(field)) {
         listing.add(
             thing,
             modifiers(field.getModifiers()) + text(field.getGenericType()) + " " + field.getName());
       }
     }
     for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-      if (Modifier.isPublic(constructor.getModifiers())) {
+      if (Modifier.isPublic(constructor.getModifiers()) && !isInternal(constructor)) {
         listing.add(thing, "new" + parameters(constructor));
       }
     }
     listing.addAll(thing, methods(type));
-    Arrays.stream(type.getDeclaredClasses()).filter(JavaSurface::isPublic).forEach(this::list);
   }
 
   /// Its own, and those that it has from types that are not public.
@@ -112,7 +116,7 @@ final class JavaSurface {
     List<String> methods =
         Arrays.stream(type.getDeclaredMethods())
             .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
-            .filter(method -> !isOfObject(method))
+            .filter(method -> !isOfObject(method) && !isInternal(method))
             .map(method ->
                 modifiers(method.getModifiers())
                     + variables(method)

@@ -58,8 +58,12 @@ final class Listing {
     return parts.containsKey(thing) && parts.get(thing).contains(part);
   }
 
-  void removeParts(Predicate<String> condition) {
-    parts.values().forEach(own -> own.removeIf(condition));
+  /// The parts that meet a condition, with their things.
+  List<String> parts(Predicate<String> condition) {
+    return parts.entrySet().stream()
+        .flatMap(thing ->
+            thing.getValue().stream().filter(condition).map(part -> thing.getKey() + ": " + part))
+        .toList();
   }
 
   /// What this has and the other one lacks: things, and parts with their things.

@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import io.quorate.api.etcd.KVGrpc;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -21,7 +20,7 @@ final class ProtoSurface {
 
   static Listing list() {
     ProtoSurface surface = new ProtoSurface();
-    for (Class<?> type : Classes.ofModuleWith(KVGrpc.class)) {
+    for (Class<?> type : Classes.of("api")) {
       for (Method method : type.getDeclaredMethods()) {
         if (method.getReturnType() == FileDescriptor.class
             && method.getParameterCount() == 0

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.architecture.Project;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +16,38 @@ import org.junit.jupiter.api.io.TempDir;
 class SurfaceTest {
   @Test
   void java_types_and_their_members() throws IOException {
-    compare("java.txt", "Java types that users program against.", JavaSurface::list);
+    compare("java.txt", "Java types that users program against.", JavaSurface.list());
+  }
+
+  @Test
+  void a_promised_signature_names_only_promised_types() {
+    assertThat(JavaSurface.withUnpromisedTypes(JavaSurface.list()))
+        .as("mark the type with @API(status = STABLE), or the member with @API(status = INTERNAL)")
+        .isEmpty();
+  }
+
+  /// The module `api` has generated classes, and `test-support` is only used by tests.
+  @Test
+  void exactly_the_packages_with_promised_types_are_exported_to_everybody() {
+    List<String> exported =
+        Project.shippedModules().stream()
+            .filter(module -> !List.of("api", "test-support").contains(module))
+            .flatMap(module -> Project.descriptor(module).exports().stream())
+            .filter(export -> !export.isQualified())
+            .map(ModuleDescriptor.Exports::source)
+            .toList();
+    assertThat(exported)
+        .containsExactlyInAnyOrderElementsOf(JavaSurface.packages(JavaSurface.list()));
+  }
+
+  @Test
+  void an_unpromised_type_in_a_signature_is_detected() {
+    Listing listing = new Listing();
+    listing.addAll(
+        "class io.quorate.a.Known",
+        List.of("io.quorate.a.Known same()", "void take(io.quorate.a.Other)"));
+    assertThat(JavaSurface.withUnpromisedTypes(listing))
+        .containsExactly("class io.quorate.a.Known: void take(io.quorate.a.Other)");
   }
 
   @Test

@@ -1,6 +1,9 @@
 package io.quorate.testkit.wire;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.time.Duration;
+import org.apiguardian.api.API;
 
 /// What a [PeerLink] does to frames.
 ///
@@ -10,6 +13,7 @@ import java.time.Duration;
 /// @param delayMax the longest delay
 /// @param ordered whether frames arrive in the order in which they were sent; otherwise those with
 ///   a shorter delay overtake others
+@API(status = STABLE)
 public record LinkConditions(
     double loss, double duplication, Duration delayMin, Duration delayMax, boolean ordered) {
   public static final LinkConditions RELIABLE =

@@ -1,12 +1,16 @@
 package io.quorate.testkit.wire;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 
 /// One direction of the network between two nodes. Thread-safe. Changes apply to frames that are
 /// sent afterwards.
+@API(status = STABLE)
 public final class PeerLink {
   /// After this time TCP sends lost bytes again.
   private static final long REPETITION_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

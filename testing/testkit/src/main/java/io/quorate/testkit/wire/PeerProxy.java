@@ -1,5 +1,7 @@
 package io.quorate.testkit.wire;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apiguardian.api.API;
 
 /// A proxy between the peer ports of nodes on this machine. For each node it opens a port, which
 /// the other nodes use instead of the node's own. So all frames pass [PeerLink]s, which a test can
@@ -20,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// The proxy learns the ID of a node when another node connects to it for the first time. Until
 /// then the links from that node are reliable.
+@API(status = STABLE)
 public final class PeerProxy implements AutoCloseable {
   private static final int WAITING_MAX = 50;
 
@@ -179,5 +183,12 @@ public final class PeerProxy implements AutoCloseable {
 
   void unregister(ProxiedConnection passage) {
     connections.remove(passage);
+  }
+
+  /// @deprecated use [#openPortFor]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency
+  public int gateTo(int port) {
+    return openPortFor(port);
   }
 }

@@ -1,8 +1,12 @@
 package io.quorate.protocol.commit.decisionlog;
 
+import static org.apiguardian.api.API.Status.STABLE;
+
 import io.quorate.protocol.commit.CommitOutcome;
+import org.apiguardian.api.API;
 
 /// The answers of a [DecisionLog].
+@API(status = STABLE)
 public sealed interface DecisionLogAnswer {
   /// Whether the transaction is committed.
   default boolean isCommitted() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// How leases end on simulated members. `-Dquorate.leases.seeds=N` runs more random simulations.
+/// How leases end on simulated members.
 class LeaseKeeperTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int SEEDS = Effort.amount(20, 1_000);

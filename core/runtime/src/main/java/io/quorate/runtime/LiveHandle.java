@@ -1,0 +1,81 @@
+package io.quorate.runtime;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.net.HostPort;
+import io.quorate.net.NodeLoop;
+import io.quorate.net.Traffic;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.node.NodeHandle;
+import io.quorate.wal.WriteStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/// The [NodeHandle] of a [LiveNode].
+record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
+  @Override
+  public void suggest(Map<NodeId, List<HostPort>> addresses) {
+    driver.executeUnlessStopped(() -> driver.peers.suggest(addresses));
+  }
+
+  @Override
+  public boolean hasOneWayPeer() {
+    return driver.peers.network().hasOneWayPeer();
+  }
+
+  @Override
+  public void answerInquiries(LongFunction<Bytes> answers) {
+    driver.onLoop(() -> driver.peers.network().answerInquiries(answers));
+  }
+
+  @Override
+  public void checkNewPeers(PeerCheck check) {
+    driver.onLoop(() -> driver.peers.checkNewPeers(check));
+  }
+
+  @Override
+  public void answerPageRequests(Function<String, Bytes> pages) {
+    driver.onLoop(() -> driver.peers.network().answerPageRequests(pages));
+  }
+
+  @Override
+  public NodeLoop loop() {
+    return driver.loop;
+  }
+
+  @Override
+  public Traffic traffic() {
+    return driver.peers.network().traffic();
+  }
+
+  @Override
+  public WriteStatistics logWrites() {
+    return driver.log.writes();
+  }
+
+  @Override
+  public WriteStatistics stateWrites() {
+    return driver.snapshots().stateWrites();
+  }
+
+  @Override
+  public WriteStatistics snapshotWrites() {
+    return driver.snapshots().snapshotWrites();
+  }
+
+  @Override
+  public boolean logIsFull() {
+    return driver.log.full();
+  }
+
+  @Override
+  public boolean logIsSpent() {
+    return driver.log.reserveExhausted();
+  }
+
+  @Override
+  public boolean diskStalls() {
+    return driver.node.disk.stalls();
+  }
+}
