@@ -64,10 +64,12 @@
     <!-- The toolchain finds it. -->
     <quorate.javadoc>javadoc</quorate.javadoc>
     <!-- The tags of tests that do not run. The profiles for -Dquorate.effort change them (CONTRIBUTING.md). -->
-    <quorate.test.excluded>system | campaign</quorate.test.excluded>
+    <quorate.test.excluded>system | slow | campaign</quorate.test.excluded>
     <!-- Modules whose tests mostly wait, or share nothing, run several classes at a time. -->
     <quorate.test.parallel>false</quorate.test.parallel>
     <quorate.test.classes>4</quorate.test.classes>
+    <!-- A new node fills a segment of its log with zeros. 12 MiB still have room for the longest write. -->
+    <quorate.test.segment>12582912</quorate.test.segment>
     <skipTests>false</skipTests>
     <!-- Links and parameters in comments are not checked by default: only a compiler with its own process sees the
       links, so a wrong one would break the build with some JDKs only. `.ci/run` sets this to "reference/private". -->
@@ -410,8 +412,7 @@
             <excludedGroups>${quorate.test.excluded}</excludedGroups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <!-- A new node fills a segment of its log with zeros. This one still has room for the longest write. -->
-              <quorate.wal.segmentBytes>12582912</quorate.wal.segmentBytes>
+              <quorate.wal.segmentBytes>${quorate.test.segment}</quorate.wal.segmentBytes>
               <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
               <junit.jupiter.execution.parallel.config.fixed.parallelism>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.parallelism>
               <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${quorate.test.classes}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>

@@ -13,6 +13,8 @@
   <description>The archive that users install</description>
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <!-- The AOT cache would take a tenth of the time of a quick test build. Its archive has none. -->
+    <quorate.aot.skip>true</quorate.aot.skip>
   </properties>
   <dependencies>
     <!-- The archive holds what this module has put into its target/lib. -->
@@ -64,7 +66,7 @@
         <configuration>
           <executable>${maven.multiModuleProjectDirectory}/quorate</executable>
           <environmentVariables>
-            <QUORATE_BUILD>record</QUORATE_BUILD>
+            <QUORATE_BUILD>no</QUORATE_BUILD>
           </environmentVariables>
         </configuration>
         <executions>
@@ -76,7 +78,11 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${quorate.aot.skip}</skip>
               <commandlineArgs>version</commandlineArgs>
+              <environmentVariables>
+                <QUORATE_BUILD>record</QUORATE_BUILD>
+              </environmentVariables>
             </configuration>
           </execution>
           <execution>
@@ -128,4 +134,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <quorate.aot.skip>false</quorate.aot.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>without-test-classes</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <quorate.aot.skip>false</quorate.aot.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>with-effort</id>
+      <activation>
+        <property>
+          <name>quorate.effort</name>
+        </property>
+      </activation>
+      <properties>
+        <quorate.aot.skip>false</quorate.aot.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

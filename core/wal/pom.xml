@@ -12,6 +12,11 @@
   <artifactId>quorate-wal</artifactId>
   <name>Quorate :: wal</name>
   <description>The write-ahead log: bytes only</description>
+
+  <properties>
+    <!-- As in production. -->
+    <quorate.test.segment>67108864</quorate.test.segment>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -7,6 +7,7 @@ import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.FlagParser;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +110,7 @@ class DocumentedCommandsTest {
     }
   }
 
+  @SlowTest
   @ParameterizedTest
   @ValueSource(strings = {"README.md", "docs/guide.md"})
   @Timeout(120)

@@ -15,6 +15,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.grpc.stub.StreamObserver;
 import io.quorate.testkit.QuorateNode;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SlowTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,7 @@ class JetcdTest {
     public void onCompleted() {}
   }
 
+  @SlowTest
   @Test
   void watchers_and_leases_survive_the_crash_of_each_node() throws Exception {
     long lease = lease(6);

@@ -9,6 +9,7 @@ import io.quorate.client.KeyspaceSettings;
 import io.quorate.client.Outcome;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SlowTest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -111,6 +112,7 @@ class StatusCommandTest {
         .asInt();
   }
 
+  @SlowTest
   @Test
   void groups_without_a_leader_are_listed() {
     int port = LocalCluster.freePorts(1).getFirst();

@@ -10,14 +10,17 @@ import io.quorate.client.NodeStatus;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Data folders that earlier releases have written. `UpgradeProcessTest` makes the files.
 class StoredDataTest {
@@ -25,19 +28,14 @@ class StoredDataTest {
 
   /// `adbf93f` has leases, `742a16d` state files, `66f3b49` sessions with random ids, and `60ebbef`
   /// nodes of ZooKeeper's clients.
+  static Stream<Arguments> releases() {
+    return Effort.cases(1, List.of("742a16d", "8d4f3ce", "adbf93f", "66f3b49", "60ebbef")).stream()
+        .flatMap(
+            release -> Stream.of(EngineName.values()).map(engine -> Arguments.of(release, engine)));
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "8d4f3ce, RAFT",
-    "8d4f3ce, MULTI_PAXOS",
-    "adbf93f, RAFT",
-    "adbf93f, MULTI_PAXOS",
-    "742a16d, RAFT",
-    "742a16d, MULTI_PAXOS",
-    "66f3b49, RAFT",
-    "66f3b49, MULTI_PAXOS",
-    "60ebbef, RAFT",
-    "60ebbef, MULTI_PAXOS"
-  })
+  @MethodSource("releases")
   void the_server_reads_the_data_directory_of_an_earlier_release(String release, EngineName engine)
       throws Exception {
     String expected =

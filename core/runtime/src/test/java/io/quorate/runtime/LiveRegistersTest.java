@@ -11,6 +11,7 @@ import io.quorate.runtime.register.RegisterOutcome;
 import io.quorate.runtime.register.RegisterOutcome.Empty;
 import io.quorate.runtime.register.RegisterOutcome.Holds;
 import io.quorate.runtime.register.RegisterOutcome.Unknown;
+import io.quorate.testsupport.SlowTest;
 import io.quorate.wal.DamagedLogException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -118,6 +119,7 @@ class LiveRegistersTest {
     assertThat(at(3).read("owner").join()).isEqualTo(new Holds(ADA));
   }
 
+  @SlowTest
   @Test
   void a_node_without_a_quorum_returns_unknown() {
     node(2).close();

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// serializable, which is linearizable with all accounts as one object, and no lock may be left at
 /// the end.
 class BankUnderCrashesTest {
-  private static final int SEEDS = Effort.seeds(1, 50);
+  private static final int SEEDS = Effort.seeds(1, 2, 50);
   private static final int TELLERS = 6;
   private static final int EACH = 100;
   private static final int ACCOUNTS_EACH = 2;

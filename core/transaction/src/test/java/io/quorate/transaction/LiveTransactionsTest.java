@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.protocol.NodeId;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,6 +152,7 @@ class LiveTransactionsTest {
   }
 
   /// It would hold up others in each attempt, and never be committed.
+  @SlowTest
   @Test
   void a_transaction_that_takes_longer_than_its_reservation_gets_no_other_one() {
     List<Duration> waits = new ArrayList<>();

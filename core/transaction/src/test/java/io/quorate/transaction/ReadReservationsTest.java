@@ -17,6 +17,7 @@ import io.quorate.kv.RangeResult;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
 import io.quorate.runtime.Outcome;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +80,7 @@ class ReadReservationsTest {
             });
   }
 
+  @SlowTest
   @Test
   void a_read_of_many_keys_waits_for_few_transactions_and_delays_others_no_longer() {
     cluster.awaitLeaders();
@@ -191,6 +193,7 @@ class ReadReservationsTest {
     }
   }
 
+  @SlowTest
   @Test
   void a_transaction_that_reads_many_keys_one_by_one_commits_despite_concurrent_writers() {
     cluster.awaitLeaders();

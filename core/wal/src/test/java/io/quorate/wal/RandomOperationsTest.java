@@ -24,7 +24,7 @@ class RandomOperationsTest {
   @Test
   void no_fault_loses_or_adds_a_record() {
     int first = Math.toIntExact(Effort.firstSeed(1));
-    int count = Effort.seeds(200, 20_000);
+    int count = Effort.seeds(50, 200, 20_000);
     for (int seed = first; seed < first + count; seed++) {
       World world = new World(new SplittableRandom(seed));
       try {

@@ -6,6 +6,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdException;
 import io.quorate.testkit.QuorateNode;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +93,7 @@ class BLinkTreeTest {
         .containsExactly("4", "no such key", "cups 2", "tea 4");
   }
 
+  @SlowTest
   @Test
   void no_acknowledged_entry_is_lost_while_servers_are_killed() throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Endpoints with host names, which may be unknown at first and whose addresses may change.
+@Isolated // it replaces the resolver of all names
 class HostNamesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes KEY = Bytes.utf8("key");

@@ -7,6 +7,7 @@ import io.quorate.api.session.CloseRequest;
 import io.quorate.api.session.ExecuteRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.FakeSessionNode.Mood;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -97,6 +98,7 @@ class SessionTest {
     }
   }
 
+  @SlowTest
   @ParameterizedTest
   @EnumSource(names = {"LEARNER", "LOW_LIMITS", "FULL"})
   void a_write_refused_after_a_lost_response_is_unknown(Mood refusal) {

@@ -39,6 +39,7 @@ import io.quorate.api.transaction.ReadAgainResponse;
 import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -383,6 +384,7 @@ class TransactionsTest {
   }
 
   /// The node accepts 4 MiB.
+  @SlowTest
   @Test
   void a_transaction_that_is_too_large_has_failed() {
     assertThat(write(Bytes.wrap(new byte[5 << 20]))).isInstanceOf(Outcome.Failed.class);

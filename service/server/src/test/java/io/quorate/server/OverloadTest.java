@@ -13,6 +13,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.process.ServerLimits;
+import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,7 @@ class OverloadTest {
     return ends;
   }
 
+  @SlowTest
   @Test
   void requests_beyond_the_limit_are_refused_immediately_and_others_time_out() {
     Ends large = put(20, LARGE_VALUE_BYTES);

@@ -20,6 +20,7 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -101,6 +102,7 @@ class ReadMetadataTest {
     }
   }
 
+  @SlowTest
   @Test
   void waiting_for_a_minimum_revision_ends_with_the_request_timeout() {
     try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
@@ -220,6 +222,7 @@ class ReadMetadataTest {
     }
   }
 
+  @SlowTest
   @Test
   void without_a_quorum_unknown_keyspaces_are_not_reported_as_missing() {
     PutRequest put = PutRequest.newBuilder().setKey(bytes("k")).build();

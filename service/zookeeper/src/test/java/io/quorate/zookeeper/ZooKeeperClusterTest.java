@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.FreePorts;
 import io.quorate.server.TestServer;
+import io.quorate.testsupport.SlowTest;
 import io.quorate.zookeeper.RawTreeClient.Record;
 import io.quorate.zookeeper.RawTreeClient.Session;
 import java.io.IOException;
@@ -120,6 +121,7 @@ class ZooKeeperClusterTest {
     assertThat(new InterProcessMutex(other, "/lock").acquire(20, TimeUnit.SECONDS)).isTrue();
   }
 
+  @SlowTest
   @Test
   void a_session_ends_when_its_client_is_not_heard_and_never_before() throws Exception {
     servers.getFirst().await("the keyspace", () -> serves(0) && serves(1) && serves(2));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.FreePorts;
 import io.quorate.server.TestServer;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random requests to this server and to a real ZooKeeper, by ZooKeeper's own client, have the same
 /// results, errors and events. Only times, zxids and the ids of sessions differ.
+@SystemTest
 class ZooKeeperDifferentialTest {
   private static final int STEPS = 1000;
   private static final int TIMEOUT_MILLIS = 20_000;

@@ -23,6 +23,7 @@ record Rule(Predicate<String> forbids) {
           "java.util.function",
           "java.util.stream",
           "java.util.zip",
+          "org.apiguardian.api",
           "org.jspecify.annotations");
 
   private static final Set<String> PURE_TYPES = Set.of("java.time.Duration");

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Production nodes under all default faults.
 class ClusterUnderFaultsTest {
-  private static final int SHORT = 3;
-  private static final int SEEDS = Effort.seeds(SHORT, 300);
+  private static final int SHORT = 10;
+  private static final int SEEDS = Effort.seeds(2, SHORT, 300);
   private static final long FIRST = Effort.firstSeed(1);
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ class FaultsTest {
   @ParameterizedTest
   @EnumSource(FaultKind.class)
   void a_cluster_survives_each_kind_of_fault(FaultKind kind) {
-    for (EngineName engine : EngineName.values()) {
+    for (EngineName engine : Effort.cases(1, List.of(EngineName.values()))) {
       Swarm swarm =
           new Swarm(
               Optional.of(3),
@@ -40,7 +40,7 @@ class FaultsTest {
               engine,
               EnumSet.of(kind),
               Optional.of(0));
-      for (long seed = 1; seed <= Effort.amount(1, 10); seed++) {
+      for (long seed = 1; seed <= Effort.amount(1, 3, 10); seed++) {
         SimulationResult run = Simulation.run(swarm.scenario(seed));
         assertThat(run.failure()).as("%s, seed %d", engine.word(), seed).isEmpty();
         assertThat(run.scenario().faults()).isNotEmpty();

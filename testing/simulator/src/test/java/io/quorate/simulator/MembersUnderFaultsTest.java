@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Changes of members under faults.
 class MembersUnderFaultsTest {
-  private static final int SEEDS = Effort.seeds(12, 300);
+  private static final int SEEDS = Effort.seeds(6, 12, 300);
   private static final long FIRST = Effort.firstSeed(1);
 
   @ParameterizedTest

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Groups that quiesce and wake up repeatedly under faults.
 class QuiescenceTest {
-  private static final int SEEDS = Effort.amount(4, 100);
+  private static final int SEEDS = Effort.amount(2, 4, 100);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)

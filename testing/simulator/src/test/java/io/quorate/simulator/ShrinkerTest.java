@@ -7,16 +7,13 @@ import io.quorate.simulator.fault.ProcessFault;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
-  /// Shrinking repeats a run many times, so a quick build takes one with few requests.
-  private static final int CHEAP_REQUESTS = 1000;
-
   /// A rule that does not hold: a node that was killed once is never killed again.
   private static final class NobodyDiesTwice implements Observer {
     private static final Rule RULE = Rule.of(NobodyDiesTwice.class);
@@ -37,6 +34,7 @@ class ShrinkerTest {
     }
   }
 
+  @SlowTest
   @Test
   void the_smallest_scenario_contains_only_necessary_faults() {
     SimulationResult failed = firstFailure();
@@ -76,7 +74,6 @@ class ShrinkerTest {
     for (long seed = 1; ; seed++) {
       SimulationResult run = run(Swarm.of(EngineName.RAFT).scenario(seed));
       if (run.failure().isPresent()
-          && (Effort.isFull() || run.requests() < CHEAP_REQUESTS)
           && run.failure().get().message().matches("node [123] .*")
           && run.scenario().faults().stream()
               .anyMatch(strike -> strike.fault() instanceof ProcessFault)) {

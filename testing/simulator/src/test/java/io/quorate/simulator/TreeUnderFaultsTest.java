@@ -6,17 +6,18 @@ import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// ZooKeeper's sessions and nodes under all default faults.
 class TreeUnderFaultsTest {
-  private static final int SEEDS = Effort.seeds(1, 50);
+  private static final int SEEDS = Effort.seeds(3, 50);
 
-  /// The first two seeds make few changes, so they are not enough for a quick build.
-  private static final long FIRST = Effort.firstSeed(Effort.amount(3, 1));
+  private static final long FIRST = Effort.firstSeed(1);
 
+  @SlowTest
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void answers_are_right_under_faults(EngineName engine) {

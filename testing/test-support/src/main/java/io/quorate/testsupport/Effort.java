@@ -1,5 +1,6 @@
 package io.quorate.testsupport;
 
+import java.util.List;
 import java.util.Locale;
 
 /// How much a build tests: `-Dquorate.effort=quick`, `ci` or `full`. With `-Dquorate.seed=S`, a
@@ -7,7 +8,7 @@ import java.util.Locale;
 public enum Effort {
   /// `mvn verify`: the tests within the JVM with few seeds, and one with processes.
   QUICK,
-  /// `.ci/run`: also each [SystemTest].
+  /// `.ci/run`: also each [SystemTest] and [SlowTest], and more seeds.
   CI,
   /// `.ci/campaign`: also each [CampaignTest], and all seeds.
   FULL;
@@ -34,12 +35,31 @@ public enum Effort {
 
   /// How many commands, histories or faults a test makes.
   public static int amount(int usually, int inCampaign) {
-    return isFull() ? inCampaign : usually;
+    return amount(usually, usually, inCampaign);
+  }
+
+  /// As [#amount(int, int)], with less for a quick build.
+  public static int amount(int quick, int inCi, int inCampaign) {
+    return switch (current()) {
+      case QUICK -> quick;
+      case CI -> inCi;
+      case FULL -> inCampaign;
+    };
   }
 
   /// How many seeds a test tries, beginning with [#firstSeed].
   public static int seeds(int usually, int inCampaign) {
-    return System.getProperty(SEED) == null ? amount(usually, inCampaign) : 1;
+    return seeds(usually, usually, inCampaign);
+  }
+
+  /// As [#seeds(int, int)], with fewer for a quick build.
+  public static int seeds(int quick, int inCi, int inCampaign) {
+    return System.getProperty(SEED) == null ? amount(quick, inCi, inCampaign) : 1;
+  }
+
+  /// The first of a test's cases in a quick build, and all of them otherwise.
+  public static <T> List<T> cases(int quick, List<T> all) {
+    return current() == QUICK ? all.subList(0, quick) : all;
   }
 
   /// The seed that the command line names, or else the test's own.

@@ -12,6 +12,7 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchEvent;
 import io.quorate.client.WatchResult;
 import io.quorate.client.Written;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ class ClientFailoverTest {
     SERVER.reset();
   }
 
+  @SlowTest
   @Test
   void a_watch_returns_each_change_once() throws InterruptedException {
     try (Watch watch = client.watch(KeyRange.key(KEY))) {

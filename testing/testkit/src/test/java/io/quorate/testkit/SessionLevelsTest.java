@@ -13,6 +13,7 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Session;
 import io.quorate.client.SessionState;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,7 @@ class SessionLevelsTest {
     return client.get(key, level).first().map(KeyValue::value);
   }
 
+  @SlowTest
   @Test
   void each_level_refuses_what_the_session_must_not_miss_and_answers_the_rest() {
     QuorateNode node = lagging();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.simulator.Scenario;
 import io.quorate.simulator.Simulation;
 import io.quorate.simulator.recording.TraceFile;
+import io.quorate.testsupport.Effort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ class RegressionsTest {
       }
       before = line;
     }
-    return regressions;
+    return Effort.cases(2, regressions);
   }
 
   private static List<String> lines() throws IOException {

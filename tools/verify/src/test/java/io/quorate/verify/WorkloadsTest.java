@@ -18,6 +18,7 @@ import io.quorate.client.ReadOptions;
 import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testkit.wire.Daemons;
+import io.quorate.testsupport.SlowTest;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -95,6 +96,7 @@ class WorkloadsTest {
   }
 
   /// Somebody else deletes keys, which looks to the clients as if the server had lost them.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(
       strings = {"registers", "sets", "queues", "appends", "locks", "leases", "causal-reads"})

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.scenario.GeneratedPart;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ class SmallWorldTest {
   }
 
   /// Shows why each rule is necessary.
+  @SlowTest
   @Test
   void without_any_of_the_rules_two_values_are_chosen() throws Exception {
     StringBuilder table =

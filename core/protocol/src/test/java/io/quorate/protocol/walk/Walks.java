@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// Many random walks.
 public final class Walks {
   private static final int SHORT = 50;
-  private static final int WALKS = Effort.seeds(SHORT, 2_000);
+  private static final int WALKS = Effort.seeds(15, SHORT, 2_000);
   private static final long FIRST = Effort.firstSeed(1);
   private static final int STEPS = 3000;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OracleTest {
   private static final Limit LIMIT = new Limit(Duration.ofSeconds(20), 100_000_000);
 
-  private static final int RANDOM = Effort.amount(500, 20_000);
+  private static final int RANDOM = Effort.amount(500, 3_000, 20_000);
 
   private static final Register REGISTER = new Register(0, NilResult.ABSENT, true);
 
@@ -143,7 +143,7 @@ class OracleTest {
   /// What decides about sets and queues by rules, not by trying orders.
   @Test
   void every_short_history_of_a_set_or_a_queue_is_judged_right() {
-    int size = Effort.amount(3, 4);
+    int size = Effort.amount(3, 4, 4);
     SmallHistories.forEachOverlap(
         SET, size, history -> searchInTime(new GrowSet(NilResult.ABSENT), history));
     SmallHistories.forEachOverlap(

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.jta.commit.Faults.Fault;
-import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.SlowTest;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -61,7 +61,7 @@ class CrashTest {
     assertTrue(runs > 1000, () -> "only " + runs + " runs");
   }
 
-  @CampaignTest
+  @SlowTest
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void two_faults_leave_no_transaction_over_three_databases_half_done(boolean knowsWriters) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.server.flags.LoginOptions;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ class JsonWebTokensTest {
     return tokens.issue(ANN.user(), STATE.user(ANN.user()).orElseThrow(), STATE);
   }
 
+  @SlowTest
   @ParameterizedTest
   @CsvSource({
     "RS256,RSA,2048",

@@ -3,6 +3,7 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testsupport.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +150,7 @@ class PasswordsTest {
     assertThat(first.join()).isFalse();
   }
 
+  @SlowTest
   @Test
   void wrong_passwords_of_one_user_do_not_keep_out_the_others() {
     String hash = passwords.hash("secret").join();

@@ -12,6 +12,7 @@ import io.quorate.runtime.event.EventNames;
 import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.keyspace.LoneNode;
+import io.quorate.testsupport.SlowTest;
 import io.quorate.transaction.DecisionLogMachine;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
@@ -142,6 +143,7 @@ class MembershipTest {
         .hasSize(2);
   }
 
+  @SlowTest
   @Test
   void an_answer_names_the_keyspace_that_has_no_leader() throws Exception {
     registerFounders();

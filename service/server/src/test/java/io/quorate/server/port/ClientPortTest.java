@@ -26,6 +26,7 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.PageRouter;
 import io.quorate.server.metrics.CallCounts;
+import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -165,6 +166,7 @@ class ClientPortTest {
     }
   }
 
+  @SlowTest
   @Test
   void a_client_that_is_silent_after_the_end_of_its_call_is_disconnected() throws IOException {
     try (Socket client = new Socket(address.getAddress(), address.getPort())) {

@@ -16,6 +16,7 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.World;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,7 @@ class LeasesWithinLongCommandsTest {
   }
 
   /// The client's server has not executed the command yet, and does not know the new lease.
+  @SlowTest
   @Test
   void a_server_that_is_behind_renews_new_leases() {
     ask(

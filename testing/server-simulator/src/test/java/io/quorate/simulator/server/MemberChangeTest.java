@@ -33,6 +33,7 @@ import io.quorate.simulator.world.NodeProcess;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,6 +196,7 @@ class MemberChangeTest {
   /// server 4 leads. There it knows the members from before, which are the same as after the
   /// removal. If it took the keyspace for one that has followed, the cluster would go ahead. Then
   /// server 4 could not read the list of members any more, and would lead the keyspace for ever.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void a_keyspace_follows_although_the_leader_of_the_cluster_is_behind_there(long seed) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Keyspaces, transactions, sessions and changes of members under faults.
 class ServersUnderFaultsTest {
   private static final long FIRST = Effort.firstSeed(1);
-  private static final long SEEDS = Effort.seeds(1, 40);
+  private static final long SEEDS = Effort.seeds(1, 2, 40);
 
   static LongStream seeds() {
     return LongStream.range(FIRST, FIRST + SEEDS);
@@ -90,6 +91,7 @@ class ServersUnderFaultsTest {
   }
 
   /// Seeds that have found something once.
+  @SlowTest
   @ParameterizedTest(name = "{0}: {2}")
   @CsvSource(
       delimiter = '|',

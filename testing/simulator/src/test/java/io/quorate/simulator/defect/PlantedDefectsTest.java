@@ -40,7 +40,7 @@ class PlantedDefectsTest {
           "zab-proposal-accepted-after-gap");
 
   /// How many of the sample a quick build runs.
-  private static final int QUICK = 3;
+  private static final int QUICK = 1;
 
   private static final List<String> ONLY =
       Stream.of(System.getProperty("quorate.defects.only", "").split(","))

@@ -10,6 +10,7 @@ import io.quorate.migrate.etcd.MigrationListener;
 import io.quorate.migrate.etcd.MigrationProgress;
 import io.quorate.server.FreePorts;
 import io.quorate.server.TestServer;
+import io.quorate.testsupport.SystemTest;
 import io.quorate.zookeeper.RealZooKeeper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Copies from a real ZooKeeper to a server, both in this process.
+@SystemTest
 @Timeout(120)
 class ZooKeeperMigrationTest {
   private static final int TIMEOUT_MILLIS = 20_000;

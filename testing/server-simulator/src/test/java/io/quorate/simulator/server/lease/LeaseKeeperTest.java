@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// How leases end on simulated members.
 class LeaseKeeperTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final int SEEDS = Effort.amount(20, 1_000);
+  private static final int SEEDS = Effort.amount(10, 50, 1_000);
 
   @Test
   void a_lease_ends_soon_after_its_time() {
