@@ -384,6 +384,9 @@
               <!-- The compiler, too, ends soon: half the processor time of a build. -->
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <!-- See the profile "compiler-cache". Without the file these have no effect. -->
+              <arg>-J-XX:AOTCache=${maven.multiModuleProjectDirectory}/target/javac.aot</arg>
+              <arg>-J-Xlog:disable</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -650,6 +653,55 @@
                     <argument>-C</argument>
                     <argument>${project.build.outputDirectory}</argument>
                     <argument>module-info.class</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- With Maven on an older JDK, each module starts two compilers. A training run on the smallest one creates an
+      AOT cache, which saves a third of their time. -->
+    <profile>
+      <id>compiler-cache</id>
+      <activation>
+        <jdk>(,25)</jdk>
+        <file>
+          <missing>${maven.multiModuleProjectDirectory}/target/javac.aot</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compiler-cache</id>
+                <inherited>false</inherited>
+                <phase>generate-sources</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>javac</executable>
+                  <outputFile>${project.build.directory}/javac-training.log</outputFile>
+                  <!-- The build of the module reports errors. -->
+                  <successCodes>0,1,2</successCodes>
+                  <arguments>
+                    <argument>-J-XX:+UseSerialGC</argument>
+                    <argument>-J-XX:TieredStopAtLevel=1</argument>
+                    <argument>-J-XX:AOTCacheOutput=${project.build.directory}/javac.aot</argument>
+                    <argument>--release=25</argument>
+                    <argument>-Xlint:all</argument>
+                    <argument>-Xdoclint:all/private,-missing</argument>
+                    <argument>-d</argument>
+                    <argument>${project.build.directory}/javac-training</argument>
+                    <argument>--module-path</argument>
+                    <classpath/>
+                    <argument>--module-source-path=io.quorate.bytes=core/bytes/src/main/java</argument>
+                    <argument>--module=io.quorate.bytes</argument>
                   </arguments>
                 </configuration>
               </execution>

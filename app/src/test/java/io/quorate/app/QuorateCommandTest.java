@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -173,6 +174,7 @@ class QuorateCommandTest {
     assertThat(out.toString()).startsWith("quorate ").contains("etcd    3.");
   }
 
+  @SlowTest
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

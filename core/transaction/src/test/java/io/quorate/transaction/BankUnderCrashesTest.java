@@ -18,6 +18,7 @@ import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
 import io.quorate.runtime.Outcome;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,6 +108,7 @@ class BankUnderCrashesTest {
   private int committed;
   private boolean closing;
 
+  @SlowTest
   @ParameterizedTest
   @MethodSource("seeds")
   void transfers_keep_the_total_and_are_strict_serializable(long seed) {

@@ -12,6 +12,7 @@ import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.SlowTest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,10 +25,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class FaultsTest {
   /// Each kind of fault alone, repeatedly.
+  @SlowTest
   @ParameterizedTest
   @EnumSource(FaultKind.class)
   void a_cluster_survives_each_kind_of_fault(FaultKind kind) {
-    for (EngineName engine : Effort.cases(1, List.of(EngineName.values()))) {
+    for (EngineName engine : EngineName.values()) {
       Swarm swarm =
           new Swarm(
               Optional.of(3),
@@ -40,7 +42,7 @@ class FaultsTest {
               engine,
               EnumSet.of(kind),
               Optional.of(0));
-      for (long seed = 1; seed <= Effort.amount(1, 3, 10); seed++) {
+      for (long seed = 1; seed <= Effort.amount(3, 10); seed++) {
         SimulationResult run = Simulation.run(swarm.scenario(seed));
         assertThat(run.failure()).as("%s, seed %d", engine.word(), seed).isEmpty();
         assertThat(run.scenario().faults()).isNotEmpty();

@@ -4,21 +4,42 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.process.Quorate;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SystemTest;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/// The one test with processes that every build runs: the launcher, the packaged jars, three
-/// servers and a crash.
+/// The one test with processes that every build runs: the launcher, the packaged jars, a server and
+/// a crash.
+@Timeout(120)
 class SmokeProcessTest {
   @Test
-  @Timeout(120)
-  void the_demo_loses_nothing_when_the_leader_is_killed() throws Exception {
-    Process demo =
-        Quorate.process(Quorate.command(List.of("demo"))).redirectErrorStream(true).start();
-    String output = new String(demo.getInputStream().readAllBytes(), UTF_8);
+  void a_write_survives_a_kill(@TempDir Path folder) throws Exception {
+    try (LocalCluster cluster = Quorate.cluster(folder, 1, List.of())) {
+      cluster.start();
+      run("put", "tea", "green", "--endpoints", cluster.endpoints());
+      cluster.leader().kill();
+      cluster.nodes().getFirst().start();
+      cluster.ensureReady();
 
-    assertThat(demo.waitFor()).as(output).isZero();
-    assertThat(output).contains("No acknowledged write was lost.");
+      assertThat(run("get", "tea", "--endpoints", cluster.endpoints())).isEqualTo("tea\ngreen\n");
+    }
+  }
+
+  @SystemTest
+  @Test
+  void the_demo_loses_nothing_when_the_leader_is_killed() throws Exception {
+    assertThat(run("demo")).contains("No acknowledged write was lost.");
+  }
+
+  private static String run(String... arguments) throws Exception {
+    Process process =
+        Quorate.process(Quorate.command(List.of(arguments))).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }
