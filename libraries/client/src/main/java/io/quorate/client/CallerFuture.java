@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /// A future that the client returns to the program. Callbacks of the program run on threads of
 /// their own, so they may block, for example to wait for the next request. On an event loop they
@@ -28,9 +29,11 @@ final class CallerFuture<T> extends CompletableFuture<T> {
 
   /// The result of a request, which is cancelled when the program gives up.
   static <T> CompletableFuture<T> of(CompletableFuture<T> request) {
-    if (request.isDone()) {
-      return request; // what is attached to it runs at once, on the program's own thread
-    }
+    // What is attached to a finished request runs at once, on the program's own thread.
+    return request.isDone() ? request : following(request);
+  }
+
+  private static <T> CompletableFuture<T> following(CompletableFuture<T> request) {
     CallerFuture<T> caller = new CallerFuture<>(request);
     var unused =
         request.whenComplete((result, error) -> {
@@ -39,6 +42,25 @@ final class CallerFuture<T> extends CompletableFuture<T> {
           } else {
             caller.completeExceptionally(error);
           }
+        });
+    return caller;
+  }
+
+  /// As [#of(CompletableFuture)], for a result that has to be closed. If the program has completed
+  /// the future in any way, it never gets the result, so this closes it.
+  ///
+  /// @param request closes its result itself if it is cancelled first
+  static <T> CompletableFuture<T> of(CompletableFuture<T> request, Consumer<T> close) {
+    CompletableFuture<T> caller = following(request);
+    var unused =
+        caller.whenComplete((received, error) -> {
+          request.cancel(false);
+          var unusedClose =
+              request.thenAccept(result -> {
+                if (!result.equals(received)) {
+                  close.accept(result);
+                }
+              });
         });
     return caller;
   }

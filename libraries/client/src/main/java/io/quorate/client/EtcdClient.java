@@ -359,12 +359,13 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node accepts the watch in time
   public Watch watch(KeyRange keys, WatchOptions options) {
-    return UnaryCalls.await(Watch.start(calls, keys, options, new CompletableFuture<>()));
+    return UnaryCalls.await(Watch.start(calls, keys, options));
   }
 
-  /// As [#watch]; the future fails with an [EtcdException].
+  /// As [#watch]; the future fails with an [EtcdException]. If the program cancels or completes it,
+  /// the watch ends.
   public CompletableFuture<Watch> watchAsync(KeyRange keys, WatchOptions options) {
-    return Watch.start(calls, keys, options, new CallerFuture<>());
+    return CallerFuture.of(Watch.start(calls, keys, options), Watch::close);
   }
 
   /// Creates a lease, which the client renews until it is closed.
@@ -377,9 +378,14 @@ public final class EtcdClient implements AutoCloseable {
     return UnaryCalls.await(leases.grant(ttl));
   }
 
-  /// As [#lease]; the future fails with an [EtcdException].
+  /// As [#lease]; the future fails with an [EtcdException]. If the program cancels or completes it,
+  /// the lease is revoked.
   public CompletableFuture<Lease> leaseAsync(Duration ttl) {
-    return CallerFuture.of(leases.grant(ttl));
+    return CallerFuture.of(
+        leases.grant(ttl),
+        lease -> {
+          var unused = lease.closeAsync();
+        });
   }
 
   /// The ids of all leases of the keyspace.
@@ -414,18 +420,27 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws InterruptedException when the client does not wait for the lock any more. The cluster
   ///   has confirmed that, unless no node has answered within the client's timeout
   public Lock lock(Bytes name, Duration ttl) throws InterruptedException {
-    CompletableFuture<Lease> lease = leases.grant(ttl);
-    return LockQueue.await(lease, lock(name, lease, new CompletableFuture<>()));
+    return lockQueue(name, ttl).await();
   }
 
-  /// As [#lock]; the future fails with an [EtcdException]. Cancel it to give up.
+  /// As [#lock], but gives up if others still hold the lock after some time.
+  ///
+  /// @param wait how long to wait for others. A free lock is acquired even with zero; a cluster
+  ///   that does not answer has the time that [#lock] gives it
+  /// @return empty if the client has given up, and has left the queue
+  public Optional<Lock> tryLock(Bytes name, Duration ttl, Duration wait)
+      throws InterruptedException {
+    return lockQueue(name, ttl).await(wait);
+  }
+
+  /// As [#lock]; the future fails with an [EtcdException]. To give up, cancel or complete it, for
+  /// example with `orTimeout`.
   public CompletableFuture<Lock> lockAsync(Bytes name, Duration ttl) {
-    return lock(name, leases.grant(ttl), new CallerFuture<>());
+    return lockQueue(name, ttl).future();
   }
 
-  private CompletableFuture<Lock> lock(
-      Bytes name, CompletableFuture<Lease> lease, CompletableFuture<Lock> acquired) {
-    return LockQueue.acquire(calls, lease, name, Bytes.EMPTY, Lock::new, acquired);
+  private LockQueue.Attempt<Lock> lockQueue(Bytes name, Duration ttl) {
+    return LockQueue.acquire(calls, leases.grant(ttl), name, Bytes.EMPTY, Lock::new);
   }
 
   /// Waits until this client is the leader in an election. `etcdctl elect` and etcd's other clients
@@ -437,21 +452,12 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws InterruptedException as [#lock]
   public Leadership campaign(Bytes election, Bytes value, Duration ttl)
       throws InterruptedException {
-    CompletableFuture<Lease> lease = leases.grant(ttl);
-    return LockQueue.await(lease, campaign(election, value, lease, new CompletableFuture<>()));
+    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new).await();
   }
 
-  /// As [#campaign]; the future fails with an [EtcdException]. Cancel it to give up.
+  /// As [#campaign]; the future is like that of [#lockAsync].
   public CompletableFuture<Leadership> campaignAsync(Bytes election, Bytes value, Duration ttl) {
-    return campaign(election, value, leases.grant(ttl), new CallerFuture<>());
-  }
-
-  private CompletableFuture<Leadership> campaign(
-      Bytes election,
-      Bytes value,
-      CompletableFuture<Lease> lease,
-      CompletableFuture<Leadership> elected) {
-    return LockQueue.acquire(calls, lease, election, value, Leadership::new, elected);
+    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new).future();
   }
 
   /// The leader in an election: its key, the value that it has proclaimed, and as `createRevision`
@@ -619,8 +625,14 @@ public final class EtcdClient implements AutoCloseable {
     return CallerFuture.of(calls.change(method, request, Function.identity()));
   }
 
-  /// Writes a backup in etcd's format: all keys of one node's replica, the leases and the users.
-  /// The node may need a while before it sends the first bytes, so there is no timeout.
+  /// Writes a backup of all keyspaces, in which no transaction is half applied. Otherwise as
+  /// [#backup], but every keyspace must have a leader. Only Quorate has this.
+  public void backupCluster(OutputStream out) throws IOException {
+    inKeyspace("*").backup(out);
+  }
+
+  /// Writes a backup in etcd's format: all keys of this client's keyspace, the leases and the
+  /// users. The node may need a while before it sends the first bytes, so there is no timeout.
   ///
   /// @throws EtcdException if no node answers, or with an error
   /// @throws IOException if the backup cannot be written

@@ -19,11 +19,7 @@ final class KeyDeletion {
   /// @return fails if the watch ends
   static CompletableFuture<Void> await(
       UnaryCalls calls, Bytes key, long revision, CompletableFuture<?> end) {
-    return Watch.start(
-            calls,
-            KeyRange.key(key),
-            WatchOptions.DEFAULT.fromRevision(revision),
-            new CompletableFuture<>())
+    return Watch.start(calls, KeyRange.key(key), WatchOptions.DEFAULT.fromRevision(revision))
         .thenCompose(watch -> {
           KeyDeletion deletion = new KeyDeletion(watch);
           var unused = end.whenComplete((result, error) -> watch.close());

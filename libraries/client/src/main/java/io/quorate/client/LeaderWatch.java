@@ -42,9 +42,7 @@ public final class LeaderWatch implements AutoCloseable {
 
   static CompletableFuture<LeaderWatch> start(UnaryCalls calls, Bytes election) {
     Supplier<CompletableFuture<Watch>> start =
-        () ->
-            Watch.start(
-                calls, LockQueue.places(election), WatchOptions.DEFAULT, new CompletableFuture<>());
+        () -> Watch.start(calls, LockQueue.places(election), WatchOptions.DEFAULT);
     return start
         .get()
         .thenApply(

@@ -33,7 +33,8 @@ final class LeaseKeeper {
     this.context = stream.context();
   }
 
-  /// Leases that a slow node grants in addition are not used, and soon end.
+  /// Leases that a slow node grants in addition are not used, and soon end. If the future is
+  /// cancelled, the lease is revoked.
   ///
   /// @throws IllegalArgumentException if the time is not positive
   CompletableFuture<Lease> grant(Duration ttl) {
@@ -43,20 +44,29 @@ final class LeaseKeeper {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setTTL(ttl.plusNanos(999_999_999).toSeconds()).build();
     UnaryCalls until = calls.untilTimeout();
-    return until
-        .retry(() -> grant(until, request))
-        .thenCompose(lease ->
-            untilRenewal(lease) > 0
-                ? CompletableFuture.completedFuture(lease)
-                // Connecting has taken much of its time. Now there is a connection.
-                : grant(until, request))
-        .thenApply(lease -> {
-          context.execute(() -> {
-            leases.put(lease.id(), lease);
-            schedule(lease, untilRenewal(lease));
-          });
-          return lease;
-        });
+    CompletableFuture<Lease> result = new CompletableFuture<>();
+    var unused =
+        until
+            .retry(() -> grant(until, request))
+            .thenCompose(lease ->
+                untilRenewal(lease) > 0
+                    ? CompletableFuture.completedFuture(lease)
+                    // Connecting has taken much of its time. Now there is a connection.
+                    : grant(until, request))
+            .whenComplete((lease, error) -> {
+              if (error != null) {
+                result.completeExceptionally(error);
+                return;
+              }
+              context.execute(() -> {
+                leases.put(lease.id(), lease);
+                schedule(lease, untilRenewal(lease));
+              });
+              if (!result.complete(lease)) {
+                var unusedClose = lease.closeAsync();
+              }
+            });
+    return result;
   }
 
   private CompletableFuture<Lease> grant(UnaryCalls until, LeaseGrantRequest request) {

@@ -11,7 +11,9 @@ import io.quorate.api.etcd.TxnResponse;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.timer.Timers;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +39,7 @@ final class LockQueue<L extends Lock> {
   private final Function<Lock.Place, L> lock;
   private final Lease lease;
   private final CompletableFuture<L> acquired;
+  private final CompletableFuture<Void> waits;
 
   private LockQueue(
       UnaryCalls calls,
@@ -44,14 +47,15 @@ final class LockQueue<L extends Lock> {
       Bytes value,
       Lease lease,
       Function<Lock.Place, L> lock,
-      CompletableFuture<L> acquired) {
+      Attempt<L> attempt) {
     this.calls = calls;
     this.first = prefix(name);
     this.end = ProtoBytes.endOfPrefix(ProtoBytes.bytes(first));
     this.key = first.concat(ByteString.copyFromUtf8(Long.toString(lease.id(), 16)));
     this.lock = lock;
     this.lease = lease;
-    this.acquired = acquired;
+    this.acquired = attempt.acquired;
+    this.waits = attempt.waits;
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(key)
@@ -77,42 +81,76 @@ final class LockQueue<L extends Lock> {
   /// @param lease a new one
   /// @param value of the client's key
   /// @param lock creates the result
-  /// @param acquired is returned. It fails with an [EtcdException]. If it is cancelled or times
-  ///   out, the client leaves
-  static <L extends Lock> CompletableFuture<L> acquire(
+  static <L extends Lock> Attempt<L> acquire(
       UnaryCalls calls,
       CompletableFuture<Lease> lease,
       Bytes name,
       Bytes value,
-      Function<Lock.Place, L> lock,
-      CompletableFuture<L> acquired) {
+      Function<Lock.Place, L> lock) {
+    Attempt<L> attempt = new Attempt<>(lease);
     var unused =
         lease
             .thenAccept(
-                granted -> new LockQueue<>(calls, name, value, granted, lock, acquired).begin())
+                granted -> new LockQueue<>(calls, name, value, granted, lock, attempt).begin())
             .whenComplete((nothing, error) -> {
               if (error != null) {
-                acquired.completeExceptionally(error.getCause());
+                attempt.acquired.completeExceptionally(error.getCause());
               }
             });
-    return acquired;
+    return attempt;
   }
 
-  /// Waits for the first place. If that fails or the thread is interrupted, the client leaves the
-  /// queue before this method ends. Otherwise its key could stay until the lease ends, because the
-  /// program may close the client next.
-  ///
-  /// @param lease as for [#acquire]
-  /// @param acquired what that method has returned
-  static <L extends Lock> L await(CompletableFuture<Lease> lease, CompletableFuture<L> acquired)
-      throws InterruptedException {
-    try {
-      return UnaryCalls.awaitInterruptibly(acquired);
-    } catch (InterruptedException | EtcdException e) {
-      if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
-        lease.join().close();
+  /// The ways to wait for the first place.
+  static final class Attempt<L extends Lock> {
+    private final CompletableFuture<Lease> lease;
+
+    /// Fails with an [EtcdException]. If it is cancelled, the client leaves the queue.
+    private final CompletableFuture<L> acquired = new CompletableFuture<>();
+
+    /// Ends when the client knows that another one is before it.
+    private final CompletableFuture<Void> waits = new CompletableFuture<>();
+
+    private Attempt(CompletableFuture<Lease> lease) {
+      this.lease = lease;
+    }
+
+    CompletableFuture<L> future() {
+      return CallerFuture.of(
+          acquired,
+          lock -> {
+            var unused = lock.closeAsync();
+          });
+    }
+
+    /// If this throws, the client has left the queue. Otherwise its key could stay until the lease
+    /// ends, because the program may close the client next.
+    L await() throws InterruptedException {
+      try {
+        return UnaryCalls.awaitInterruptibly(acquired);
+      } catch (InterruptedException | EtcdException | CancellationException e) {
+        if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
+          lease.join().close();
+        }
+        throw e;
       }
-      throw e;
+    }
+
+    /// As [#await()]; empty if another client is before this one after that time.
+    Optional<L> await(Duration wait) throws InterruptedException {
+      CompletableFuture<Void> timer =
+          Timers.after(
+              wait,
+              Runnable::run,
+              () -> {
+                var unused = waits.thenRun(() -> acquired.cancel(false));
+              });
+      try {
+        return Optional.of(await());
+      } catch (CancellationException e) {
+        return Optional.empty();
+      } finally {
+        timer.cancel(false);
+      }
     }
   }
 
@@ -182,6 +220,7 @@ final class LockQueue<L extends Lock> {
             acquired.complete(lock.apply(place));
             HeldKey.follow(place);
           } else {
+            waits.complete(null);
             awaitTurn(own.getCreateRevision());
           }
         });

@@ -68,11 +68,9 @@ public final class Watch implements AutoCloseable {
   }
 
   /// Starts a watch. The future ends when a node has accepted it, or fails after the client's
-  /// timeout.
-  ///
-  /// @param started is returned. If it is cancelled before, the watch ends
-  static CompletableFuture<Watch> start(
-      UnaryCalls calls, KeyRange keys, WatchOptions options, CompletableFuture<Watch> started) {
+  /// timeout. If it is cancelled before, the watch ends.
+  static CompletableFuture<Watch> start(UnaryCalls calls, KeyRange keys, WatchOptions options) {
+    CompletableFuture<Watch> started = new CompletableFuture<>();
     Watch watch = new Watch(calls, keys, options, started);
     watch.context.execute(watch.stream::open);
     CompletableFuture<Void> timer =
@@ -111,15 +109,10 @@ public final class Watch implements AutoCloseable {
   /// @param caller gets the result
   CompletableFuture<WatchResult> next(CompletableFuture<WatchResult> caller) {
     context.execute(() -> {
+      callers.removeIf(CompletableFuture::isDone); // they have given up
       callers.add(caller);
       serve();
     });
-    var unused =
-        caller.whenComplete((result, error) -> {
-          if (error != null) {
-            context.execute(() -> callers.removeIf(CompletableFuture::isDone));
-          }
-        });
     return caller;
   }
 

@@ -100,6 +100,21 @@ class CallerFutureTest {
     assertThat(cancelled).isCancelled();
   }
 
+  /// The request cannot be cancelled any more, but the program does not get its result.
+  @Test
+  void a_result_that_does_not_reach_the_caller_is_closed() {
+    CompletableFuture<Integer> request =
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean mayInterruptIfRunning) {
+            return !complete(1);
+          }
+        };
+    CompletableFuture<Integer> closed = new CompletableFuture<>();
+    CallerFuture.of(request, closed::complete).complete(2);
+    assertThat(closed.join()).isEqualTo(1);
+  }
+
   @Test
   void a_request_is_cancelled_with_the_future_of_its_caller() {
     CompletableFuture<Integer> request = new CompletableFuture<>();

@@ -30,6 +30,8 @@ final class FakeLeaseNode extends LeaseGrpc.LeaseImplBase implements AutoCloseab
   static final class Cluster {
     final Map<Long, Long> leases = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong(100);
+
+    final AtomicInteger revoked = new AtomicInteger();
   }
 
   final AtomicInteger renewals = new AtomicInteger();
@@ -113,6 +115,7 @@ final class FakeLeaseNode extends LeaseGrpc.LeaseImplBase implements AutoCloseab
     if (cluster.leases.remove(request.getID()) == null) {
       client.onError(Status.NOT_FOUND.asRuntimeException());
     } else {
+      cluster.revoked.incrementAndGet();
       client.onNext(LeaseRevokeResponse.getDefaultInstance());
       client.onCompleted();
     }

@@ -57,4 +57,14 @@ class LockQueueTest {
     assertThatThrownBy(() -> client.lock(NAME, TTL)).isInstanceOf(EtcdException.class);
     assertThat(cluster.leases).isEmpty();
   }
+
+  @Test
+  void a_lease_that_is_granted_after_the_program_has_given_up_is_revoked() {
+    node.refuse(1);
+    client.leaseAsync(TTL).complete(null);
+    while (cluster.revoked.get() == 0) {
+      Thread.onSpinWait();
+    }
+    assertThat(cluster.leases).isEmpty();
+  }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -219,20 +220,24 @@ class WatchTest {
   void a_watch_that_was_accepted_in_time_lasts_although_its_caller_learns_that_late()
       throws Exception {
     Duration timeout = Duration.ofMillis(50);
-    CompletableFuture<Watch> accepted = new CompletableFuture<>();
-    CompletableFuture<Watch> caller =
-        new CompletableFuture<>() {
-          @Override
-          public boolean complete(Watch watch) {
-            return accepted.complete(watch);
-          }
-        };
+
     first.confirmsAt = 4;
     try (Nodes nodes = new Nodes(List.of(FIRST), List.of(first.connection()))) {
-      Watch.start(new UnaryCalls(nodes, timeout), KEYS, WatchOptions.DEFAULT, caller);
+      var accepted = Watch.start(new UnaryCalls(nodes, timeout), KEYS, WatchOptions.DEFAULT);
       Timers.after(timeout.multipliedBy(2), Runnable::run, () -> {}).join();
       first.next().put(5);
       assertThat(revisions(accepted.get().next())).containsExactly(5L);
+    }
+  }
+
+  @Test
+  @Timeout(20)
+  void a_watch_ends_when_the_program_completes_its_future() throws Exception {
+    CompletableFuture<Watch> starting = client.watchAsync(KEYS, WatchOptions.DEFAULT);
+    Watcher watcher = first.next();
+    starting.complete(null);
+    while (!watcher.client().isCancelled()) {
+      Thread.onSpinWait();
     }
   }
 

@@ -91,6 +91,31 @@ class ClientLockTest {
   }
 
   @Test
+  void a_client_leaves_the_queue_however_the_program_completes_its_future() throws Exception {
+    try (Lock _ = client.lock(NAME, TTL)) {
+      assertThat(enqueue(1).completeOnTimeout(null, 1, TimeUnit.MILLISECONDS).get()).isNull();
+      awaitQueue(1);
+      assertThat(enqueue(1).completeAsync(() -> null).get()).isNull();
+      awaitQueue(1);
+      CompletableFuture<Leadership> candidate = client.campaignAsync(NAME, KEY, TTL);
+      awaitQueue(2);
+      candidate.complete(null);
+      awaitQueue(1);
+    }
+  }
+
+  @Test
+  void try_lock_takes_a_free_lock_at_once_and_gives_up_on_a_held_one() throws Exception {
+    try (Lock _ = client.tryLock(NAME, TTL, Duration.ZERO).orElseThrow()) {
+      assertThat(client.tryLock(NAME, TTL, Duration.ZERO)).isEmpty();
+      assertThat(client.tryLock(NAME, TTL, Duration.ofMillis(50))).isEmpty();
+      assertThat(client.getPrefix(NAME, ReadLevel.LINEARIZABLE).keyValues())
+          .as("the others have left")
+          .hasSize(1);
+    }
+  }
+
+  @Test
   void a_waiting_client_keeps_its_place_while_the_server_restarts() throws Exception {
     Lock held = client.lock(NAME, TTL);
     CompletableFuture<Lock> second = enqueue(1);

@@ -37,7 +37,8 @@ public final class Timers {
     CompletableFuture<Void> timer = new CompletableFuture<>();
     var unused = timer.thenRun(() -> executor.execute(task));
     Future<?> end =
-        THREAD.schedule(() -> timer.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
+        THREAD.schedule(
+            () -> timer.complete(null), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     var unusedCancellation = timer.whenComplete((nothing, error) -> end.cancel(false));
     return timer;
   }
