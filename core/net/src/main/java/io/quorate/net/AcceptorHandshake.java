@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HandshakeMessage.Answer;
 import io.quorate.net.HandshakeMessage.Code;
+import io.quorate.net.HandshakeMessage.Dismissal;
 import io.quorate.net.HandshakeMessage.Foreign;
 import io.quorate.net.HandshakeMessage.Hello;
 import io.quorate.net.HandshakeMessage.Inquiry;
@@ -24,6 +25,9 @@ import java.util.concurrent.RejectedExecutionException;
 final class AcceptorHandshake extends Handshake {
   private final PeerAcceptor acceptor;
 
+  /// Empty until it has arrived.
+  private Optional<Hello> hello = Optional.empty();
+
   AcceptorHandshake(ConnectionContext endpoint, PeerAcceptor acceptor) {
     super(endpoint);
     this.acceptor = acceptor;
@@ -31,8 +35,9 @@ final class AcceptorHandshake extends Handshake {
 
   @Override
   void received(ChannelHandlerContext context, HandshakeMessage message) throws ProtocolViolation {
-    if (message instanceof Hello hello) {
-      greet(context, hello);
+    if (message instanceof Hello received) {
+      hello = Optional.of(received);
+      greet(context, received);
     } else if (message instanceof Inquiry inquiry) {
       tell(context, acceptor.answerTo(inquiry.node()));
     } else if (message instanceof PageRequest request) {
@@ -99,7 +104,7 @@ final class AcceptorHandshake extends Handshake {
         };
     if (shown.isEmpty()
         || !(context.channel().remoteAddress() instanceof InetSocketAddress remote)) {
-      requestAdmission(context, from);
+      requestAdmission(context, from, hello.flatMap(Hello::introduction));
       return;
     }
     X509Certificate certificate = shown.get();
@@ -134,14 +139,15 @@ final class AcceptorHandshake extends Handshake {
     if (complaint.isPresent()) {
       refuse(context, from, complaint.get());
     } else if (!isOver(context.channel())) {
-      requestAdmission(context, from);
+      requestAdmission(context, from, hello.flatMap(Hello::introduction));
     }
   }
 
   @Override
   void open(ChannelHandlerContext context, NodeIdentity peer) {
     var unused =
-        context.writeAndFlush(HandshakeCodec.encode(context.alloc(), new Welcome(endpoint.self())));
+        context.writeAndFlush(
+            HandshakeCodec.encode(context.alloc(), new Welcome(endpoint.self(), introduction())));
     acceptor.admitted(peer.node(), context.channel());
     context.pipeline().replace(this, "frames", new FrameReader(endpoint, peer.node()));
   }
@@ -153,9 +159,21 @@ final class AcceptorHandshake extends Handshake {
 
   private void refuse(ChannelHandlerContext context, Code code, String kind, String text) {
     if (endWith(context, new ProtocolViolation(kind, text))) {
+      Refusal refusal = new Refusal(code, text);
+      HandshakeMessage answer =
+          introduction()
+              .<HandshakeMessage>map(own -> new Dismissal(endpoint.self(), own, refusal))
+              .orElse(refusal);
       context
-          .writeAndFlush(HandshakeCodec.encode(context.alloc(), new Refusal(code, text)))
+          .writeAndFlush(HandshakeCodec.encode(context.alloc(), answer))
           .addListener(ChannelFutureListener.CLOSE);
     }
+  }
+
+  /// That of this node, if the dialer can read it.
+  private Optional<Bytes> introduction() {
+    return hello
+        .filter(received -> received.introduction().isPresent())
+        .map(received -> endpoint.admission().introduction(received.from().node()));
   }
 }

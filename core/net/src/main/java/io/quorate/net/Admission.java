@@ -1,5 +1,6 @@
 package io.quorate.net;
 
+import io.quorate.bytes.Bytes;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,4 +21,21 @@ public interface Admission {
   /// any thread, for example after a new incarnation was made durable. It has no effect after the
   /// handshake timeout.
   void admit(NodeIdentity peer, Consumer<Optional<String>> verdict);
+
+  /// What this node tells a peer about itself before any frame, in 128 bytes at most. Called on the
+  /// loop.
+  default Bytes introduction(long peer) {
+    return Bytes.EMPTY;
+  }
+
+  /// The reason to refuse a node because of its introduction, if there is one. Called on the loop
+  /// before [#admit].
+  ///
+  /// It is also called if the other node has refused this one, which may have to stop because of
+  /// that. Then the other node may belong to another cluster.
+  ///
+  /// @param introduction empty if the node runs a release without introductions
+  default Optional<String> objection(NodeIdentity peer, Bytes introduction) {
+    return Optional.empty();
+  }
 }

@@ -28,6 +28,12 @@ abstract class ConnectionReader extends ByteToMessageDecoder {
     return over || !channel.isActive();
   }
 
+  /// Closes the connection for a reason that is no problem.
+  final void endSilently(ChannelHandlerContext context) {
+    over = true;
+    ConnectionContext.close(context.channel());
+  }
+
   /// Closes the connection. Logs the reason unless one was logged before.
   final void giveUp(ChannelHandlerContext context, ProtocolViolation why) {
     if (endWith(context, why)) {

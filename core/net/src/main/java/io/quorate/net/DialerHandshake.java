@@ -1,15 +1,20 @@
 package io.quorate.net;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.quorate.bytes.Bytes;
+import io.quorate.net.HandshakeMessage.Code;
+import io.quorate.net.HandshakeMessage.Dismissal;
 import io.quorate.net.HandshakeMessage.Foreign;
 import io.quorate.net.HandshakeMessage.Hello;
 import io.quorate.net.HandshakeMessage.Refusal;
 import io.quorate.net.HandshakeMessage.Welcome;
+import java.util.Optional;
 
 /// The dialer's side of a handshake: sends a hello, waits for the answer, and checks that the
 /// intended node has answered.
 final class DialerHandshake extends Handshake {
   private final PeerLink link;
+  private Optional<Bytes> introduction = Optional.empty();
 
   DialerHandshake(ConnectionContext endpoint, PeerLink link) {
     super(endpoint);
@@ -18,16 +23,30 @@ final class DialerHandshake extends Handshake {
 
   @Override
   public void channelActive(ChannelHandlerContext context) throws Exception {
+    if (link.takeMayIntroduce()) {
+      introduction = Optional.of(endpoint.admission().introduction(link.node()));
+    }
     var unused =
         context.writeAndFlush(
-            HandshakeCodec.encode(context.alloc(), new Hello(endpoint.self(), link.node())));
+            HandshakeCodec.encode(
+                context.alloc(), new Hello(endpoint.self(), link.node(), introduction)));
     super.channelActive(context);
   }
 
   @Override
   void received(ChannelHandlerContext context, HandshakeMessage message) throws ProtocolViolation {
     if (message instanceof Welcome welcome) {
-      welcome(context, welcome.from());
+      welcome(context, welcome.from(), welcome.introduction());
+    } else if (message instanceof Dismissal dismissal) {
+      if (dismissal.from().node() == link.node()) {
+        var unused = endpoint.admission().objection(dismissal.from(), dismissal.introduction());
+      }
+      throw new ProtocolViolation("refused by the peer", dismissal.refusal().reason());
+    } else if (message instanceof Refusal refusal
+        && refusal.code() == Code.VERSION
+        && introduction.isPresent()) {
+      link.omitIntroductionOnce();
+      endSilently(context);
     } else if (message instanceof Refusal refusal) {
       throw new ProtocolViolation("refused by the peer", refusal.reason());
     } else if (message instanceof Foreign foreign) {
@@ -37,7 +56,8 @@ final class DialerHandshake extends Handshake {
     }
   }
 
-  private void welcome(ChannelHandlerContext context, NodeIdentity peer) throws ProtocolViolation {
+  private void welcome(ChannelHandlerContext context, NodeIdentity peer, Optional<Bytes> introduced)
+      throws ProtocolViolation {
     NodeIdentity self = endpoint.self();
     if (peer.cluster() != self.cluster()) {
       throw new ProtocolViolation(
@@ -53,7 +73,7 @@ final class DialerHandshake extends Handshake {
       throw new ProtocolViolation(
           "other node", "%s answered in place of node %x".formatted(peer, link.node()));
     }
-    requestAdmission(context, peer);
+    requestAdmission(context, peer, introduced);
   }
 
   @Override

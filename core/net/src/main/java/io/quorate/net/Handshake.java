@@ -3,6 +3,7 @@ package io.quorate.net;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.quorate.bytes.Bytes;
 import io.quorate.net.tls.TlsFailure;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
@@ -33,7 +34,14 @@ abstract class Handshake extends ConnectionReader {
   /// Called when the node was not admitted.
   abstract void refuse(ChannelHandlerContext context, NodeIdentity peer, String reason);
 
-  final void requestAdmission(ChannelHandlerContext context, NodeIdentity peer) {
+  final void requestAdmission(
+      ChannelHandlerContext context, NodeIdentity peer, Optional<Bytes> introduction) {
+    Optional<String> objection =
+        endpoint.admission().objection(peer, introduction.orElse(Bytes.EMPTY));
+    if (objection.isPresent()) {
+      refuse(context, peer, objection.get());
+      return;
+    }
     judged = context;
     endpoint
         .admission()

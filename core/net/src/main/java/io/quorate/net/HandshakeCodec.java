@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HandshakeMessage.Answer;
 import io.quorate.net.HandshakeMessage.Code;
+import io.quorate.net.HandshakeMessage.Dismissal;
 import io.quorate.net.HandshakeMessage.Foreign;
 import io.quorate.net.HandshakeMessage.Hello;
 import io.quorate.net.HandshakeMessage.Inquiry;
@@ -20,7 +21,13 @@ import java.util.zip.CRC32C;
 
 /// Encodes and decodes messages of the handshake. The package description has the format.
 final class HandshakeCodec {
-  static final int VERSION = 1;
+  static final int VERSION = 2;
+
+  /// It has no introductions. Messages that need none are sent in it, so that all releases read
+  /// them.
+  private static final int FIRST_VERSION = 1;
+
+  static final int INTRODUCTION_MAX = 128;
 
   private static final int MAGIC = 0x5152504e;
 
@@ -40,6 +47,7 @@ final class HandshakeCodec {
   private static final byte REFUSAL = 3;
   private static final byte INQUIRY = 4;
   private static final byte ANSWER = 5;
+  private static final byte DISMISSAL = 6;
 
   /// The length of the header. Its last two bytes hold the length of the body.
   static final int HEADER = 9;
@@ -62,12 +70,48 @@ final class HandshakeCodec {
   static ByteBuf encode(ByteBufAllocator allocator, HandshakeMessage message) {
     ByteBuffer target = ByteBuffer.allocate(HEADER + bodyMax(message) + CHECKSUM);
     target.position(HEADER);
+    Optional<Bytes> introduction = introduction(message);
+    introduction.ifPresent(bytes -> putIntroduction(target, bytes));
     byte kind = putBody(target, message);
     int end = target.position();
-    target.putInt(0, MAGIC).putShort(4, (short) VERSION).put(6, kind);
+    target
+        .putInt(0, MAGIC)
+        .putShort(4, (short) (introduction.isPresent() ? VERSION : FIRST_VERSION))
+        .put(6, kind);
     target.putShort(7, (short) (end - HEADER));
     target.putInt(end, checksum(target, end)).position(0).limit(end + CHECKSUM);
     return allocator.directBuffer(target.remaining()).writeBytes(target);
+  }
+
+  private static Optional<Bytes> introduction(HandshakeMessage message) {
+    if (message instanceof Hello hello) {
+      return hello.introduction();
+    }
+    if (message instanceof Welcome welcome) {
+      return welcome.introduction();
+    }
+    return message instanceof Dismissal dismissal
+        ? Optional.of(dismissal.introduction())
+        : Optional.empty();
+  }
+
+  private static void putIntroduction(ByteBuffer target, Bytes introduction) {
+    if (introduction.length() > INTRODUCTION_MAX) {
+      throw new IllegalArgumentException(
+          "an introduction of %d bytes, allowed are %d"
+              .formatted(introduction.length(), INTRODUCTION_MAX));
+    }
+    introduction.writeTo(target.put((byte) introduction.length()));
+  }
+
+  private static Bytes introduction(ByteBuffer body) throws ProtocolViolation {
+    int length = body.hasRemaining() ? Byte.toUnsignedInt(body.get()) : Integer.MAX_VALUE;
+    if (length > body.remaining()) {
+      throw malformed("the introduction is incomplete");
+    }
+    byte[] bytes = new byte[length];
+    body.get(bytes);
+    return Bytes.wrap(bytes);
   }
 
   private static int bodyMax(HandshakeMessage message) {
@@ -98,6 +142,10 @@ final class HandshakeCodec {
       byte[] text = refusal.text().getBytes(UTF_8);
       target.put(refusal.code().number()).put(text, 0, Math.min(text.length, TEXT_MAX));
       return REFUSAL;
+    }
+    if (message instanceof Dismissal dismissal) {
+      putBody(putIdentity(target, dismissal.from()), dismissal.refusal());
+      return DISMISSAL;
     }
     if (message instanceof Inquiry inquiry) {
       target.putLong(inquiry.node());
@@ -169,19 +217,26 @@ final class HandshakeCodec {
     if (kind == REFUSAL) {
       return refusal(body);
     }
-    if (version != VERSION) {
+    if (version != VERSION && version != FIRST_VERSION) {
       return new Foreign(version);
+    }
+    Optional<Bytes> introduction =
+        version == VERSION ? Optional.of(introduction(body)) : Optional.empty();
+    if (kind == DISMISSAL && introduction.isPresent() && body.remaining() > IDENTITY) {
+      NodeIdentity from = new NodeIdentity(body.getLong(), body.getLong(), body.getLong());
+      return new Dismissal(from, introduction.get(), refusal(body));
     }
     if (kind == HELLO && isIdentityAnd(8, body)) {
       long cluster = body.getLong();
       long node = body.getLong();
       long incarnation = body.getLong();
       long to = body.getLong();
-      return new Hello(new NodeIdentity(cluster, node, incarnation, text(body)), to);
+      return new Hello(new NodeIdentity(cluster, node, incarnation, text(body)), to, introduction);
     }
     if (kind == WELCOME && isIdentityAnd(0, body)) {
       return new Welcome(
-          new NodeIdentity(body.getLong(), body.getLong(), body.getLong(), text(body)));
+          new NodeIdentity(body.getLong(), body.getLong(), body.getLong(), text(body)),
+          introduction);
     }
     if (kind == INQUIRY && body.remaining() == 8) {
       return new Inquiry(body.getLong());

@@ -1,14 +1,24 @@
 package io.quorate.net;
 
 import io.quorate.bytes.Bytes;
+import java.util.Optional;
 
 /// Messages on a connection before the first frame. [HandshakeCodec] encodes them.
 sealed interface HandshakeMessage {
   /// From the dialer: its identity, and the id of the node that it intends to reach.
-  record Hello(NodeIdentity from, long to) implements HandshakeMessage {}
+  ///
+  /// @param introduction see [Admission#introduction]; empty in version 1
+  record Hello(NodeIdentity from, long to, Optional<Bytes> introduction)
+      implements HandshakeMessage {}
 
   /// From the acceptor: its identity. Frames may follow.
-  record Welcome(NodeIdentity from) implements HandshakeMessage {}
+  ///
+  /// @param introduction present if the hello had one
+  record Welcome(NodeIdentity from, Optional<Bytes> introduction) implements HandshakeMessage {}
+
+  /// A refusal of a hello with an introduction. The dialer may learn from it that it must stop.
+  record Dismissal(NodeIdentity from, Bytes introduction, Refusal refusal)
+      implements HandshakeMessage {}
 
   /// From the acceptor: the reason why it closes the connection.
   record Refusal(Code code, String text) implements HandshakeMessage {

@@ -54,6 +54,9 @@ final class PeerLink {
   private long openedAt;
   private State state = new State.Resolving();
 
+  /// False from when the peer has refused a hello with an introduction until the next hello.
+  private boolean mayIntroduce = true;
+
   PeerLink(
       ConnectionContext endpoint, long node, List<HostPort> addresses, RandomGenerator jitter) {
     this.endpoint = endpoint;
@@ -136,6 +139,20 @@ final class PeerLink {
       connected.frames().flushAll();
       ConnectionContext.close(connected.channel());
     }
+  }
+
+  /// The peer runs a release without introductions. Later connections try again, because it may
+  /// have been upgraded.
+  void omitIntroductionOnce() {
+    mayIntroduce = false;
+    backoff.reset();
+  }
+
+  /// Whether the hello that is sent now has an introduction.
+  boolean takeMayIntroduce() {
+    boolean may = mayIntroduce;
+    mayIntroduce = true;
+    return may;
   }
 
   private void resolve() {

@@ -30,8 +30,8 @@
 ///
 /// ```
 /// magic    u32  0x5152504e, "QRPN"
-/// version  u16  1
-/// kind     u8   1 hello, 2 welcome, 3 refusal, 4 inquiry, 5 answer
+/// version  u16  2 if the body begins with an introduction, else 1
+/// kind     u8   1 hello, 2 welcome, 3 refusal, 4 inquiry, 5 answer, 6 dismissal
 /// length   u16  of the body, at most 512, but of an answer
 /// body     bytes
 /// checksum u32  CRC-32C over all of the above
@@ -41,9 +41,14 @@
 /// welcome  cluster i64, node i64, incarnation i64, settings of the acceptor
 /// refusal  code u8 (1 version, 2 cluster, 3 addressee, 4 not admitted, 5 settings); text, at most
 ///          256 bytes of UTF-8
+/// dismissal  cluster i64, node i64, incarnation i64 of the acceptor; then as a refusal
 /// inquiry  node i64 of the asker, or 0
 /// answer   bytes
 /// ```
+///
+/// An introduction is a length u8 and that many bytes of the [io.quorate.net.Admission]. A hello
+/// with one is answered by a welcome or a dismissal with one. An acceptor of version 1 refuses it,
+/// and the dialer's next hello has none.
 ///
 /// The envelope and the refusal are the same in every version, so that a node can tell one of
 /// another version why it refuses the connection. A process that does not know the cluster yet

@@ -45,7 +45,8 @@ class HandshakeTest {
     PeerAcceptor acceptor = new PeerAcceptor(endpoint, node -> {}, node -> List.of());
     EmbeddedChannel channel = new EmbeddedChannel(new AcceptorHandshake(endpoint, acceptor));
     channel.writeInbound(
-        HandshakeCodec.encode(channel.alloc(), new Hello(TestNode.identity(2), 1)));
+        HandshakeCodec.encode(
+            channel.alloc(), new Hello(TestNode.identity(2), 1, Optional.empty())));
     channel.finishAndReleaseAll();
     return new WeakReference<>(channel);
   }

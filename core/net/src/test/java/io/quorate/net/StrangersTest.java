@@ -97,7 +97,7 @@ class StrangersTest {
 
   @Test
   void another_version_is_refused_with_its_reason() throws Exception {
-    isRefused(1, "version 2, this node speaks 1", RawPeer.handshake(2, 1, new byte[99]));
+    isRefused(1, "version 3, this node speaks 2", RawPeer.handshake(3, 1, new byte[99]));
   }
 
   @Test
@@ -349,7 +349,7 @@ class StrangersTest {
       try (RawPeer peer = RawPeer.accept(server)) {
         byte[] body = RawPeer.longs(TestNode.CLUSTER, 1, 10, 2);
         assertThat(peer.readHandshake())
-            .isEqualTo(ByteBuffer.allocate(33).put((byte) 1).put(body).flip());
+            .isEqualTo(ByteBuffer.allocate(34).put((byte) 1).put((byte) 0).put(body).flip());
       }
     }
   }
@@ -375,15 +375,36 @@ class StrangersTest {
   void a_dialer_says_why_it_was_refused() throws Exception {
     costsTheDialedConnection(
         "refused by the peer: CLUSTER, no?forged line", RawPeer.refusal(1, 2, "no\nforged line"));
-    costsTheDialedConnection(
-        "refused by the peer: VERSION, speaks 3", RawPeer.refusal(3, 1, "speaks 3"));
+
     costsTheDialedConnection("refused by the peer: OTHER, new", RawPeer.refusal(3, 200, "new"));
+  }
+
+  @Test
+  void a_dialer_tries_the_first_version_before_it_says_that_its_version_is_refused()
+      throws Exception {
+    try (LogLines log = new LogLines();
+        TestNode node = TestNode.listening(1, transport);
+        ServerSocket server = RawPeer.listen()) {
+      node.dial(2, RawPeer.address(server));
+      for (int helloBytes : new int[] {34, 33}) {
+        assertThat(log.warnings()).isEmpty();
+        try (RawPeer peer = RawPeer.accept(server)) {
+          assertThat(peer.readHandshake().remaining()).isEqualTo(helloBytes);
+          peer.write(RawPeer.refusal(3, 1, "speaks 3"));
+          assertThat(peer.drain()).isZero();
+        }
+      }
+      assertThat(log.warnings())
+          .singleElement()
+          .asString()
+          .contains("refused by the peer: VERSION, speaks 3");
+    }
   }
 
   @Test
   void a_dialer_expects_nothing_but_an_answer() throws Exception {
     costsTheDialedConnection("malformed handshake", RawPeer.hello(TestNode.CLUSTER, 2, 20, 1));
-    costsTheDialedConnection("other version", RawPeer.handshake(2, 2, new byte[24]));
+    costsTheDialedConnection("other version", RawPeer.handshake(3, 2, new byte[24]));
     costsTheDialedConnection("not a peer", "HTTP/1.1 400 Bad Request".getBytes(US_ASCII));
   }
 

@@ -66,7 +66,7 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
 
   @Override
   public boolean logIsFull() {
-    return driver.log.full();
+    return driver.logIsFull();
   }
 
   @Override

@@ -98,12 +98,14 @@ final class NodeDirectory implements AutoCloseable {
   private static Storage read(FileDisk disk, ExecutorService background, LiveNode.Settings settings)
       throws IOException {
     return Storage.open(
-        disk,
-        SnapshotStore.open(disk, SNAPSHOT_KIB_PER_SECOND),
-        new Identity(settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
-        new WalOptions(background),
-        settings.options().snapshots(),
-        _ -> {});
+            disk,
+            SnapshotStore.open(disk, SNAPSHOT_KIB_PER_SECOND),
+            new Identity(
+                settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
+            new WalOptions(background),
+            settings.options().snapshots(),
+            _ -> {})
+        .forStart(disk);
   }
 
   private static void warnAbout(Storage.Intact found, FileDisk disk, Path directory) {

@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -72,6 +73,7 @@ final class NodeDriver {
 
   private final LiveNode.Settings settings;
   private final NodeDirectory directory;
+  private final DiskMargin margin;
   private final ExecutorService works = BackgroundThreads.newPool();
   private final AtomicBoolean closed = new AtomicBoolean();
   private boolean leaving;
@@ -82,6 +84,7 @@ final class NodeDriver {
     Storage.Intact found = directory.content();
     this.settings = settings;
     this.directory = directory;
+    this.margin = new DiskMargin(settings.directory());
     Ports ports =
         new Ports(
             new ToPeers(),
@@ -121,6 +124,22 @@ final class NodeDriver {
         blocked.report().ifPresent(LOG::error);
       }
     } catch (InterruptedException _) {
+      // The node stops.
+    }
+  }
+
+  /// See [io.quorate.runtime.node.NodeHandle#logIsFull].
+  boolean logIsFull() {
+    return log.full() || margin.isReached();
+  }
+
+  private void checkMargin() {
+    try {
+      works.execute(() -> {
+        margin.check();
+        task.wakeUp();
+      });
+    } catch (RejectedExecutionException _) {
       // The node stops.
     }
   }
@@ -304,10 +323,11 @@ final class NodeDriver {
 
     @Override
     public boolean full() {
-      boolean full = log.full();
+      boolean full = logIsFull();
       if (full && System.nanoTime() - retriedAt > FULL_DISK_RETRY.toNanos()) {
         retriedAt = System.nanoTime();
         log.retrySpare();
+        checkMargin();
       }
       return full;
     }
@@ -348,6 +368,7 @@ final class NodeDriver {
     @Override
     public void durable(long highestTicket) {
       node.durable(highestTicket);
+      margin.check();
     }
 
     @Override

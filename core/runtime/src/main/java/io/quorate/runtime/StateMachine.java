@@ -98,9 +98,17 @@ public interface StateMachine<R> {
     return 0;
   }
 
+  /// Whether a command makes the state smaller, or is needed for one that does. Such commands are
+  /// still accepted when the disks of a majority are full, and written to the reserve of the log.
+  /// Called on the node's thread, and only then.
+  default boolean freesSpace(Bytes command) {
+    return false;
+  }
+
   /// The time in milliseconds since the group was founded, as its leaders have measured it. This is
   /// the only clock that a state machine may use. It is called before commands, about once a
-  /// second; while there are none the time stands still.
+  /// second; while there are none the time stands still. It is also called after a snapshot was
+  /// loaded, with the time of that snapshot, so a repeated time must change nothing.
   default void time(long millis) {}
 
   /// The present state. Taken in constant time, and written by another thread while further

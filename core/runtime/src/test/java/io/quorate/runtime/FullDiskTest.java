@@ -83,6 +83,24 @@ class FullDiskTest {
   }
 
   @Test
+  void a_command_that_frees_space_is_taken_until_the_reserve_is_exhausted() {
+    TestNode leader = TestNode.of(1).asLeader().full(true);
+    assertThat(leader.submit("foo")).isCompletedWithValue(new Outcome.Refused<>(Reason.LOG_FULL));
+    assertThat(leader.submit(Notes.CLEANUP).getNow(null)).isInstanceOf(Outcome.Done.class);
+    assertThat(leader.spent(true).submit(Notes.CLEANUP))
+        .isCompletedWithValue(new Outcome.Refused<>(Reason.LOG_FULL));
+  }
+
+  @Test
+  void a_forwarded_command_that_frees_space_is_taken_although_all_disks_are_full() {
+    TestNode leader = TestNode.of(3).asLeader().receive(TWO, FULL).receive(THREE, FULL).full(true);
+    Content.Command cleanup = new Content.Command(new RequestId(99, 2), Bytes.utf8(Notes.CLEANUP));
+    leader.receive(THREE, new Forward(TestNode.GROUP, 1, List.of(NOTE, cleanup)));
+    assertThat(leader.sentTo(THREE, ForwardRefused.class))
+        .containsExactly(new ForwardRefused(TestNode.GROUP, List.of(NOTE.id()), true));
+  }
+
+  @Test
   void a_leader_refuses_commands_if_a_majority_has_no_space() {
     TestNode leader = TestNode.of(3).asLeader().receive(TWO, FULL);
     CompletableFuture<Outcome<Integer>> taken = leader.submit("foo");

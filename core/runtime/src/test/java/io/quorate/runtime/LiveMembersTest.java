@@ -271,7 +271,7 @@ class LiveMembersTest {
     return group.status().engine().leads();
   }
 
-  private static void await(BooleanSupplier condition) {
+  static void await(BooleanSupplier condition) {
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime() - deadline).as("waited in vain").isNegative();
@@ -279,7 +279,7 @@ class LiveMembersTest {
     }
   }
 
-  private static HostPort freePort() {
+  static HostPort freePort() {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return new HostPort("127.0.0.1", free.getLocalPort());
     } catch (IOException e) {

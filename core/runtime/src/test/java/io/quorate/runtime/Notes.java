@@ -12,6 +12,9 @@ import java.util.List;
 public class Notes implements StateMachine<Integer> {
   static final String LONG = "long";
 
+  /// The note that claims to free space.
+  static final String CLEANUP = "cleanup";
+
   private final List<String> texts = new ArrayList<>();
   private final List<Long> times = new ArrayList<>();
 
@@ -57,5 +60,10 @@ public class Notes implements StateMachine<Integer> {
       texts.clear();
       texts.addAll(lines);
     };
+  }
+
+  @Override
+  public boolean freesSpace(Bytes command) {
+    return command.toUtf8().equals(CLEANUP);
   }
 }

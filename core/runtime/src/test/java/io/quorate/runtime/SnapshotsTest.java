@@ -1141,6 +1141,20 @@ class SnapshotsTest {
     }
   }
 
+  /// No entry after the snapshot has the time, and the state machine does not store it.
+  @Test
+  void a_state_machine_is_told_the_time_of_its_snapshot() {
+    TestNode node = alone();
+    node.pass(Duration.ofSeconds(3));
+    submit(node, 1, 40);
+    var before = node.group().query(Consistency.SERIALIZABLE, Notes::times);
+    node.pass(Duration.ZERO).crash();
+    var after = node.group().query(Consistency.SERIALIZABLE, Notes::times);
+    node.pass(Duration.ZERO);
+    assertThat(((Outcome.Done<List<Long>>) after.join()).result())
+        .containsExactly(((Outcome.Done<List<Long>>) before.join()).result().getLast());
+  }
+
   /// A crash may come when that is written down, and before the snapshots are deleted.
   @Test
   void a_restart_deletes_snapshots_of_dropped_groups() {

@@ -48,6 +48,12 @@ public interface Disk extends AutoCloseable {
     return free();
   }
 
+  /// A number that differs between directories, and whenever one is opened. Names of new files
+  /// contain it. Simulated disks keep the default, so that runs repeat.
+  default int tag() {
+    return 0;
+  }
+
   /// The size of the deleted files that are still open.
   default long unfreed() {
     return 0;

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,8 @@ public final class FileDisk implements Disk {
 
   /// See [#unfreed]. Guarded by [#open].
   private long unfreed;
+
+  private final int tag = ThreadLocalRandom.current().nextInt();
 
   private FileDisk(
       Path directory, Path realDirectory, FileChannel lock, FileChannel entries, boolean synced) {
@@ -291,6 +294,11 @@ public final class FileDisk implements Disk {
         unfreed += size;
       }
     }
+  }
+
+  @Override
+  public int tag() {
+    return tag;
   }
 
   @Override

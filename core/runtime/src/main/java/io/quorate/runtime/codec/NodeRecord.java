@@ -11,6 +11,7 @@ import io.quorate.protocol.paxos.PaxosWrite;
 import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.HardState;
 import java.util.List;
+import java.util.Map;
 
 /// What one record of a node's log says.
 public sealed interface NodeRecord {
@@ -47,4 +48,10 @@ public sealed interface NodeRecord {
 
   /// The log contains every commit from this epoch on.
   record CommitsComplete(long epoch) implements NodeRecord {}
+
+  /// Replaces the node's lineage.
+  record OwnLineage(Lineage lineage) implements NodeRecord {}
+
+  /// The last marks of these nodes, which may include this one.
+  record Marks(Map<NodeId, Mark> byNode) implements NodeRecord {}
 }

@@ -63,6 +63,7 @@ public final class PeerCodec {
 
   private static final int STATE_PART_REQUEST = 24;
   private static final int STATE_PART = 25;
+  private static final int MARKS = 26;
 
   private final Encoder encoder = new Encoder();
 
@@ -89,6 +90,8 @@ public final class PeerCodec {
         encoder.u8(INCARNATIONS).u64(NO_GROUP);
         add(byMember);
       }
+      case PeerMessage.Marks(var byMember) ->
+          Mark.encode(encoder.u8(MARKS).u64(NO_GROUP), byMember);
       case PeerMessage.Addresses(var byMember) -> {
         encoder.u8(ADDRESSES).u64(NO_GROUP).u32(byMember.size());
         byMember.forEach((node, where) -> RecordCodec.encode(encoder.u64(node.value()), where));
@@ -217,6 +220,10 @@ public final class PeerCodec {
                 new PeerMessage.Register(group, in.payload(), PaxosCodec.decodeMessage(in));
             case FORWARD ->
                 new PeerMessage.Forward(group, in.u64(), ContentCodec.decodeCommands(in));
+            case MARKS -> {
+              requireNoGroup(group);
+              yield new PeerMessage.Marks(Mark.decodeAll(in));
+            }
             case FORWARD_REFUSED -> forwardRefused(group, in);
             case SNAPSHOT_REQUEST ->
                 new PeerMessage.SnapshotRequest(group, in.u64(), in.u64(), in.u64());

@@ -25,7 +25,7 @@ public sealed interface PeerMessage {
   /// Which messages this one may overtake on a slow link.
   default Lane lane() {
     return switch (this) {
-      case NodeHeartbeat _ -> Lane.URGENT;
+      case NodeHeartbeat _, Marks _ -> Lane.URGENT;
       case Protocol(_, var message) -> message.mayOvertake() ? Lane.URGENT : Lane.LONG;
       case Forward forward -> forward.mayOvertake() ? Lane.SHORT : Lane.LONG;
       case ForwardRefused _,
@@ -65,6 +65,7 @@ public sealed interface PeerMessage {
           false;
       case StatePart part -> part.appliedIndex() != StatePart.NO_STATE && part.appliedIndex() != 0;
       case NodeHeartbeat _,
+          Marks _,
           Incarnations _,
           Addresses _,
           WakeRequest _,
@@ -110,10 +111,11 @@ public sealed interface PeerMessage {
   /// | 9 | no message: [StatePart#NO_STATE] |
   /// | 10 | no message: a server knows commands about trees of nodes |
   /// | 11 | no message: a server enforces quotas of nodes |
+  /// | 12 | [Marks] |
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {
-    public static final int CURRENT = 11;
+    public static final int CURRENT = 12;
 
     /// The first version with [RejoinRequest] and [Addresses].
     public static final int REJOIN = 2;
@@ -149,6 +151,9 @@ public sealed interface PeerMessage {
     /// The first version whose servers enforce quotas of nodes.
     public static final int NODE_QUOTAS = 11;
 
+    /// The first version with [Marks].
+    public static final int MARKS = 12;
+
     public Version {
       if (version < 0 || version > 255) {
         throw new IllegalArgumentException("the version must be from 0 to 255, not " + version);
@@ -163,6 +168,9 @@ public sealed interface PeerMessage {
       byMember = Collections.unmodifiableMap(new TreeMap<>(byMember));
     }
   }
+
+  /// The last durable marks of the sender and, as far as it knows them, of the other members.
+  record Marks(Map<NodeId, Mark> byMember) implements PeerMessage {}
 
   /// The addresses of the members as far as the sender knows them. It is sent to a node that
   /// rebuilds its disk: members may have joined or moved while that node was down.

@@ -19,6 +19,7 @@ import io.quorate.protocol.zab.ZabWrite;
 import io.quorate.wal.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /// Encodes the records of a node's log. Each durable fact has its own record type.
@@ -38,6 +39,12 @@ public final class RecordCodec {
 
   /// This node has dropped a group for good.
   static final int GROUP_DROPPED = 6;
+
+  /// Where the node's data come from.
+  static final int LINEAGE = 7;
+
+  /// How far the logs of this node and its peers have come.
+  static final int MARKS = 8;
 
   /// A group of registers was created with these acceptors.
   static final int REGISTERS_CREATED = 16;
@@ -183,6 +190,16 @@ public final class RecordCodec {
         PEER_INCARNATION, NO_GROUP, encoder.u64(peer.value()).u64(incarnation).toParcel());
   }
 
+  public LogRecord encode(Lineage lineage) {
+    lineage.encode(encoder);
+    return new LogRecord(LINEAGE, NO_GROUP, encoder.toParcel());
+  }
+
+  public LogRecord encodeMarks(Map<NodeId, Mark> marks) {
+    Mark.encode(encoder, marks);
+    return new LogRecord(MARKS, NO_GROUP, encoder.toParcel());
+  }
+
   public LogRecord encodeAddresses(NodeId peer, List<HostPort> addresses) {
     encode(encoder.u64(peer.value()), addresses);
     return new LogRecord(PEER_ADDRESSES, NO_GROUP, encoder.toParcel());
@@ -238,6 +255,8 @@ public final class RecordCodec {
       case PAXOS_CHOSEN -> new NodeRecord.MultiPaxos(group, MultiPaxosCodec.decodeChosen(in));
       case PAXOS_BEGUN -> new NodeRecord.MultiPaxos(group, MultiPaxosCodec.decodeBegun(in));
       case GROUP_DROPPED -> new NodeRecord.GroupDropped(group);
+      case LINEAGE -> new NodeRecord.OwnLineage(Lineage.decode(in));
+      case MARKS -> new NodeRecord.Marks(Mark.decodeAll(in));
       case PEER_INCARNATION -> new NodeRecord.PeerIncarnation(new NodeId(in.u64()), in.u64());
       case PEER_ADDRESSES ->
           new NodeRecord.PeerAddresses(new NodeId(in.u64()), decodeAddresses(in));

@@ -62,7 +62,11 @@ public final class Inbox {
           node.outbox.send(from, new PeerMessage.Addresses(addresses));
         }
       }
-      case PeerMessage.Version version -> node.versions.received(from, version);
+      case PeerMessage.Version version -> {
+        node.versions.received(from, version);
+        node.marks.announce(from);
+      }
+      case PeerMessage.Marks(var byMember) -> node.marks.received(from, byMember);
       case PeerMessage.Incarnations(var byMember) ->
           node.peers.incarnationsReceived(from, byMember);
       case PeerMessage.NodeHeartbeat _ -> {} // every frame is a heartbeat

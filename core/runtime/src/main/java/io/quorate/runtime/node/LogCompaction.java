@@ -169,6 +169,8 @@ public final class LogCompaction {
       node.writes.addAll(node.codec.encode(replica.group, replica.engine.checkpoint()));
     }
     node.registers.recordAgain();
+    node.introductions.recordAgain();
+    node.marks.recordAgain();
     recovery.dropped().forEach(group -> node.writes.add(node.codec.encodeDropped(group)));
     recovery
         .incarnations()

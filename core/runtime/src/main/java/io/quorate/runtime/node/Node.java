@@ -83,6 +83,8 @@ public final class Node {
   public final DiskState disk;
   public final LogCompaction compaction;
   public final KnownPeers peers;
+  public final Introductions introductions;
+  final Marks marks;
   public final PeerVersions versions;
   public final LeaderPlacement placement;
   public final Outbox outbox;
@@ -120,6 +122,8 @@ public final class Node {
     this.versions = new PeerVersions(ports.network());
     this.placement = new LeaderPlacement(this);
     this.peers = new KnownPeers(this);
+    this.marks = new Marks(this);
+    this.introductions = new Introductions(this);
     this.outbox = new Outbox(this);
     this.heartbeats = new NodeHeartbeats(options.engineOptions(), outbox);
     this.registers = new RegisterGroups(this);
@@ -215,6 +219,7 @@ public final class Node {
     replica.snapshots.dropFirstEntry();
     events.accept(new NodeEvent.GroupHosted(group));
     Engine.Status begun = engine.status();
+    introductions.hosted(group, begun);
     if (!begun.configuration().equals(Configuration.UNKNOWN)) {
       events.accept(
           new NodeEvent.MembersChanged(group, begun.configurationIndex(), begun.configuration()));
@@ -234,6 +239,7 @@ public final class Node {
   private void restore(Replica<?, ?> replica, Snapshot snapshot) {
     try (InputStream content = ports.snapshots().content(snapshot)) {
       replica.snapshots.load(content, ports.snapshots().files(snapshot)).run();
+      replica.state.tellTime();
     } catch (IOException e) {
       replica.snapshots.cannotLoad(snapshot, e);
       throw new UncheckedIOException(
@@ -372,6 +378,9 @@ public final class Node {
       ports.wakeUp().run();
     }
     outbox.flush(now);
+    if (writes.hasBatch()) {
+      marks.addToBatch();
+    }
     writes.submit(now);
     if (runsAgain) {
       deadline = Math.min(deadline, now + MAINTENANCE_PAUSE_NANOS);

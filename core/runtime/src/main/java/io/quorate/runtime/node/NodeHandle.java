@@ -56,8 +56,8 @@ public interface NodeHandle {
   /// The snapshots that were written until now.
   WriteStatistics snapshotWrites();
 
-  /// Whether the log has no room but the reserve, so that it takes no commands. May be called by
-  /// any thread.
+  /// Whether the disk is nearly full, so that the node takes only commands that free space. May be
+  /// called by any thread.
   boolean logIsFull();
 
   /// Whether the reserve is used up as well, so that the log takes no entries. May be called by any

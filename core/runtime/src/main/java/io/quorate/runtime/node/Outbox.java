@@ -77,6 +77,7 @@ public final class Outbox {
       if (node.versions.of(frame.peer()) >= 1) {
         node.peers.news(frame.peer()).ifPresent(frame::add);
       }
+      node.marks.news(frame.peer()).ifPresent(frame::add);
       frame.flush();
     }
     addressed.clear();

@@ -1,5 +1,6 @@
 package io.quorate.runtime.node;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.Admission;
 import io.quorate.net.HostPort;
@@ -11,6 +12,8 @@ import io.quorate.net.PeerOptions;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.PeerCheck;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.event.NodeEvent;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +30,7 @@ import java.util.stream.Stream;
 /// addresses, and what arrives from them.
 ///
 /// Owned by the node's thread.
-public final class PeerConnections implements PeerListener {
+public final class PeerConnections implements PeerListener, Admission {
   private final LiveNode.Settings settings;
   private final Node node;
   private final NodeLoop loop;
@@ -61,7 +64,8 @@ public final class PeerConnections implements PeerListener {
     this.loop = loop;
     this.wakeUp = wakeUp;
     this.events = events;
-    this.network = network(settings, incarnation, loop, random, this::admit, this);
+    this.network = network(settings, incarnation, loop, random, this, this);
+    node.introductions.begin(incarnation);
   }
 
   /// See [LiveNode#checkNewPeers].
@@ -69,7 +73,26 @@ public final class PeerConnections implements PeerListener {
     newPeers = check;
   }
 
-  private void admit(NodeIdentity identity, Consumer<Optional<String>> verdict) {
+  @Override
+  public Bytes introduction(long peer) {
+    return node.introductions.to(new NodeId(peer)).encode();
+  }
+
+  @Override
+  public Optional<String> objection(NodeIdentity identity, Bytes introduction) {
+    NodeId peer = new NodeId(identity.node());
+    try {
+      Introduction said = Introduction.decode(introduction);
+      return identity.cluster() == settings.cluster()
+          ? node.introductions.objection(peer, identity.incarnation(), said)
+          : node.introductions.objectionToFounders(peer, said);
+    } catch (MalformedException e) {
+      return Optional.of("its introduction is malformed: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void admit(NodeIdentity identity, Consumer<Optional<String>> verdict) {
     NodeId peer = new NodeId(identity.node());
     if (node.peers.hasMet(peer)) {
       node.peers.meet(peer, identity.incarnation(), verdict);

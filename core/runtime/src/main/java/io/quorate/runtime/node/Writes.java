@@ -114,6 +114,11 @@ public final class Writes {
     passed.forEach(Runnable::run);
   }
 
+  /// Whether [#submit] would write something.
+  boolean hasBatch() {
+    return !records.isEmpty() && underWay.size() < UNDER_WAY_MAX;
+  }
+
   /// Gives the records to the log, unless too many batches are under way.
   void submit(long now) {
     if (underWay.size() >= UNDER_WAY_MAX) {

@@ -6,6 +6,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
@@ -181,6 +182,15 @@ public final class DiskRebuild {
   /// another disk than before is refused.
   public void meet(NodeId peer, long incarnation, Consumer<Optional<String>> verdict) {
     verdict.accept(peers.meet(peer, incarnation));
+  }
+
+  Introduction introduction() {
+    return peers.introduction();
+  }
+
+  /// See [io.quorate.net.Admission#objection].
+  Optional<String> objection(Introduction said) {
+    return peers.objection(said);
   }
 
   /// Frames can be sent to a peer, which was not so before.

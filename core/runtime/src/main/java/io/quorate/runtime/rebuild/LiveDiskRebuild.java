@@ -1,13 +1,18 @@
 package io.quorate.runtime.rebuild;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
+import io.quorate.net.Admission;
 import io.quorate.net.HostPort;
+import io.quorate.net.NodeIdentity;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.PeerListener;
 import io.quorate.net.PeerNetwork;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.node.BackgroundThreads;
 import io.quorate.runtime.node.LoopTask;
 import io.quorate.runtime.node.PeerConnections;
@@ -25,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +83,7 @@ public final class LiveDiskRebuild implements AutoCloseable {
             damage.identity().incarnation(),
             loop,
             random,
-            (peer, verdict) -> rebuild.meet(new NodeId(peer.node()), peer.incarnation(), verdict),
+            new Handshakes(),
             new FromPeers());
   }
 
@@ -159,6 +165,29 @@ public final class LiveDiskRebuild implements AutoCloseable {
     });
     works.close();
     loop.close();
+  }
+
+  private final class Handshakes implements Admission {
+    @Override
+    public Bytes introduction(long peer) {
+      return rebuild.introduction().encode();
+    }
+
+    @Override
+    public Optional<String> objection(NodeIdentity peer, Bytes introduction) {
+      try {
+        return peer.cluster() == settings.cluster()
+            ? rebuild.objection(Introduction.decode(introduction))
+            : Optional.empty();
+      } catch (MalformedException e) {
+        return Optional.of("its introduction is malformed: " + e.getMessage());
+      }
+    }
+
+    @Override
+    public void admit(NodeIdentity peer, Consumer<Optional<String>> verdict) {
+      rebuild.meet(new NodeId(peer.node()), peer.incarnation(), verdict);
+    }
   }
 
   private final class FromPeers implements PeerListener {

@@ -3,9 +3,15 @@ package io.quorate.runtime.rebuild;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.Lineage.Generation;
+import io.quorate.runtime.codec.Lineage.Standing;
+import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage.DiskRebuildResponse;
 import io.quorate.runtime.codec.PeerMessage.ReplicaSummary;
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.node.Introductions;
 import io.quorate.runtime.node.KnownPeers;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.recovery.Damage;
@@ -39,11 +45,16 @@ final class RebuildPeers {
 
   private final Map<NodeId, DiskRebuildResponse> answers = new TreeMap<>();
   private final Map<NodeId, Open> open = new TreeMap<>();
+  private Lineage lineage;
+
+  /// The latest start of this node that a peer remembers.
+  private long lastStart;
 
   /// @param given the nodes that may be able to help, besides those that the disk names
   RebuildPeers(NodeId self, Damage damage, Set<NodeId> given, SalvagedMetadata salvaged) {
     this.self = self;
     this.damage = damage;
+    this.lineage = salvaged.lineage();
     this.addresses = new TreeMap<>(salvaged.addresses());
     this.incarnations = new TreeMap<>(salvaged.incarnations());
     this.nodes.addAll(given);
@@ -78,6 +89,29 @@ final class RebuildPeers {
     return hasIncarnation(peer, incarnation)
         ? Optional.empty()
         : Optional.of(KnownPeers.diskWasReplaced(peer));
+  }
+
+  /// The record with the generation may be lost, so the first one counts as unknown.
+  Introduction introduction() {
+    return new Introduction(
+        Optional.of(lineage.generation()).filter(own -> !own.equals(Generation.FIRST)),
+        Optional.empty(),
+        false,
+        Optional.empty());
+  }
+
+  /// Why a peer must not help: it is from before the last recovery of the quorum.
+  Optional<String> objection(Introduction said) {
+    Generation own = lineage.generation();
+    Generation other = said.generation().orElse(own);
+    if (own.equals(Generation.FIRST)) {
+      lineage = lineage.with(other);
+    } else if (!other.equals(own)) {
+      return Optional.of(Introductions.otherGeneration(own, other));
+    }
+    said.markOf(damage.identity().incarnation())
+        .ifPresent(mark -> lastStart = Math.max(lastStart, mark.start()));
+    return Optional.empty();
   }
 
   private boolean hasIncarnation(NodeId peer, long incarnation) {
@@ -180,6 +214,11 @@ final class RebuildPeers {
   /// What the new log has to say of the peers.
   List<LogRecord> encode(RecordCodec codec) {
     List<LogRecord> records = new ArrayList<>();
+    // The starts go on after all that peers remember, and earlier ones are not compared.
+    records.add(
+        codec.encode(
+            new Lineage(lineage.generation(), lineage.founders(), List.of(), Standing.GOOD)));
+    records.add(codec.encodeMarks(Map.of(self, new Mark(lastStart + 1, 0, 0))));
     incarnations.forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
     addresses.forEach((peer, where) -> records.add(codec.encodeAddresses(peer, where)));
     return records;

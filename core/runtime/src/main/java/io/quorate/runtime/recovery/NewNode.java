@@ -158,10 +158,16 @@ public final class NewNode implements AutoCloseable {
   /// @param state may have files ([#files])
   /// @throws io.quorate.wal.DiskFullException if there is no room
   public void addGroup(long group, long index, StateMachine<?> state) throws IOException {
+    addGroup(group, index, state, engine);
+  }
+
+  /// As [#addGroup(long, long, StateMachine)], with another engine than that of the node.
+  public void addGroup(long group, long index, StateMachine<?> state, EngineKind kind)
+      throws IOException {
     SnapshotHead head = new SnapshotHead(EPOCH, index, founders);
     SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, 0, 0), state.view(), false);
     NodeId self = new NodeId(identity.nodeId());
-    records.addAll(engine.rebuilt(codec, group, self, new Engine.Epoch(EPOCH, self), head));
+    records.addAll(kind.rebuilt(codec, group, self, new Engine.Epoch(EPOCH, self), head));
   }
 
   /// The files for the state machine of a group. Background work is done at once.

@@ -6,7 +6,9 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.MalformedException;
+import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.RecordCodec;
@@ -53,6 +55,8 @@ public final class RecoveredState {
   private final Map<NodeId, Long> incarnations = new TreeMap<>();
   private final Map<NodeId, List<HostPort>> addresses = new TreeMap<>();
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
+  private final Map<NodeId, Mark> marks = new TreeMap<>();
+  private Lineage lineage = Lineage.FIRST;
 
   /// Nothing: this is the node's first start.
   public RecoveredState() {}
@@ -169,6 +173,8 @@ public final class RecoveredState {
       case NodeRecord.Register(var group, var name, var write) ->
           registersOf(group).add(name, write);
       case NodeRecord.PeerIncarnation(var peer, var incarnation) -> incarnation(peer, incarnation);
+      case NodeRecord.OwnLineage(var stored) -> lineage = stored;
+      case NodeRecord.Marks(var byNode) -> marks.putAll(byNode);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses(peer, where);
       case NodeRecord.TransactionCommitted(var transaction, var participants) ->
           coordinator.committed(transaction, participants);
@@ -259,6 +265,16 @@ public final class RecoveredState {
 
   public void addresses(NodeId peer, List<HostPort> where) {
     addresses.put(peer, List.copyOf(where));
+  }
+
+  /// As it was when the node started.
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  /// The last marks of this node and its peers when the node started.
+  public Map<NodeId, Mark> marks() {
+    return Collections.unmodifiableMap(marks);
   }
 
   public CoordinatorRecords coordinator() {

@@ -107,6 +107,7 @@ final class SalvagedLog {
     metadata
         .incarnations()
         .forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
+    records.add(codec.encode(metadata.lineage()));
     metadata.addresses().forEach((peer, each) -> records.add(codec.encodeAddresses(peer, each)));
     records.addAll(metadata.coordinator().encode(codec));
     groups.forEach((group, found) -> {
@@ -137,7 +138,9 @@ final class SalvagedLog {
       case NodeRecord.GroupDropped(var group) -> groups.remove(group);
       case NodeRecord.MultiPaxos _, NodeRecord.RegistersCreated _, NodeRecord.Register _ ->
           needsAll = true;
-      case NodeRecord.PeerIncarnation _,
+      case NodeRecord.OwnLineage _,
+          NodeRecord.Marks _,
+          NodeRecord.PeerIncarnation _,
           NodeRecord.PeerAddresses _,
           NodeRecord.TransactionCommitted _,
           NodeRecord.TransactionEnded _,

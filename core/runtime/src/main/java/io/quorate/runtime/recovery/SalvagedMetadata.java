@@ -2,6 +2,7 @@ package io.quorate.runtime.recovery;
 
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.wal.Disk;
@@ -23,6 +24,7 @@ public final class SalvagedMetadata {
   private final SortedSet<Long> groups = new TreeSet<>();
 
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
+  private Lineage lineage = Lineage.FIRST;
 
   private SalvagedMetadata() {}
 
@@ -45,6 +47,11 @@ public final class SalvagedMetadata {
     return addresses;
   }
 
+  /// The last one that can be read.
+  public Lineage lineage() {
+    return lineage;
+  }
+
   /// The commits of the node's coordinator, or some of them.
   public CoordinatorRecords coordinator() {
     return coordinator;
@@ -65,6 +72,7 @@ public final class SalvagedMetadata {
       case NodeRecord.PeerIncarnation(var peer, var incarnation) ->
           incarnations.put(peer, incarnation);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses.put(peer, where);
+      case NodeRecord.OwnLineage(var stored) -> lineage = stored;
       case NodeRecord.GroupDropped(var group) -> dropped.add(group);
       case NodeRecord.RaftBase(var group, _) -> groups.add(group);
       case NodeRecord.RaftHardState(var group, _) -> groups.add(group);
@@ -74,7 +82,7 @@ public final class SalvagedMetadata {
           coordinator.committed(transaction, participants);
       case NodeRecord.TransactionEnded(var transaction) -> coordinator.ended(transaction);
       case NodeRecord.CommitsComplete _ -> {} // the log is damaged, so no epoch is complete
-      case NodeRecord.RegistersCreated _, NodeRecord.Register _ -> {}
+      case NodeRecord.Marks _, NodeRecord.RegistersCreated _, NodeRecord.Register _ -> {}
     }
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ public final class StoppedNode implements AutoCloseable {
   private final SnapshotStore snapshots;
   private final Log log;
   private final Optional<Damage> damage;
+  private final Lineage lineage;
   private final SortedMap<Long, RecoveredState.Group> groups = new TreeMap<>();
 
   /// The node's log.
@@ -64,6 +67,7 @@ public final class StoppedNode implements AutoCloseable {
     this.snapshots = snapshots;
     this.log = log;
     this.damage = damage;
+    this.lineage = recovery.lineage();
     for (long group : recovery.groups()) {
       groups.put(group, recovery.group(group).orElseThrow());
     }
@@ -214,6 +218,9 @@ public final class StoppedNode implements AutoCloseable {
       }
       index = snapshot.stored().index();
       millis = snapshot.metadata().millis();
+      if (millis > 0) {
+        stateMachine.time(millis);
+      }
     }
     for (Content content : found.log().contents()) {
       index++;
@@ -259,6 +266,7 @@ public final class StoppedNode implements AutoCloseable {
               .toList();
       records.addAll(found.log().asOnlyMember(codec, self, contents));
     });
+    records.add(codec.encode(lineage.recovered(new SecureRandom().nextLong())));
     try {
       log.append(records);
     } catch (IOException e) {

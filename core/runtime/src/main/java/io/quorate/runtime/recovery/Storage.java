@@ -2,6 +2,7 @@ package io.quorate.runtime.recovery;
 
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.recovery.Damage.DamagedSnapshot;
 import io.quorate.runtime.snapshot.SnapshotContent;
 import io.quorate.wal.DamagedLogException;
@@ -53,6 +54,27 @@ public sealed interface Storage {
   /// Something durable is missing or altered. The disk was closed, and has to be rebuilt
   /// (`io.quorate.runtime.rebuild`).
   record Damaged(Damage damage) implements Storage {}
+
+  /// The same for a node that is about to start. An older copy of the directory lacks records that
+  /// were durable, so it counts as a damaged log.
+  ///
+  /// @throws LineageException if the cluster was recovered without this node
+  default Storage forStart(Disk disk) {
+    if (!(this instanceof Intact intact) || intact.recovery.lineage().standing() == Standing.GOOD) {
+      return this;
+    }
+    intact.wal.close();
+    if (intact.recovery.lineage().standing() == Standing.SUPERSEDED) {
+      throw LineageException.superseded();
+    }
+    Map<Long, SnapshotHead> snapshots = new TreeMap<>();
+    for (long group : intact.recovery.groups()) {
+      intact.recovery.snapshot(group).ifPresent(head -> snapshots.put(group, head));
+    }
+    DamagedLogException why =
+        new DamagedLogException(disk.path(""), 0, "it is an older copy of the directory");
+    return new Damaged(new Damage(intact.wal.identity(), Optional.of(why), List.of(), snapshots));
+  }
 
   /// Reads a disk. If it is intact, the log owns it from now on.
   ///

@@ -91,6 +91,14 @@ public final class AppliedState<S extends StateMachine<R>, R> {
     consistency.restored(metadata);
   }
 
+  /// The state machine was loaded from a snapshot. Other replicas know the time, and the next entry
+  /// with one may follow commands.
+  public void tellTime() {
+    if (clock.millis() > 0) {
+      stateMachine.time(clock.millis());
+    }
+  }
+
   /// The last log entry that was applied.
   public long appliedIndex() {
     return appliedIndex;
@@ -354,6 +362,7 @@ public final class AppliedState<S extends StateMachine<R>, R> {
         from.metadata.head());
     from.state.run();
     restored(from.metadata);
+    tellTime();
     postponed = Optional.empty();
     members.decided(head.configuration());
     // By entries that came with the same step:

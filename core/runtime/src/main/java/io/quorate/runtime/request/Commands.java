@@ -17,6 +17,7 @@ import io.quorate.runtime.replica.KnownLeader;
 import io.quorate.runtime.replica.Replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,22 +133,41 @@ public final class Commands<R> {
     if (waiting.isEmpty() || heldBack || !leader.isKnown()) {
       return;
     }
-    if (node.log.reserveExhausted() || (leader.isSelf() && !quorumHasRoom())) {
+    if (node.log.reserveExhausted()) {
       refuseWaiting(); // this node could not write their entries, and so not learn their outcome
+      return;
+    }
+    if (leader.isSelf() && !quorumHasRoom()) {
+      proposeWhatFreesSpace(now);
       return;
     }
     if (leader.isSelf() && (node.log.full() || hasTooMuch())) {
       return; // another leader may take them
     }
-    List<Content.Command> commands = new ArrayList<>(waiting.size());
-    for (PendingCommand<R> command : waiting) {
+    send(now, waiting);
+    waiting.clear();
+  }
+
+  /// Without these commands a cluster whose disks are full of obsolete data could not get rid of
+  /// them. The others are refused, apart from those that may have been executed already.
+  private void proposeWhatFreesSpace(long now) {
+    List<PendingCommand<R>> freeing = new ArrayList<>();
+    waiting.removeIf(command -> stateMachine.freesSpace(command.payload()) && freeing.add(command));
+    if (!freeing.isEmpty()) {
+      send(now, freeing);
+    }
+    refuseWaiting();
+  }
+
+  private void send(long now, Collection<PendingCommand<R>> sent) {
+    List<Content.Command> commands = new ArrayList<>(sent.size());
+    for (PendingCommand<R> command : sent) {
       long number = pending.add(command);
       command.proposed(number, leader.epoch(), now);
       boolean mayOvertake =
           !leader.isSelf() && order.mayOvertake(command.client(), command.payload(), number);
       commands.add(new Content.Command(node.commandId(number, mayOvertake), command.payload()));
     }
-    waiting.clear();
     if (leader.isSelf()) {
       propose(List.copyOf(commands));
     } else {
@@ -229,7 +249,7 @@ public final class Commands<R> {
     List<Content> taken = new ArrayList<>();
     for (Content.Command command : forward.commands()) {
       if (isNew(from, command.id())) {
-        if (takesThem && isReadable(command)) {
+        if (isReadable(command) && (takesThem || (logIsFull && fitsReserve(command)))) {
           taken.add(command);
         } else {
           refused.add(command.id());
@@ -243,6 +263,10 @@ public final class Commands<R> {
       propose(taken);
       replica.requestStep();
     }
+  }
+
+  private boolean fitsReserve(Content.Command command) {
+    return !node.log.reserveExhausted() && stateMachine.freesSpace(command.payload());
   }
 
   /// Members of earlier releases forward everything, and stop when they apply what they cannot

@@ -275,6 +275,17 @@ public final class Sessions<S extends StateMachine<R>, R>
     };
   }
 
+  /// A client opens a session before its first write, which may be a deletion.
+  @Override
+  public boolean freesSpace(Bytes command) {
+    return switch (SessionCommand.ofLog(command)) {
+      case SessionCommand.Plain(var plain) -> state.freesSpace(plain);
+      case SessionCommand.Execute execute -> state.freesSpace(execute.command());
+      case SessionCommand.OpenAtIndex _, SessionCommand.Open _, SessionCommand.Close _ -> true;
+      case SessionCommand.ReplaceHistory _ -> false;
+    };
+  }
+
   @Override
   public void time(long millis) {
     table.time(millis);

@@ -207,6 +207,7 @@ class PeerCodecTest {
     MESSAGES.add(new PeerMessage.ForwardRefused(11, List.of(), false));
     MESSAGES.add(
         new PeerMessage.ForwardRefused(11, List.of(COMMAND.id(), EMPTY_COMMAND.id()), true));
+    MESSAGES.add(new PeerMessage.Marks(Map.of(new NodeId(2), new Mark(3, -4, 500))));
   }
 
   /// A new kind of message fails here until it has a sample above. No node runs Zab.

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -70,6 +71,14 @@ class RecordCodecTest {
 
   private static final TransactionId TRANSACTION = new TransactionId(new NodeId(-1), 3, 17);
 
+  private static final Mark MARK = new Mark(3, -4, 500);
+  private static final Lineage LINEAGE =
+      Lineage.FIRST
+          .recovered(-9)
+          .with(new Lineage.Founders(1, 3, -8))
+          .after(MARK)
+          .with(Lineage.Standing.ROLLED_BACK);
+
   private final RecordCodec codec = new RecordCodec();
 
   /// Everything that a node writes: a record of each type, and more where the content decides.
@@ -100,6 +109,8 @@ class RecordCodecTest {
     records.add(codec.encodeCommitted(TRANSACTION, List.of(new NodeId(2), new NodeId(1000))));
     records.add(codec.encodeCommitEnded(TRANSACTION));
     records.add(codec.encodeCommitsComplete(3));
+    records.add(codec.encode(LINEAGE));
+    records.add(codec.encodeMarks(Map.of(new NodeId(2), MARK)));
     return records;
   }
 
@@ -128,7 +139,9 @@ class RecordCodecTest {
             new NodeRecord.TransactionCommitted(
                 TRANSACTION, List.of(new NodeId(2), new NodeId(1000))),
             new NodeRecord.TransactionEnded(TRANSACTION),
-            new NodeRecord.CommitsComplete(3));
+            new NodeRecord.CommitsComplete(3),
+            new NodeRecord.OwnLineage(LINEAGE),
+            new NodeRecord.Marks(Map.of(new NodeId(2), MARK)));
   }
 
   @Test
@@ -282,6 +295,8 @@ class RecordCodecTest {
           case NodeRecord.RaftEntries(_, var entries) ->
               codec.encode(GROUP, new RaftWrite(Optional.empty(), Optional.empty(), entries));
           case NodeRecord.MultiPaxos(_, var paxos) -> List.of(codec.encode(GROUP, paxos));
+          case NodeRecord.OwnLineage(var lineage) -> List.of(codec.encode(lineage));
+          case NodeRecord.Marks(var byNode) -> List.of(codec.encodeMarks(byNode));
           case NodeRecord.GroupDropped(var group) -> List.of(codec.encodeDropped(group));
           case NodeRecord.RegistersCreated(_, var acceptors) ->
               List.of(codec.encodeRegistersCreated(GROUP, acceptors));

@@ -98,6 +98,11 @@ record Block(Kind kind, ByteBuffer bytes) {
   ///
   /// @throws DamagedSnapshotException if it is not valid there
   static Block decode(ByteBuffer encoded, String file, long offset) throws IOException {
+    return decode(encoded, file, offset, Seal.NONE);
+  }
+
+  /// As [#decode(ByteBuffer, String, long)], for a block as it is stored in a state file.
+  static Block decode(ByteBuffer encoded, String file, long offset, Seal seal) throws IOException {
     if (encoded.remaining() < HEADER_BYTES) {
       throw new DamagedSnapshotException(
           file, offset, "the file ends, but another block is expected");
@@ -105,7 +110,7 @@ record Block(Kind kind, ByteBuffer bytes) {
     ByteBuffer in = encoded.duplicate();
     Optional<Kind> kind = Kind.of(in.getInt());
     int length = in.getInt();
-    int checksum = in.getInt();
+    int checksum = in.getInt() ^ seal.bits();
     if (kind.isEmpty() || length < 0 || length > BODY_BYTES_MAX) {
       throw new DamagedSnapshotException(file, offset, "no block begins here");
     }

@@ -59,14 +59,15 @@ final class BlockFiles {
   /// See [SnapshotStore#blocks].
   ///
   /// @param end the length of the file
-  Bytes blocks(String name, long offset, int bytes, long end) throws IOException {
+  Bytes blocks(String name, Seal seal, long offset, int bytes, long end) throws IOException {
     String path = disk.path(name);
     try (DiskFile file = disk.open(name)) {
       ByteBuffer read = readAhead(file, path, offset, bytes + Block.BYTES_MAX);
       int length = 0;
       do {
         ByteBuffer rest = read.slice(length, read.limit() - length);
-        length += Block.decode(rest, path, offset + length).length();
+        length += Block.decode(rest, path, offset + length, seal).length();
+        seal.toggle(rest);
       } while (length < bytes && offset + length < end);
       return Bytes.copyOf(read, length);
     }
@@ -92,7 +93,8 @@ final class BlockFiles {
     try (DiskFile file = disk.open(needed.name())) {
       for (long offset = 0; offset < needed.length(); ) {
         ByteBuffer read = readAhead(file, path, offset, Block.BYTES_MAX);
-        Block block = Block.decode(read, path, offset);
+        Block block = Block.decode(read, path, offset, Seal.of(needed));
+        Seal.of(needed).toggle(read);
         digest = Block.addTo(digest, read);
         offset += block.length();
       }

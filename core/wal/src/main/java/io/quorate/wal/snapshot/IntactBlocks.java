@@ -15,9 +15,11 @@ final class IntactBlocks {
 
   private final DiskFile file;
   private final String path;
+  private final Seal seal;
   private final long length;
 
-  IntactBlocks(DiskFile file, String path, long length) {
+  IntactBlocks(DiskFile file, String path, Seal seal, long length) {
+    this.seal = seal;
     this.file = file;
     this.path = path;
     this.length = length;
@@ -51,7 +53,7 @@ final class IntactBlocks {
       return Optional.empty();
     }
     try {
-      return Optional.of(Block.decode(bytes, path, offset));
+      return Optional.of(Block.decode(bytes, path, offset, seal));
     } catch (DamagedSnapshotException _) {
       return Optional.empty();
     }

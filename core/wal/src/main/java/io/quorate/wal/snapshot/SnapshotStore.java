@@ -381,12 +381,12 @@ public final class SnapshotStore {
   /// @throws DamagedSnapshotException if one is altered
   public Bytes blocks(Snapshot snapshot, long offset, int bytes) throws IOException {
     if (offset >= 0 && offset < snapshot.bytes()) {
-      return blockFiles.blocks(snapshot.name(), offset, bytes, snapshot.bytes());
+      return blockFiles.blocks(snapshot.name(), Seal.NONE, offset, bytes, snapshot.bytes());
     }
     long from = offset - snapshot.bytes();
     for (FileReference file : snapshot.files()) {
       if (from >= 0 && from < file.length()) {
-        return blockFiles.blocks(file.name(), from, bytes, file.length());
+        return blockFiles.blocks(file.name(), Seal.of(file), from, bytes, file.length());
       }
       from -= file.length();
     }
@@ -496,7 +496,7 @@ public final class SnapshotStore {
   }
 
   long newFileNumber() {
-    return files.incrementAndGet();
+    return files.updateAndGet(last -> Seal.numberAfter(last, disk.tag()));
   }
 
   /// Opens the state files that a snapshot needs, in the order in which it was written with them.

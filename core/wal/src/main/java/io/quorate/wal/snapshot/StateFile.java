@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
 /// Snapshots name the files that they need ([Part]).
 ///
 /// The file consists of pages. Each page is a block with a checksum, or several consecutive blocks
-/// if it is long, so damage is found when the page is read.
+/// if it is long, so damage is found when the page is read. A [Seal] binds the block to this file.
 ///
 /// Only the run of a node that has created a file appends to it. The file is closed when nobody
 /// refers to this object any more. If it is deleted before, its pages can still be read.
@@ -60,7 +60,7 @@ public final class StateFile {
     @API(status = INTERNAL)
     public long salvage(PageVisitor pages) throws IOException {
       try {
-        return new IntactBlocks(file.file, file.path, length).visit(pages);
+        return new IntactBlocks(file.file, file.path, file.seal, length).visit(pages);
       } finally {
         Reference.reachabilityFence(file); // it must not be closed meanwhile
       }
@@ -72,7 +72,7 @@ public final class StateFile {
     public void check(long from, long to) throws IOException {
       for (long offset = from; offset < to; ) {
         int bytes = (int) Math.min(Block.BYTES_MAX, length - offset);
-        offset += Block.decode(file.bytes(offset, bytes), file.path, offset).length();
+        offset += Block.decode(file.bytes(offset, bytes), file.path, offset, file.seal).length();
       }
     }
 
@@ -102,6 +102,7 @@ public final class StateFile {
   private final long group;
   private final long number;
   private final String path;
+  private final Seal seal;
   private final DiskFile file;
   private final boolean isWritable;
   private final WriteMeter meter;
@@ -133,6 +134,7 @@ public final class StateFile {
     this.group = group;
     this.number = number;
     this.path = disk.path(name(group, number));
+    this.seal = Seal.of(group, number);
     this.file = file;
     this.isWritable = isWritable;
     this.meter = meter;
@@ -210,7 +212,7 @@ public final class StateFile {
 
   /// Appends a block of another member's file, which has the same offset there.
   ///
-  /// @param block as it is in the file
+  /// @param block without a [Seal]
   void appendBlock(ByteBuffer block) throws IOException {
     ByteBuffer target = room(block.remaining());
     ByteBuffer copy = target.slice(target.position(), block.remaining());
@@ -219,6 +221,7 @@ public final class StateFile {
 
   private void added(ByteBuffer target, ByteBuffer block) {
     digest = Block.addTo(digest, block);
+    seal.toggle(block);
     target.position(target.position() + block.remaining());
   }
 
@@ -341,7 +344,7 @@ public final class StateFile {
       throw new DamagedSnapshotException(path, offset, "the offset is outside of the file");
     }
     ByteBuffer read = bytes(offset, Block.HEADER_BYTES + length);
-    Block block = Block.decode(read, path, offset);
+    Block block = Block.decode(read, path, offset, seal);
     if (block.kind() != Block.Kind.PAGE || block.bytes().remaining() != length) {
       throw new DamagedSnapshotException(
           path, offset, "no page of %d bytes begins here".formatted(length));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.wal.DiskFullException;
+import io.quorate.wal.FileDisk;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.MemoryDisk;
@@ -13,6 +14,9 @@ import io.quorate.wal.memory.PowerLoss;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Snapshots that need state files.
 class SnapshotWithFilesTest {
@@ -68,6 +73,11 @@ class SnapshotWithFilesTest {
     }
   }
 
+  /// How many files the store had created with this one.
+  private static long counter(FileReference file) {
+    return file.number() << 2 >>> 34;
+  }
+
   /// The store after the start of a node that misses nothing.
   private static SnapshotStore afterStart(MemoryDisk disk) throws IOException {
     SnapshotStore later = SnapshotStore.open(disk);
@@ -94,6 +104,26 @@ class SnapshotWithFilesTest {
     assertThat(opened.get(1).length()).isEqualTo(first.length());
     assertThat(snapshot.totalBytes())
         .isEqualTo(snapshot.bytes() + first.length() + second.length());
+  }
+
+  /// As if an operator had copied a file of another server over it.
+  @Test
+  void the_content_of_another_directory_is_damage(@TempDir Path folder) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (int seed = 1; seed <= 2; seed++) {
+      Path directory = folder.resolve("node" + seed);
+      try (FileDisk own = FileDisk.open(directory)) {
+        SnapshotStore there = SnapshotStore.open(own);
+        files.add(
+            directory.resolve(write(there, 1, file(there, seed, 3)).files().getFirst().name()));
+      }
+    }
+    Files.copy(files.getLast(), files.getFirst(), StandardCopyOption.REPLACE_EXISTING);
+    try (FileDisk own = FileDisk.open(folder.resolve("node1"))) {
+      SnapshotStore later = SnapshotStore.open(own);
+      StateFile replaced = later.files(later.list().getFirst()).getFirst().file();
+      assertThatThrownBy(() -> replaced.read(0, PAGE)).isInstanceOf(DamagedSnapshotException.class);
+    }
   }
 
   /// Earlier releases can read it.
@@ -264,7 +294,9 @@ class SnapshotWithFilesTest {
       assertPages(incoming.files().get(2), 50, 7);
       Snapshot copy = incoming.finish();
       assertThat(copy.bytes()).isEqualTo(original.bytes());
-      assertThat(copy.files()).extracting(FileReference::number).containsExactly(2L, 3L, 4L);
+      assertThat(copy.files())
+          .extracting(SnapshotWithFilesTest::counter)
+          .containsExactly(2L, 3L, 4L);
 
       SnapshotStore later = afterStart(there);
       later.verify(copy);
@@ -342,7 +374,7 @@ class SnapshotWithFilesTest {
     SnapshotStore target = SnapshotStore.open(new MemoryDisk());
     write(target, 1, file(target, 10, 3));
     Snapshot copy = receive(store, original, target, MAX).finish();
-    assertThat(copy.files()).extracting(FileReference::number).containsExactly(1L, 2L);
+    assertThat(copy.files()).extracting(SnapshotWithFilesTest::counter).containsExactly(1L, 2L);
     for (StateFile.Part part : target.files(copy)) {
       assertPages(part, 10, 3);
     }

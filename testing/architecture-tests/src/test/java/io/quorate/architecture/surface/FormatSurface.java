@@ -14,6 +14,7 @@ final class FormatSurface {
       List.of(
           new Format("segment of the write-ahead log", 1, "wal.Segment", "VERSION"),
           new Format("snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
+          new Format("state file", 1, "wal.snapshot.Seal", "VERSION"),
           new Format("handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
           new Format("messages between peers", 1, "runtime.codec.PeerMessage.Version", "CURRENT"),
           new Format(

@@ -151,6 +151,7 @@ public final class ProbeCounter
           PeerMessage.NodeHeartbeat _,
           PeerMessage.Version _,
           PeerMessage.Incarnations _,
+          PeerMessage.Marks _,
           PeerMessage.Addresses _,
           PeerMessage.NodeHealth _,
           PeerMessage.StateChecksum _,

@@ -69,6 +69,8 @@ public final class LogState {
       case NodeRecord.RaftEntries(_, var written) -> add(written);
       case NodeRecord.MultiPaxos(_, var paxos) -> acceptances.add(paxos);
       case NodeRecord.GroupDropped _,
+          NodeRecord.OwnLineage _,
+          NodeRecord.Marks _,
           NodeRecord.RegistersCreated _,
           NodeRecord.Register _,
           NodeRecord.PeerIncarnation _,

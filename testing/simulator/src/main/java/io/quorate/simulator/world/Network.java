@@ -359,6 +359,7 @@ public final class Network {
       case PeerMessage.SnapshotBlock(_, var index, var offset, var content, _) ->
           "SnapshotBlock index=%d offset=%d, %d bytes".formatted(index, offset, content.length());
       case PeerMessage.Incarnations _ -> "Incarnations";
+      case PeerMessage.Marks _ -> "Marks";
       default -> message.toString();
     };
   }

@@ -1,0 +1,171 @@
+package io.quorate.runtime.node;
+
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.Lineage.Founders;
+import io.quorate.runtime.codec.Lineage.Generation;
+import io.quorate.runtime.codec.Lineage.Standing;
+import io.quorate.runtime.codec.Mark;
+import io.quorate.runtime.recovery.LineageException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Decides in the handshake whether the data of this node and of a peer belong together.
+///
+/// | the peer | this node |
+/// | --- | --- |
+/// | is of an earlier or unrelated generation | refuses it |
+/// | is a known member, and of a later generation | stops for good |
+/// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader |
+/// | remembers a mark that this disk lacks | stops, and rebuilds its disk at the next start |
+///
+/// Owned by the node's thread.
+public final class Introductions {
+  private final Node node;
+  private Lineage lineage;
+
+  /// That of this node's disk; empty before [#begin].
+  private Optional<Long> incarnation = Optional.empty();
+
+  Introductions(Node node) {
+    this.node = node;
+    this.lineage = node.recovery.lineage();
+  }
+
+  /// Records this start. To be called before groups are hosted, by a driver that passes on
+  /// introductions.
+  public void begin(long incarnation) {
+    this.incarnation = Optional.of(incarnation);
+    change(node.marks.of(node.self).map(lineage::after).orElse(lineage));
+    node.marks.begin();
+  }
+
+  /// A group is hosted. Its founders are known as long as its members have not changed.
+  void hosted(long group, Engine.Status status) {
+    boolean hasFounders =
+        status.configurationIndex() == 0
+            && status.baseIndex() == 0
+            && !status.configuration().equals(Configuration.UNKNOWN);
+    if (incarnation.isPresent()
+        && hasFounders
+        && lineage.founders().filter(known -> known.group() <= group).isEmpty()) {
+      change(lineage.with(Founders.of(group, status.configuration())));
+    }
+  }
+
+  /// Older segments are about to be deleted.
+  void recordAgain() {
+    if (incarnation.isPresent()) {
+      change(lineage);
+    }
+  }
+
+  private void change(Lineage next) {
+    lineage = next;
+    node.writes.add(node.codec.encode(next));
+  }
+
+  public Introduction to(NodeId peer) {
+    boolean hasHadLeader =
+        lineage
+            .founders()
+            .flatMap(founders -> node.replicas.get(founders.group()))
+            .filter(replica -> replica.engine.status().lastIndex() > 0)
+            .isPresent();
+    return new Introduction(
+        isBlank() ? Optional.empty() : Optional.of(lineage.generation()),
+        lineage.founders(),
+        hasHadLeader,
+        node.recovery
+            .incarnation(peer)
+            .flatMap(disk -> node.marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))));
+  }
+
+  /// Whether this node waits to be added, and belongs to no generation yet.
+  private boolean isBlank() {
+    return lineage.generation().equals(Generation.FIRST)
+        && node.peers.members().isEmpty()
+        && node.recovery.groups().isEmpty();
+  }
+
+  /// Why a peer of the same cluster must be refused. This node may also stop.
+  public Optional<String> objection(NodeId peer, long peerIncarnation, Introduction said) {
+    if (lineage.standing() != Standing.GOOD) {
+      return Optional.of("node %s is stopping".formatted(node.self));
+    }
+    return said.generation()
+        .flatMap(generation -> objectionToGeneration(peer, peerIncarnation, generation))
+        .or(() -> objectionToFounders(peer, said))
+        .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)));
+  }
+
+  /// Only a known disk supersedes this one. Another node with the same ids may be left over from a
+  /// cluster that this one has replaced by a restore.
+  private Optional<String> objectionToGeneration(NodeId peer, long disk, Generation other) {
+    Generation own = lineage.generation();
+    if (other.equals(own)) {
+      return Optional.empty();
+    }
+    if (isBlank()) {
+      change(lineage.with(other));
+      node.ports.wakeUp().run();
+      return Optional.empty();
+    }
+    if (other.number() > own.number()
+        && node.recovery.incarnation(peer).equals(Optional.of(disk))) {
+      stop(lineage.with(other).with(Standing.SUPERSEDED), LineageException.superseded());
+    }
+    return Optional.of(otherGeneration(own, other));
+  }
+
+  /// The same text reaches the logs of both sides.
+  public static String otherGeneration(Generation own, Generation other) {
+    return "split brain: 'quorate recover-quorum' has separated these nodes (generations %d and %d). Stop the members from before the recovery"
+        .formatted(own.number(), other.number());
+  }
+
+  /// Why a peer must be refused that this node has never met. A server derives the id of its
+  /// cluster from the founders, so the peer may be of another cluster.
+  public Optional<String> objectionToFounders(NodeId peer, Introduction said) {
+    if (node.peers.hasMet(peer) || lineage.founders().isEmpty() || said.founders().isEmpty()) {
+      return Optional.empty();
+    }
+    Founders own = lineage.founders().get();
+    Founders others = said.founders().get();
+    if (own.group() != others.group() || own.equals(others)) {
+      return Optional.empty();
+    }
+    if (said.hasHadLeader() && node.peers.members().contains(peer)) {
+      node.fail(
+          LineageException.otherFounders(
+              node.names.of(peer), own.group(), own.count(), others.count()));
+    }
+    return Optional.of(
+        "the nodes were started with different founders of group %d; a new node must join the existing cluster instead"
+            .formatted(own.group()));
+  }
+
+  private Optional<String> objectionToMark(NodeId peer, Mark seen) {
+    Mark current = node.marks.current().orElseThrow();
+    boolean isMissing =
+        seen.start() > current.start()
+            || Stream.concat(lineage.runs().stream(), Stream.of(current))
+                .anyMatch(run -> run.start() == seen.start() && !run.includes(seen));
+    if (!isMissing) {
+      return Optional.empty();
+    }
+    stop(lineage.with(Standing.ROLLED_BACK), LineageException.rolledBack(node.names.of(peer)));
+    return Optional.of(
+        "the disk of node %s is an older copy, and has to be rebuilt".formatted(node.self));
+  }
+
+  /// The next start must know the reason, also if it reaches no peer.
+  private void stop(Lineage last, LineageException why) {
+    change(last);
+    node.writes.whenDurable(() -> node.fail(why));
+    node.ports.wakeUp().run();
+  }
+}

@@ -1,0 +1,49 @@
+package io.quorate.runtime.recovery;
+
+/// A node must not serve, because its data do not belong with those of its peers. The message says
+/// what an operator can do. It has no stack trace, since it is no defect.
+public final class LineageException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean isSuperseded;
+
+  private LineageException(String message, boolean isSuperseded) {
+    super(message);
+    this.isSuperseded = isSuperseded;
+    setStackTrace(new StackTraceElement[0]);
+  }
+
+  /// Whether the node will not start again.
+  public boolean isSuperseded() {
+    return isSuperseded;
+  }
+
+  public static LineageException superseded() {
+    return new LineageException(
+        "another member was made the only one by 'quorate recover-quorum', and this node belongs to"
+            + " the cluster from before. It has stopped, to end a split brain. Writes that it has"
+            + " acknowledged since are only in its directory: keep a copy of that, then add this node"
+            + " to the recovered cluster with an empty directory",
+        true);
+  }
+
+  public static LineageException rolledBack(String peer) {
+    return new LineageException(
+        ("node %s has seen this node with a later state of its disk, so the directory is an older"
+                + " copy, and may lack votes and acknowledged entries. Start the node again: it then"
+                + " rebuilds its disk from the other members before it takes part")
+            .formatted(peer),
+        false);
+  }
+
+  public static LineageException otherFounders(String peer, long group, int own, int others) {
+    return new LineageException(
+        ("node %s belongs to a cluster that exists already, and has other founders (%d there, %d here,"
+                + " in group %d). A cluster does not grow by a longer list of founders: that would make a"
+                + " second one. Empty the directory of this node and add it to the existing cluster: a"
+                + " server with 'quorate member add' and --initial-cluster-state existing, an embedded"
+                + " node with LiveNode.join and Group.changeMembers")
+            .formatted(peer, others, own, group),
+        false);
+  }
+}

@@ -1,0 +1,185 @@
+package io.quorate.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.net.HostPort;
+import io.quorate.net.tls.Tls;
+import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.recovery.LineageException;
+import io.quorate.runtime.recovery.StoppedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Nodes whose data do not belong together, after one mistake of an operator.
+@Timeout(60)
+class LiveLineageTest {
+  private static final long GROUP = 1;
+  private static final NodeOptions OPTIONS =
+      NodeOptions.DEFAULT.withEngineOptions(
+          EngineOptions.DEFAULT.withTimeouts(Duration.ofMillis(300), Duration.ofMillis(30)));
+
+  private record Running(LiveNode node, Group<Notes, Integer> group) {}
+
+  @TempDir private Path folder;
+  private final Map<Integer, List<HostPort>> places = new ConcurrentHashMap<>();
+  private final Map<Integer, Running> running = new ConcurrentHashMap<>();
+
+  @AfterEach
+  void close() {
+    running.values().forEach(each -> each.node.close());
+  }
+
+  @Test
+  void new_founders_beside_an_existing_cluster_stop() {
+    start(1, 1);
+    put(1, "a");
+    stop(1);
+    start(1, 1, 2, 3);
+    start(2, 1, 2, 3);
+    assertThat(failure(2)).hasMessageContaining("does not grow by a longer list");
+    put(1, "b");
+  }
+
+  /// The copy is of an earlier run of the node, or of the one that has written more afterwards.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_older_copy_of_a_disk_does_not_vote_and_is_rebuilt(boolean isOfSameRun)
+      throws IOException {
+    startAll();
+    put(3, "a");
+    if (!isOfSameRun) {
+      stop(3);
+    }
+    copy(directory(3), folder.resolve("copy"));
+    if (!isOfSameRun) {
+      start(3, 1, 2, 3);
+    }
+    stop(2);
+    put(1, "only on 1 and 3");
+    put(1, "the log of 1 remembers the mark of 3");
+    stop(1);
+    stop(3);
+    Files.move(directory(3), folder.resolve("newer"));
+    Files.move(folder.resolve("copy"), directory(3));
+
+    start(1, 1, 2, 3);
+    start(3, 1, 2, 3);
+    assertThat(failure(3)).hasMessageContaining("older copy");
+    stop(3);
+    stop(1);
+
+    // Together, 2 and 3 would forget the writes.
+    start(2, 1, 2, 3);
+    CompletableFuture<Void> rebuilt =
+        CompletableFuture.runAsync(() -> start(3, 1, 2, 3), Thread::startVirtualThread);
+    assertThat(running.get(2).group.submit(Bytes.utf8("b"))).failsWithin(Duration.ofSeconds(1));
+    start(1, 1, 2, 3);
+    rebuilt.join();
+    assertThat(read(3)).contains("only on 1 and 3");
+  }
+
+  @Test
+  void restarts_in_any_order_look_like_no_copy() {
+    startAll();
+    for (int id : new int[] {1, 2, 2, 3, 1}) {
+      stop(id);
+      start(id, 1, 2, 3);
+      put(id, "a");
+    }
+    assertThat(running.values()).allSatisfy(each -> assertThat(each.node.failure()).isNotDone());
+  }
+
+  @Test
+  void the_majority_from_before_a_recovery_stops_for_good() throws IOException {
+    startAll();
+    put(2, "a");
+    put(3, "b");
+    put(1, "c");
+    stop(1);
+    put(2, "only in the old cluster");
+    try (StoppedNode survivor = StoppedNode.open(directory(1))) {
+      survivor.makeOnlyMember(Map.of(), new TreeMap<>());
+    }
+    start(1, 1, 2, 3);
+    assertThat(failure(2).isSuperseded()).isTrue();
+    assertThat(failure(3).isSuperseded()).isTrue();
+    put(1, "d");
+    assertThat(read(1)).endsWith("c", "d");
+
+    stop(1);
+    stop(2);
+    assertThatThrownBy(() -> start(2, 1, 2, 3)).isInstanceOf(LineageException.class);
+  }
+
+  private void startAll() {
+    for (int id = 1; id <= 3; id++) {
+      start(id, 1, 2, 3);
+    }
+  }
+
+  private Path directory(int id) {
+    return folder.resolve("node" + id);
+  }
+
+  private List<HostPort> place(int id) {
+    return places.computeIfAbsent(id, _ -> List.of(LiveMembersTest.freePort()));
+  }
+
+  private void start(int id, int... founders) {
+    Map<NodeId, List<HostPort>> members = new TreeMap<>();
+    Arrays.stream(founders).forEach(each -> members.put(new NodeId(each), place(each)));
+    LiveNode node =
+        LiveNode.open(
+            new LiveNode.Settings(
+                directory(id), 7, new NodeId(id), members, place(id), Tls.none(), OPTIONS));
+    running.put(id, new Running(node, node.host(GROUP, new Notes())));
+    node.start();
+  }
+
+  private void stop(int id) {
+    running.remove(id).node.close();
+  }
+
+  private LineageException failure(int id) {
+    return (LineageException) running.get(id).node.failure().join();
+  }
+
+  private void put(int id, String text) {
+    LiveMembersTest.await(
+        () -> running.get(id).group.submit(Bytes.utf8(text)).join() instanceof Outcome.Done);
+  }
+
+  private List<String> read(int id) {
+    put(id, "d");
+    var read = running.get(id).group.query(Consistency.SERIALIZABLE, Notes::texts).join();
+    return ((Outcome.Done<List<String>>) read).result().stream().distinct().toList();
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectory(to);
+    try (Stream<Path> files = Files.list(from)) {
+      for (Path file :
+          files.filter(each -> each.toString().matches(".*([.]wal|manifest)")).toList()) {
+        Files.copy(file, to.resolve(file.getFileName()));
+      }
+    }
+  }
+}
