@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.app.backup.BackupCommand;
 import io.quorate.app.backup.RestoreCommand;
 import io.quorate.app.backup.SnapshotCommand;
 import io.quorate.app.console.ConsoleCommand;
@@ -98,6 +99,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       AuthCommand.class,
       KeyspaceCommand.class,
       MigrateCommand.class,
+      BackupCommand.class,
       SnapshotCommand.class,
       RestoreCommand.class,
       RejoinCommand.class,

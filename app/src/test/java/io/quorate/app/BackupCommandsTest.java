@@ -1,23 +1,35 @@
 package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.backup.EtcdBackup;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceEngine;
+import io.quorate.client.KeyspaceSettings;
 import io.quorate.client.ReadLevel;
+import io.quorate.client.Transactions;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -76,6 +88,78 @@ class BackupCommandsTest {
         EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20))) {
       assertThat(client.get(KEY, ReadLevel.LINEARIZABLE).keyValues().getFirst().value())
           .isEqualTo(Bytes.utf8("green"));
+    }
+  }
+
+  @Test
+  void one_backup_has_all_keyspaces_with_their_settings() throws Exception {
+    Path file = folder.resolve("cluster.db");
+    KeyspaceSettings settings =
+        KeyspaceSettings.DEFAULT.withEngine(KeyspaceEngine.MULTI_PAXOS).withQuotaBytes(1 << 20);
+    try (EtcdServer _ = LoneServer.start(folder.resolve("old"), port);
+        EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20))) {
+      var _ = client.createKeyspace("orders", settings);
+      var _ = client.createKeyspace("empty");
+      var _ = client.put(KEY, Bytes.utf8("green"));
+      var _ = client.inKeyspace("orders").put(KEY, Bytes.utf8("two"));
+      assertThat(run("snapshot", "save", folder.resolve("one.db"), "--endpoints", endpoint))
+          .isZero();
+      assertThat(err.toString()).contains("Left out: empty, orders", "quorate backup");
+      assertThat(run("backup", file, "--endpoints", endpoint)).as(err.toString()).isZero();
+      assertThat(out.toString()).contains("orders");
+    }
+    Path restored = folder.resolve("new");
+    assertThat(run("restore", "--data-dir", restored, "--keyspace=orders=" + file)).isEqualTo(64);
+    assertThat(run("restore", file, "--data-dir", restored)).as(err.toString()).isZero();
+    try (EtcdServer _ = LoneServer.start(restored, port);
+        EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20))) {
+      assertThat(tea(client)).isEqualTo(Bytes.utf8("green"));
+      assertThat(tea(client.inKeyspace("orders"))).isEqualTo(Bytes.utf8("two"));
+      assertThat(client.keyspaces())
+          .extracting(Keyspace::name, Keyspace::engine, Keyspace::quotaBytes)
+          .hasSize(3)
+          .contains(tuple("orders", KeyspaceEngine.MULTI_PAXOS, 1L << 20));
+    }
+  }
+
+  /// Each transaction writes once to both keyspaces, so their revisions must be equal.
+  @Test
+  void a_backup_has_no_half_of_a_transaction() throws Exception {
+    Path file = folder.resolve("cluster.db");
+    AtomicBoolean goesOn = new AtomicBoolean(true);
+    try (EtcdServer _ = LoneServer.start(folder.resolve("old"), port);
+        EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20));
+        Transactions transactions = Transactions.of(List.of(endpoint), Duration.ofSeconds(20));
+        ExecutorService writers = Executors.newCachedThreadPool()) {
+      var _ = client.createKeyspace("orders");
+      for (int i = 0; i < 4; i++) {
+        Bytes key = Bytes.utf8("key" + i);
+        writers.execute(() -> {
+          while (goesOn.get()) {
+            var _ =
+                transactions.run(attempt -> {
+                  attempt.put("default", key, key);
+                  attempt.put("orders", key, key);
+                  return true;
+                });
+          }
+        });
+      }
+      try {
+        Set<Long> revisions = new HashSet<>();
+        while (revisions.size() < 30) {
+          try (OutputStream saved = Files.newOutputStream(file)) {
+            client.backupCluster(saved);
+          }
+          try (EtcdBackup backup = EtcdBackup.open(file)) {
+            assertThat(backup.furtherKeyspaces().firstEntry().getValue().revision())
+                .isEqualTo(backup.revision());
+            revisions.add(backup.revision());
+          }
+        }
+      } finally {
+        goesOn.set(false);
+      }
     }
   }
 

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
     header = "Creates the data directory of a new cluster's member from a backup.",
     description = {
       "",
-      "The backup is a file that 'etcdctl snapshot save' or 'quorate snapshot save' has written,"
-          + " of etcd or Quorate. Keys, leases and users are restored. Run the command for each"
+      "The backup is a file that 'quorate backup', 'quorate snapshot save' or 'etcdctl snapshot"
+          + " save' has written. Keyspaces, keys, leases and users are restored. Run the command for each"
           + " member with the same files, and start the servers with the same flags afterwards.",
       "",
       "It can also be the data directory of a stopped etcd server, from 3.4 on. Then the changes"
@@ -61,8 +61,8 @@ public final class RestoreCommand extends Subcommand {
       paramLabel = "FILE",
       arity = "0..1",
       description =
-          "The backup of the keyspace of etcd's clients, or a data directory of etcd. Without it,"
-              + " this keyspace is empty.")
+          "The backup of a cluster or of the keyspace of etcd's clients, or a data directory of"
+              + " etcd. Without it, this keyspace is empty.")
   private @Nullable Path file;
 
   @Option(

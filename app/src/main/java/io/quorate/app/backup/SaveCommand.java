@@ -1,45 +1,25 @@
 package io.quorate.app.backup;
 
-import io.quorate.backup.EtcdBackup;
-import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Keyspace;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// `quorate snapshot save`.
 @Command(
     name = "save",
-    header = "Saves a backup.",
+    header = "Saves a backup of one keyspace.",
     description = {
       "",
       "The backup has the state of the server that answers. It replaces an earlier file only when"
-          + " it is complete, and only its owner may read it."
+          + " it is complete, and only its owner may read it. 'quorate backup' saves all keyspaces."
     })
-final class SaveCommand extends ClusterCommand {
-  /// A backup contains all values, and the hashes of passwords.
-  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
-  @Parameters(
-      paramLabel = "FILE",
-      description = "The file to write, or a pipe or device; '-' for standard output.")
-  private Path file = Path.of("");
-
+final class SaveCommand extends BackupWriting {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
@@ -47,66 +27,28 @@ final class SaveCommand extends ClusterCommand {
   private @Nullable String keyspace;
 
   @Override
-  public Integer call() throws IOException {
-    if (file.toString().equals("-")) {
-      return send(bytes());
-    }
-    if (Files.exists(file) && !Files.isRegularFile(file)) {
-      try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
-        return send(out);
-      }
-    }
-    return ask(this::save, BackupReport::print);
-  }
-
-  private EtcdClient inKeyspace(EtcdClient client) {
-    return keyspace == null ? client : client.inKeyspace(keyspace);
-  }
-
-  /// Writes a backup to a reader, who has to check it.
-  private int send(OutputStream out) {
-    return ask(
-        client -> {
-          try {
-            inKeyspace(client).backup(out);
-            return true;
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
-        _ -> 0);
-  }
-
-  private BackupReport save(EtcdClient client) {
+  void fetch(EtcdClient client, OutputStream out) throws IOException {
+    (keyspace == null ? client : client.inKeyspace(keyspace)).backup(out);
+    String saved = keyspace == null ? "default" : keyspace;
     try {
-      Path target = Files.exists(file) ? file.toRealPath() : file; // keeps a link to a file
-      Path part = target.resolveSibling(target.getFileName() + ".part");
-      try {
-        write(part, inKeyspace(client));
-        try (EtcdBackup backup = EtcdBackup.open(part)) {
-          Files.move(
-              part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-          return BackupReport.of(file, backup);
-        }
-      } finally {
-        Files.deleteIfExists(part);
+      List<String> others =
+          client.keyspaces().stream()
+              .map(Keyspace::name)
+              .filter(name -> !name.equals(saved))
+              .toList();
+      if (!others.isEmpty()) {
+        err()
+            .printf(
+                "Only keyspace %s is in this backup. Left out: %s. 'quorate backup' saves all.%n",
+                saved, String.join(", ", others));
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void write(Path part, EtcdClient client) throws IOException {
-    Files.deleteIfExists(part);
-    boolean isUnix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
-    try (FileChannel channel =
-            FileChannel.open(
-                part,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                isUnix ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0]);
-        OutputStream out = Channels.newOutputStream(channel)) {
-      client.backup(out);
-      channel.force(true);
+    } catch (EtcdException e) {
+      if (!e.failure().code().equals("UNIMPLEMENTED")) { // etcd has no others
+        err()
+            .printf(
+                "Only keyspace %s is in this backup. The others cannot be listed: %s%n",
+                saved, e.getMessage());
+      }
     }
   }
 }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /// `quorate snapshot`.
 @Command(
     name = "snapshot",
-    header = "Saves a backup of a cluster, or describes one.",
+    header = "Saves one keyspace, or describes a backup.",
     description = {
       "",
       "Backups have the format of 'etcdctl snapshot save'. 'quorate restore' creates a new cluster"

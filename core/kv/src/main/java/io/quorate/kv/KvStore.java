@@ -59,6 +59,8 @@ public final class KvStore {
   // Reused until something changes.
   private @Nullable KvView view;
 
+  private long prepares;
+
   /// An empty store that keeps everything in the heap.
   public KvStore() {
     this(new MemoryChangeLog());
@@ -104,7 +106,7 @@ public final class KvStore {
   ///
   /// @throws MalformedSnapshotException if they are not a complete and intact snapshot
   public static KvStore restore(Iterable<Bytes> chunks) throws MalformedSnapshotException {
-    return restore(chunks, new KeyTree(), new MemoryChangeLog());
+    return KvStore.<RuntimeException>restore(chunks, _ -> new KeyTree(), new MemoryChangeLog());
   }
 
   /// As [#restore(Iterable)].
@@ -112,11 +114,21 @@ public final class KvStore {
   /// @param keys those that are not in the snapshot but in `log`
   /// @param log gets the versions of the snapshot
   @SuppressWarnings("exports") // as above
-  public static KvStore restore(Iterable<Bytes> chunks, KeyTree keys, ChangeLog log)
-      throws MalformedSnapshotException {
-    KvStore store = new SnapshotReader(chunks, keys, log).read();
+  public static <E extends Exception> KvStore restore(
+      Iterable<Bytes> chunks, StoredKeys<E> keys, ChangeLog log)
+      throws MalformedSnapshotException, E {
+    KvStore store = new SnapshotReader(chunks, log).read(keys);
     store.dropObsoleteVersions(); // `keys` may have some
     return store;
+  }
+
+  /// Reads the keys that a snapshot does not contain.
+  ///
+  /// @param <E> thrown if they cannot be read
+  public interface StoredKeys<E extends Exception> {
+    /// @param compactRevision versions that no reader at this revision or later needs may be left
+    ///   out
+    KeyTree read(long compactRevision) throws E;
   }
 
   /// Finishes the last compaction of a store that was just restored.
@@ -223,6 +235,9 @@ public final class KvStore {
   /// @throws UnavailableValueException if a value that it needs cannot be read at present. Nothing
   ///   has changed, and the command has to be executed later
   public KvResult execute(Command command) {
+    if (command instanceof Command.Prepare) {
+      prepares++;
+    }
     writer.begin();
     try {
       KvResult result =
@@ -238,6 +253,11 @@ public final class KvStore {
       }
       throw e;
     }
+  }
+
+  /// How often this object was asked to prepare a transaction. Not part of the replicated state.
+  public long prepares() {
+    return prepares;
   }
 
   /// The last part of [#apply]: makes the changes visible.
@@ -270,6 +290,12 @@ public final class KvStore {
       view = null;
     }
     return !obsolete.isEmpty();
+  }
+
+  /// About how much memory the keys take that were deleted at exactly the revision of the last
+  /// compaction, once that is done. They stay until the next one, since a watch may begin there.
+  public long keptDeletions() {
+    return obsolete.keptDeletions();
   }
 
   /// Whether all obsolete versions have been dropped.

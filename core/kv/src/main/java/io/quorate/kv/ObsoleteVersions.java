@@ -26,6 +26,11 @@ final class ObsoleteVersions {
   /// The size of what was dropped since the log was told.
   private long dropped;
 
+  /// [KeyTree#keptDeletions] when the current pass began.
+  private long keptBefore;
+
+  private volatile long keptDeletions;
+
   ObsoleteVersions(KeyTree keys, ChangeLog log) {
     this.keys = keys;
     this.log = log;
@@ -33,6 +38,8 @@ final class ObsoleteVersions {
 
   /// There was a compaction.
   void add() {
+    keptDeletions = 0;
+    keptBefore = keys.keptDeletions();
     isPassRepeated = next != null;
     next = next == null ? Bytes.EMPTY : next;
   }
@@ -42,6 +49,7 @@ final class ObsoleteVersions {
   /// @param steps a step is for some neighbouring keys; fewer are done if that drops much
   /// @param compacted the revision of the last compaction
   void drop(int steps, long compacted) {
+    boolean isPassing = next != null;
     long before = keys.footprint();
     for (int i = 0; next != null && i < steps; i++) {
       next = keys.compact(next, compacted);
@@ -55,10 +63,18 @@ final class ObsoleteVersions {
     if (next == null && isPassRepeated) {
       isPassRepeated = false;
       next = Bytes.EMPTY;
+      keptBefore = keys.keptDeletions();
+    } else if (next == null && isPassing) {
+      keptDeletions = keys.keptDeletions() - keptBefore;
     }
   }
 
   boolean isEmpty() {
     return next == null;
+  }
+
+  /// See [KvStore#keptDeletions].
+  long keptDeletions() {
+    return keptDeletions;
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// long as any of its keys.
 final class SnapshotReader {
   private final ChunkReader chunks;
-  private final KeyTree keys;
+  private KeyTree keys = new KeyTree();
   private final ChangeLog log;
 
   /// The versions, ordered by key until all are there. That they fit into memory is sure, because
@@ -40,15 +40,16 @@ final class SnapshotReader {
   private @Nullable KeyValue last;
   private long lastSub;
 
-  /// @param keys those that are not in the snapshot but in `log`
-  SnapshotReader(Iterable<Bytes> chunks, KeyTree keys, ChangeLog log) {
+  SnapshotReader(Iterable<Bytes> chunks, ChangeLog log) {
     this.chunks = new ChunkReader(chunks.iterator());
-    this.keys = keys;
+
     this.log = log;
   }
 
-  KvStore read() throws MalformedSnapshotException {
+  <E extends Exception> KvStore read(KvStore.StoredKeys<E> stored)
+      throws MalformedSnapshotException, E {
     readHead(frame());
+    keys = stored.read(compactRevision);
     boolean ended = false;
     while (!ended) {
       var body = frame();

@@ -88,7 +88,7 @@ class MemoryTest {
     List<Bytes> chunks = new ArrayList<>();
     store.store().snapshot().writeTo(chunk -> chunks.add(Bytes.copyOf(chunk, chunk.remaining())));
     AppendedChanges log = new AppendedChanges();
-    KvStore.restore(chunks, new KeyTree(), log);
+    KvStore.restore(chunks, _ -> new KeyTree(), log);
     assertThat(log.inMemory).isEqualTo(1);
   }
 

@@ -81,8 +81,8 @@ final class Cleaner {
     droppedBytes += bytes;
   }
 
-  /// The log was restored, and at least so much of it is obsolete.
-  void restored(long obsoleteBytes) {
+  /// At least so much of the log is obsolete.
+  void hasObsolete(long obsoleteBytes) {
     droppedBytes = Math.max(droppedBytes, obsoleteBytes);
   }
 

@@ -46,6 +46,10 @@ final class KeyFile {
   /// The [KeyLog] normally has the changes of fewer [intervals][#intervalBytes] between copies.
   private static final int KEY_LOG_INTERVALS_MAX = 4;
 
+  /// After a compaction, the files may have this much, and eight times the memory of the keys. Two
+  /// copies that have everything twice are smaller.
+  private static final long EXCESS_BYTES_MAX = 32 << 20;
+
   /// @param revision the last one that is in the copy
   /// @param index the place of the list of pages
   record Copy(StateFile.Part part, long revision, Place index) {
@@ -142,6 +146,12 @@ final class KeyFile {
   /// Whether there was no room for the last copy.
   private boolean hasFailed;
 
+  /// Whether versions were dropped since the size of the files was compared with the keys.
+  private boolean hasDropped;
+
+  /// Whether the wanted copies replace ones that are much too large.
+  private boolean isShrinking;
+
   KeyFile(StoredChangeLog log, StoreOptions options, StateFiles files) {
     this.log = log;
     this.options = options;
@@ -237,7 +247,32 @@ final class KeyFile {
     return Math.max(options.keyFileBytes(), copies.isEmpty() ? 0 : 2 * copies.getLast().bytes());
   }
 
+  /// A compaction has dropped versions.
+  void dropped() {
+    hasDropped = true;
+  }
+
+  /// When most keys are gone, the copies still have them, and the log keeps their deletions. The
+  /// next copy is due only when the log has grown by twice the last one, which may never happen.
+  private void shrinkIfOutdated(KeyTree keys) {
+    if (isWriting || wanted > 0) {
+      return;
+    }
+    if (isShrinking) {
+      isShrinking = false;
+      log.deletionsBecameObsolete(keys);
+    }
+    if (hasDropped) {
+      hasDropped = false;
+      long bytes =
+          log.keyLog().bytes() + copies.stream().mapToLong(copy -> copy.part.length()).sum();
+      isShrinking = bytes > EXCESS_BYTES_MAX + 8 * keys.memory();
+      wanted = isShrinking ? 2 : 0;
+    }
+  }
+
   void proceed(KeyTree keys) {
+    shrinkIfOutdated(keys);
     long slowdown = keys.isLargelyHeld() ? 2 : 1;
     boolean isDue =
         bytesSince / slowdown >= intervalBytes()

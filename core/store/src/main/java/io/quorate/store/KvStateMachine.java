@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
 import io.quorate.kv.Conflict;
 import io.quorate.kv.HistoryLoader;
@@ -10,6 +11,7 @@ import io.quorate.kv.KvResult;
 import io.quorate.kv.KvResultCodec;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.LostValueException;
+import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.KeyTree;
@@ -158,6 +160,18 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     return bytesInUse;
   }
 
+  /// The length of the changes that are only in memory. To be called on the node's thread, between
+  /// commands.
+  public long unwrittenBytes() {
+    return log.unwrittenBytes();
+  }
+
+  /// Writes these changes to a file soon, however few they are. To be called on the node's thread,
+  /// also during a command.
+  public void flushSoon() {
+    files.background(() -> true, _ -> log.flush());
+  }
+
   /// What is known of damage in the files. From any thread.
   public FileHealth health() {
     return log.health();
@@ -226,6 +240,15 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   }
 
   @Override
+  public boolean freesSpace(Bytes command) {
+    try {
+      return Cleanup.contains(KvCodec.decode(command));
+    } catch (MalformedCommandException _) {
+      return false;
+    }
+  }
+
+  @Override
   public int fingerprintVersion() {
     return KvStore.FINGERPRINT_VERSION;
   }
@@ -284,8 +307,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
           parts.isEmpty()
               ? new StoredChangeLog(options, cache, files)
               : SavedLog.read(in, parts, options, cache, files);
-      KeyTree keys = loadedLog.readKeys();
-      KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), keys, loadedLog);
+      KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), loadedLog::readKeys, loadedLog);
       loadedLog.restored(loaded);
       return () -> {
         log.close();

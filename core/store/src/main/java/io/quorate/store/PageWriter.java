@@ -60,6 +60,14 @@ final class PageWriter {
     proceed();
   }
 
+  /// Writes all pages, even if little is waiting.
+  void flush() {
+    if (unwrittenBytes > 0) {
+      writeBytes = 1;
+      proceed();
+    }
+  }
+
   void proceed() {
     if (isWriting || (unwrittenBytes < writeBytes && !isUrgent) || log.isClosed()) {
       return;

@@ -19,6 +19,10 @@ public record StoreOptions(
   public static final StoreOptions DEFAULT =
       new StoreOptions(4 << 10, 1 << 20, 64 << 20, 64 << 20, 64 << 20);
 
+  /// For trials of real servers, which must write and replace files within seconds.
+  private static final StoreOptions SMALL =
+      new StoreOptions(4 << 10, 16 << 10, 1 << 20, 256 << 10, 64 << 20);
+
   /// For a store that is created from a history, while nobody else needs the disk. The keys are
   /// copied once, at the end.
   public static final StoreOptions LOADING =
@@ -27,4 +31,9 @@ public record StoreOptions(
   /// Nothing is ever written.
   static final StoreOptions IN_MEMORY =
       new StoreOptions(4 << 10, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+  /// The default, unless the system property `quorate.store.smallFiles` is true.
+  public static StoreOptions ofProcess() {
+    return Boolean.getBoolean("quorate.store.smallFiles") ? SMALL : DEFAULT;
+  }
 }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class StoredChangeLog implements ChangeLog {
   private static final int PAGE_MEMORY = 20;
 
+  /// While the keys are restored, less growth is not worth a pass over them.
+  private static final long GROWTH_MIN = 1 << 20;
+
   private final StoreOptions options;
   private final PageCache cache;
   private final StateFiles files;
@@ -137,14 +140,23 @@ final class StoredChangeLog implements ChangeLog {
   /// Besides the pages that are only in memory, each page has its place in an index.
   @Override
   public long memory() {
-    return writer.unwrittenBytes()
-        + (open == null ? 0 : open.length())
-        + loggedBytes / options.pageBytes() * PAGE_MEMORY;
+    return unwrittenBytes() + loggedBytes / options.pageBytes() * PAGE_MEMORY;
+  }
+
+  long unwrittenBytes() {
+    return writer.unwrittenBytes() + (open == null ? 0 : open.length());
+  }
+
+  /// Writes all changes, also if they are too few to be worth it.
+  void flush() {
+    completePage();
+    writer.flush();
   }
 
   @Override
   public void dropped(long bytes, KeyTree keys) {
     cleaner.dropped(bytes);
+    keyFile.dropped();
   }
 
   @Override
@@ -166,14 +178,18 @@ final class StoredChangeLog implements ChangeLog {
 
   /// Restores the keys from their last copy and the changes after it.
   ///
+  /// The changes may be many times what the keys ever took at once. So obsolete versions are
+  /// dropped on the way, whenever the keys have grown by an eighth.
+  ///
   /// @throws IOException if they cannot be read
-  KeyTree readKeys() throws IOException {
+  KeyTree readKeys(long compactRevision) throws IOException {
     KeyTree keys = keyFile.read();
     long copied = keyFile.lastRevision();
     lastRevision = copied;
     LogView log = view();
     int first = segments.isEmpty() ? 0 : log.segment(copied + 1, 0);
     KeyLog.Reader lostKeys = keyLog.reader();
+    long[] kept = {keys.memory()};
     for (int i = first; i < segments.size(); i++) {
       boolean isLast = i + 1 == segments.size();
       segments
@@ -183,6 +199,12 @@ final class StoredChangeLog implements ChangeLog {
               lostKeys,
               isLast ? ChangeId.LAST : segments.get(i + 1).first(0),
               change -> {
+                if (compactRevision > 0
+                    && keys.memory() - kept[0] > Math.max(GROWTH_MIN, kept[0] / 8)) {
+                  // The last revision may have more changes.
+                  keys.compactAll(Math.min(compactRevision, lastRevision - 1));
+                  kept[0] = keys.memory();
+                }
                 var restored = keys.restore(change.kv(), change.sub());
                 keyFile.added(restored.length());
                 lastRevision = restored.revision();
@@ -195,7 +217,13 @@ final class StoredChangeLog implements ChangeLog {
 
   /// The store is complete. What earlier runs have dropped may still be in the files.
   void restored(KvStore store) {
-    cleaner.restored(segments.stream().mapToLong(Segment::bytes).sum() - store.bytesInUse());
+    cleaner.hasObsolete(loggedBytes - store.bytesInUse());
+    keyFile.dropped();
+  }
+
+  /// Both copies of the keys were replaced, so the log needs none of the deletions before them.
+  void deletionsBecameObsolete(KeyTree keys) {
+    cleaner.hasObsolete(loggedBytes - keys.footprint());
   }
 
   /// Copies the keys to a file at once, so that the next start does not have to read the log. A log

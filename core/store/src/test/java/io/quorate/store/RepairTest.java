@@ -922,7 +922,7 @@ class RepairTest {
         .writeWithoutKeysTo(chunk -> rest.add(Bytes.copyOf(chunk, chunk.remaining())));
     StoredChangeLog log = restartedLog();
     try {
-      return KvStore.restore(rest, log.readKeys(), log);
+      return KvStore.restore(rest, log::readKeys, log);
     } catch (MalformedSnapshotException e) {
       throw new IOException(e);
     }

@@ -20,6 +20,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,50 @@ class ScheduleTest {
       files.finish();
     }
     assertThat(log.segments()).allMatch(segment -> segment.isSealed() || !log.isComplete(segment));
+  }
+
+  /// Nothing is written afterwards, so no further copy of the keys would ever be due.
+  @Test
+  void the_files_shrink_when_all_keys_are_deleted_and_compacted() {
+    StoreOptions options = new StoreOptions(4 << 10, 64 << 10, 1 << 20, 4 << 20, 0);
+    KvStore large = new KvStore(new StoredChangeLog(options, new PageCache(1 << 20), files));
+    byte[] key = new byte[4000];
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 6000; i++) {
+      random.nextBytes(key);
+      large.apply(new Command.Put(Bytes.wrap(key.clone()), Bytes.EMPTY));
+      large.continueCompaction();
+      files.finish();
+    }
+    Bytes all = Bytes.wrap(new byte[1]);
+    large.apply(new Command.DeleteRange(all, all, false));
+    large.apply(new Command.Put(all, Bytes.EMPTY));
+    large.apply(new Command.Compact(large.revision(), false));
+    for (int i = 0; i < 1000; i++) {
+      large.continueCompaction();
+      files.finish();
+    }
+    assertThat(
+            files.created.stream()
+                .filter(file -> !files.released.contains(file))
+                .mapToLong(file -> disk.content(file.name()).length)
+                .sum())
+        .isLessThan(4 << 20);
+  }
+
+  @Test
+  void a_start_drops_short_lived_keys_while_it_reads_them() throws IOException {
+    StoreOptions options = new StoreOptions(4 << 10, 64 << 10, 1 << 20, Long.MAX_VALUE, 0);
+    StoredChangeLog changes = new StoredChangeLog(options, new PageCache(1 << 20), files);
+    KvStore busy = new KvStore(changes);
+    for (int i = 0; i < 5000; i++) {
+      Bytes key = Bytes.utf8(i + "k".repeat(1000));
+      busy.apply(new Command.Put(key, Bytes.EMPTY));
+      busy.apply(new Command.DeleteRange(key, Bytes.EMPTY, false));
+    }
+    changes.flush();
+    files.finish();
+    assertThat(changes.readKeys(busy.revision()).memory()).isLessThan(2 << 20);
   }
 
   /// Each compaction comes before the pass for the last one has ended.

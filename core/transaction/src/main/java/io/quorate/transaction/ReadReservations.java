@@ -136,6 +136,13 @@ public final class ReadReservations {
 
   // ---- reservations
 
+  /// Lets all transactions wait that write and have not begun, for some seconds at most.
+  ///
+  /// @return ends the reservation
+  public Runnable reserveAll() {
+    return reserve(ALL_KEYS);
+  }
+
   /// Makes a reservation, here and on all other members.
   ///
   /// @param accesses transactions that conflict with this request wait

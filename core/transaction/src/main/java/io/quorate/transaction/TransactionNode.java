@@ -109,6 +109,7 @@ public final class TransactionNode implements Participants {
   /// @deprecated internal to the coordinator
   @Deprecated
   @Override
+  @SuppressWarnings("InlineMeSuggester")
   public boolean isDropped(NodeId participant) {
     return false;
   }

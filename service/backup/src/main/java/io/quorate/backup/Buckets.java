@@ -2,6 +2,7 @@ package io.quorate.backup;
 
 import io.quorate.bytes.Bytes;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The names of etcd's buckets and of the entries that are used here.
 final class Buckets {
@@ -38,5 +39,16 @@ final class Buckets {
   static final Bytes ENABLED = Bytes.wrap(new byte[] {1});
   static final Bytes DISABLED = Bytes.wrap(new byte[] {0});
 
+  // In META of a further keyspace.
+  static final Bytes ENGINE = Bytes.utf8("engine");
+  static final Bytes QUOTA = Bytes.utf8("quotaBytes");
+
+  /// The buckets of a further keyspace have names such as `quorate/orders/key`. etcd ignores them.
+  static final Pattern FURTHER_KEYS = Pattern.compile("quorate/([^/]+)/" + KEY);
+
   private Buckets() {}
+
+  static String prefix(String keyspace) {
+    return "quorate/" + keyspace + "/";
+  }
 }

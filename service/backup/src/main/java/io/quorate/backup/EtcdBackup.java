@@ -23,9 +23,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.regex.Matcher;
 
 /// A backup in etcd's format: what `etcdctl snapshot save` or Quorate has written, or the file
 /// `member/snap/db` of a stopped etcd server.
@@ -42,11 +45,16 @@ public final class EtcdBackup implements Closeable {
   private final boolean mayBeBehind;
   private final long logIndex;
 
-  private EtcdBackup(Path path, FileChannel channel, long length) throws IOException {
+  /// Of the names of this keyspace's buckets.
+  private final String prefix;
+
+  private EtcdBackup(Path path, FileChannel channel, BoltFile file, String prefix)
+      throws IOException {
     this.path = path;
     this.channel = channel;
-    this.file = BoltFile.open(channel, length);
-    Optional<Bucket> keys = file.bucket(Buckets.KEY);
+    this.file = file;
+    this.prefix = prefix;
+    Optional<Bucket> keys = file.bucket(prefix + Buckets.KEY);
     if (keys.isEmpty()) {
       throw new InvalidBackupException(path, "no etcd server has written this database");
     }
@@ -92,7 +100,7 @@ public final class EtcdBackup implements Closeable {
       if (verified) {
         verify(path, channel, databaseBytes, hasHash);
       }
-      return new EtcdBackup(path, channel, databaseBytes);
+      return new EtcdBackup(path, channel, BoltFile.open(channel, databaseBytes), "");
     } catch (InvalidBoltFileException e) {
       channel.close();
       throw new InvalidBackupException(path, e.reason());
@@ -125,6 +133,31 @@ public final class EtcdBackup implements Closeable {
   /// The file.
   public Path path() {
     return path;
+  }
+
+  /// The other keyspaces in a backup of a whole cluster, sorted by name. They are read from the
+  /// same file, and need not be closed.
+  public SequencedMap<FurtherKeyspace, EtcdBackup> furtherKeyspaces() throws IOException {
+    SequencedMap<FurtherKeyspace, EtcdBackup> all = new LinkedHashMap<>();
+    for (String bucket : file.names()) {
+      Matcher further = Buckets.FURTHER_KEYS.matcher(bucket);
+      if (further.matches()) {
+        String name = further.group(1);
+        EtcdBackup keys;
+        try {
+          keys = new EtcdBackup(path, channel, file, Buckets.prefix(name));
+        } catch (InvalidBoltFileException e) {
+          throw invalid(e.reason());
+        }
+        Map<Bytes, Bytes> meta = keys.entries(Buckets.META);
+        String engine = meta.getOrDefault(Buckets.ENGINE, Bytes.EMPTY).toUtf8();
+        all.put(
+            new FurtherKeyspace(
+                name, engine, meta.getOrDefault(Buckets.QUOTA, Bytes.EMPTY).word(0)),
+            keys);
+      }
+    }
+    return all;
   }
 
   /// The revision of the last change.
@@ -231,7 +264,7 @@ public final class EtcdBackup implements Closeable {
 
   /// Older servers do not have all buckets.
   private void forEach(String bucket, EntryVisitor visitor) throws IOException {
-    Optional<Bucket> found = file.bucket(bucket);
+    Optional<Bucket> found = file.bucket(prefix + bucket);
     try {
       if (found.isPresent()) {
         found.get().forEach(visitor);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -47,10 +48,19 @@ public final class EtcdBackupWriter implements Closeable {
   private long lastRevision;
   private boolean mayBeBehind;
 
-  private EtcdBackupWriter(FileChannel channel, long revision, long compactRevision) {
+  /// Empty for the keyspace of etcd's clients.
+  private final Optional<FurtherKeyspace> keyspace;
+
+  private EtcdBackupWriter(
+      FileChannel channel,
+      BoltFileWriter file,
+      Optional<FurtherKeyspace> keyspace,
+      long revision,
+      long compactRevision) {
     this.channel = channel;
-    this.file = new BoltFileWriter(channel);
-    this.changes = file.bucket(Buckets.KEY);
+    this.file = file;
+    this.keyspace = keyspace;
+    this.changes = bucket(Buckets.KEY);
     this.revision = revision;
     this.compactRevision = compactRevision;
   }
@@ -72,7 +82,14 @@ public final class EtcdBackupWriter implements Closeable {
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE);
-    return new EtcdBackupWriter(channel, revision, compactRevision);
+    return new EtcdBackupWriter(
+        channel, new BoltFileWriter(channel), Optional.empty(), revision, compactRevision);
+  }
+
+  /// Begins another keyspace in the same file. Its writer must finish before this one, and is not
+  /// closed.
+  public EtcdBackupWriter further(FurtherKeyspace keyspace, long revision, long compactRevision) {
+    return new EtcdBackupWriter(channel, file, Optional.of(keyspace), revision, compactRevision);
   }
 
   /// Adds a change. Changes come in the order of revisions, without those that the last compaction
@@ -104,10 +121,13 @@ public final class EtcdBackupWriter implements Closeable {
       // etcd knows its revision from the last record. A deletion of no key changes nothing else.
       add(KeyValue.deletion(Bytes.EMPTY, revision), 0);
     }
-    Buckets.ALL.forEach(file::bucket);
     writeMeta();
     writeLeases(leases);
     writeUsers(users);
+    if (keyspace.isPresent()) {
+      return;
+    }
+    Buckets.ALL.forEach(file::bucket);
     long databaseBytes = file.finish();
     ByteBuffer hash = Sha256.of(channel, databaseBytes);
     channel.position(databaseBytes);
@@ -117,21 +137,27 @@ public final class EtcdBackupWriter implements Closeable {
   }
 
   private void writeMeta() throws IOException {
+    SortedMap<Bytes, Bytes> meta = new TreeMap<>();
     // A restored cluster has a log and members of its own. But etcd 3.6 recognizes the format of
-    // 3.5
-    // by these entries, and has to before it can use its own.
-    put(Buckets.META, Buckets.LOG_MEMBERS, Bytes.utf8("{\"voters\":[1],\"auto_leave\":false}"));
-    put(Buckets.META, Buckets.LOG_INDEX, number(1));
+    // 3.5 by these entries, and has to before it can use its own.
+    meta.put(Buckets.LOG_MEMBERS, Bytes.utf8("{\"voters\":[1],\"auto_leave\":false}"));
+    meta.put(Buckets.LOG_INDEX, number(1));
+    meta.put(Buckets.LOG_TERM, number(1));
     if (compactRevision >= 0) {
       Encoder encoder = new Encoder();
       new EtcdRecord.Revision(compactRevision, 0, false).writeTo(encoder);
-      Bytes compaction = encoder.toBytes();
-      put(Buckets.META, Buckets.FINISHED_COMPACTION, compaction);
-      put(Buckets.META, Buckets.SCHEDULED_COMPACTION, compaction);
+      meta.put(Buckets.FINISHED_COMPACTION, encoder.toBytes());
+      meta.put(Buckets.SCHEDULED_COMPACTION, encoder.toBytes());
     }
-    put(Buckets.META, Buckets.LOG_TERM, number(1));
     if (mayBeBehind) {
-      put(Buckets.META, Buckets.WITHOUT_LEADER, Bytes.EMPTY);
+      meta.put(Buckets.WITHOUT_LEADER, Bytes.EMPTY);
+    }
+    keyspace.ifPresent(further -> {
+      meta.put(Buckets.ENGINE, Bytes.utf8(further.engine()));
+      meta.put(Buckets.QUOTA, number(further.quotaBytes()));
+    });
+    for (Map.Entry<Bytes, Bytes> entry : meta.entrySet()) {
+      put(Buckets.META, entry.getKey(), entry.getValue());
     }
   }
 
@@ -170,7 +196,11 @@ public final class EtcdBackupWriter implements Closeable {
   }
 
   private void put(String bucket, Bytes key, Bytes value) throws IOException {
-    file.bucket(bucket).add(key.asBuffer(), value.asBuffer());
+    bucket(bucket).add(key.asBuffer(), value.asBuffer());
+  }
+
+  private BucketWriter bucket(String name) {
+    return file.bucket(keyspace.map(further -> Buckets.prefix(further.name())).orElse("") + name);
   }
 
   @Override

@@ -107,7 +107,7 @@ public final class EtcdServer implements AutoCloseable {
             () -> newId(random),
             bounds.storeBytesMax(),
             bounds.pageBytesMax(),
-            StoreOptions.DEFAULT);
+            StoreOptions.ofProcess());
     this.inquiry =
         new MemberInquiry(
             new InquiryClient(handle.loop(), tls.peers(), options.timing().electionTimeout()),
@@ -400,7 +400,7 @@ public final class EtcdServer implements AutoCloseable {
     List<String> shortages = new ArrayList<>(core.shortages());
     if (node.handle().logIsFull()) {
       shortages.add(
-          "the disk with %s is full; free space on it"
+          "the disk with %s is full; delete keys and compact, or free other space on it"
               .formatted(options.walFolder().orElse(options.dataFolder())));
     }
     return shortages;

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.runtime.recovery.LineageException;
 import io.quorate.server.discovery.FirstMembers;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.flags.FlagException;
@@ -151,7 +152,7 @@ public final class ServerCommandLine {
               : ServerOptions.from(FirstMembers.find(flags, options, ServerNode.hasData(options)));
       EtcdServer server = EtcdServer.start(complete);
       var _ = server.ready().thenRun(serviceManager::ready);
-      CompletableFuture<Integer> failed = server.failure().thenApply(_ -> FAILED);
+      CompletableFuture<Integer> failed = server.failure().thenApply(ServerCommandLine::exitCode);
       CompletableFuture<Integer> end =
           server.removal().thenApply(_ -> removed(options)).applyToEither(failed, x -> x);
       Runtime.getRuntime()
@@ -171,7 +172,12 @@ public final class ServerCommandLine {
       } else {
         LOG.error("cannot start the server: {}", Reason.of(e));
       }
-      return FAILED;
+      return exitCode(e);
     }
+  }
+
+  /// A member from before a recovery of the quorum must not be restarted, like a removed one.
+  private static int exitCode(Throwable failure) {
+    return failure instanceof LineageException lineage && lineage.isSuperseded() ? REMOVED : FAILED;
   }
 }

@@ -165,7 +165,7 @@ public final class ServerCore {
             bounds);
     this.inspection = new Inspection(coordinator);
     this.recovery = new TransactionRecovery(coordinator);
-    this.backup = new KeyspaceBackup(options.dataFolder(), users);
+    this.backup = new KeyspaceBackup(options.dataFolder(), users, keyspaces);
   }
 
   /// Starts finishing transactions whose coordinator has failed. Must be called after the node has

@@ -10,10 +10,12 @@ import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.AlarmMember;
 import io.quorate.api.etcd.AlarmRequest;
 import io.quorate.api.etcd.AlarmType;
+import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
@@ -93,5 +95,45 @@ class StoreMemoryTest {
     // The server forgets the dropped keyspace a little later.
     server.await(
         "room for another key", () -> catchThrowable(() -> kv("default").put(put("b"))) == null);
+  }
+
+  /// Each has too few changes for a write of its own, and all of them are obsolete.
+  @Test
+  void idle_keyspaces_do_not_keep_their_changes_in_memory() {
+    stop();
+    server = TestServer.alone(folder, TestServer.TIGHT.withStoreBytesMax(16 << 20));
+    channel = server.newChannel();
+    PutRequest large =
+        put("a").toBuilder().setValue(ByteString.copyFrom(new byte[450_000])).build();
+    for (int i = 0; i < 30; i++) {
+      String name = "idle" + i;
+      var _ =
+          KeyspacesGrpc.newBlockingStub(channel)
+              .create(CreateKeyspaceRequest.newBuilder().setName(name).build());
+      for (int version = 0; version < 2; version++) {
+        server.await("room in " + name, () -> catchThrowable(() -> kv(name).put(large)) == null);
+      }
+    }
+  }
+
+  @Test
+  void a_compaction_at_the_revision_of_a_deletion_frees_its_keys() {
+    stop();
+    server = TestServer.alone(folder, TestServer.TIGHT);
+    channel = server.newChannel();
+    for (int i = 0; i < 40; i++) {
+      server.put(i + "k".repeat(50_000), 0);
+    }
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    long revision =
+        kv("default")
+            .deleteRange(DeleteRangeRequest.newBuilder().setKey(all).setRangeEnd(all).build())
+            .getHeader()
+            .getRevision();
+    var _ = kv("default").compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    var maintenance = MaintenanceGrpc.newBlockingStub(channel);
+    server.await(
+        "free space",
+        () -> maintenance.status(StatusRequest.getDefaultInstance()).getDbSizeInUse() < 50_000);
   }
 }

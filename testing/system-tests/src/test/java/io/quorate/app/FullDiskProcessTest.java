@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
+import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Failure;
 import io.quorate.client.Outcome;
@@ -90,6 +91,30 @@ class FullDiskProcessTest {
     writes.during(() -> {});
     writes.verify();
     assertThat(full(cluster)).isZero();
+  }
+
+  @Test
+  @DefaultEngines(EngineName.RAFT)
+  void a_volume_that_is_full_of_old_versions_is_freed_by_a_compaction() throws Exception {
+    Path data = folder.resolve(engine.word());
+    disk = Optional.of(SmallDisk.mount(data, 3 * DISK_MEGABYTES));
+    LocalCluster cluster =
+        Quorate.cluster(data, 1, List.of("--engine=" + engine.word(), "--quorate-disarm-alarms"));
+    started = Optional.of(cluster);
+    cluster.start();
+    try (EtcdClient client =
+        EtcdClient.of(cluster.nodes().getFirst().endpoint(), Duration.ofSeconds(60))) {
+      assertThat(writeUntilRefused(client)).isEqualTo(FULL);
+      var deleted = (Outcome.Done<Deleted>) client.delete(Bytes.utf8("large0"));
+      assertThat(client.compact(deleted.value().revision())).isInstanceOf(Outcome.Done.class);
+      var _ =
+          LocalCluster.await(
+              "space",
+              Duration.ofMinutes(1),
+              () ->
+                  Optional.of(client.put(Bytes.utf8("large0"), LARGE))
+                      .filter(Outcome.Done.class::isInstance));
+    }
   }
 
   @Test

@@ -9,9 +9,11 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
+import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
+import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -93,6 +96,33 @@ class SmallHeapProcessTest {
           .doesNotContain("\tat ")
           .contains("MiB is too small for its data")
           .contains("QUORATE_JAVA_OPTS=-Xmx");
+    }
+  }
+
+  /// A long read holds the keys meanwhile, and the log has each deleted key once more.
+  @Test
+  void the_remedy_for_full_memory_works_at_the_limit() throws Exception {
+    List<String> command = Quorate.java(Main.class.getName(), "-Xmx96m");
+    command.add(ServerCommand.NAME);
+    try (LocalCluster cluster =
+        new LocalCluster(
+            folder, 1, command, List.of("--log-format=console", "--quorate-disarm-alarms"))) {
+      ServerProcess server = cluster.nodes().getFirst();
+      cluster.start();
+      int written = fill(server, 0);
+      try (EtcdClient client = clientOf(server)) {
+        assertThat(client.getPrefix(Bytes.utf8("none"), ReadLevel.LINEARIZABLE).keyValues())
+            .isEmpty();
+        var deleted = (Outcome.Done<Deleted>) client.delete(KeyRange.prefix(Bytes.utf8("key")));
+        assertThat(client.compactPhysically(deleted.value().revision()))
+            .isInstanceOf(Outcome.Done.class);
+        var _ =
+            LocalCluster.await(
+                "room for keys",
+                () ->
+                    Optional.of(client.put(key(0), key(0))).filter(Outcome.Done.class::isInstance));
+      }
+      assertThat(fill(server, 0)).isGreaterThan(written / 2);
     }
   }
 

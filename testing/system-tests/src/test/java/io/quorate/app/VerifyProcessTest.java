@@ -32,7 +32,7 @@ class VerifyProcessTest {
       return Stream.of(
           Arguments.of(
               "--engine=raft",
-              "--faults=kill,pause,restart,partition,bridge,one-way,slow",
+              "--faults=kill,pause,restart,partition,bridge,one-way,slow,older-volume,two",
               "--workloads=registers,sets,appends,locks,leases,watches"));
     }
     return Stream.of(EngineName.values())
@@ -52,6 +52,7 @@ class VerifyProcessTest {
 
     assertThat(result.exitCode()).as(result.report()).isZero();
     assertThat(result.report()).contains("registers", "watches", "kept").doesNotContain("broken");
+    assertThat(result.report()).containsPattern("Storage: [1-9].* [1-9][0-9,]* state files");
     assertThat(Files.readString(page)).contains("<svg").contains("kept");
   }
 

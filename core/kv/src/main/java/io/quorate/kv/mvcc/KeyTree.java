@@ -37,6 +37,7 @@ public final class KeyTree extends KeyMap {
   private long footprint;
   private long memory;
   private boolean hadLeases;
+  private long keptDeletions;
   private long replacedLease;
   private final HeldViews readers = new HeldViews();
   private final HeldViews copies = new HeldViews();
@@ -288,6 +289,7 @@ public final class KeyTree extends KeyMap {
       next = slot + 1 < branch.size() ? branch.bound(slot + 1) : next;
       node = branch.child(slot);
     }
+    countDeletionsAt((Leaf) node, revision);
     if (hasObsolete((Leaf) node, revision)) {
       Leaf leaf = descend(from);
       int before = leaf.live();
@@ -300,6 +302,27 @@ public final class KeyTree extends KeyMap {
       shrink(leaf);
     }
     return next;
+  }
+
+  /// As [#compact(Bytes, long)], for all keys.
+  public void compactAll(long revision) {
+    for (Bytes next = Bytes.EMPTY; next != null; ) {
+      next = compact(next, revision);
+    }
+  }
+
+  /// Grows by the memory of each key that [#compact(Bytes, long)] keeps only because it was deleted
+  /// at exactly that revision.
+  public long keptDeletions() {
+    return keptDeletions;
+  }
+
+  private void countDeletionsAt(Leaf leaf, long revision) {
+    for (int i = 0; leaf.live() < leaf.size() && i < leaf.size(); i++) {
+      if (!leaf.isLiving(i) && leaf.revision(i) == revision) {
+        keptDeletions += KEY_MEMORY + leaf.keyLength(i);
+      }
+    }
   }
 
   private static boolean hasObsolete(Leaf leaf, long revision) {

@@ -16,12 +16,18 @@ final class PackedKeys {
   private int size;
   private int shared;
 
+  /// Whether a copy has the same `bytes`. New versions of keys do not change them, so a deletion of
+  /// all keys does not double their memory while a view holds the old leaves.
+  private boolean isBorrowed;
+
   PackedKeys() {
     this.ends = new int[Node.CAPACITY];
   }
 
   private PackedKeys(PackedKeys other) {
-    this.bytes = Arrays.copyOf(other.bytes, other.end());
+    this.bytes = other.bytes;
+    this.isBorrowed = true;
+    other.isBorrowed = true;
     this.ends = other.ends.clone();
     this.size = other.size;
     this.shared = other.shared;
@@ -103,9 +109,10 @@ final class PackedKeys {
     int start = start(at);
     int rest = key.length() - shared;
     int end = end();
-    if (end + rest > bytes.length) {
+    if (isBorrowed || end + rest > bytes.length) {
       // Some more than needed, so that not every insertion copies the array.
       bytes = Arrays.copyOf(bytes, end + rest + end / 8);
+      isBorrowed = false;
     }
     System.arraycopy(bytes, start, bytes, start + rest, end - start);
     key.copyRange(shared, rest, bytes, start);
@@ -118,6 +125,10 @@ final class PackedKeys {
   }
 
   void remove(int at) {
+    if (isBorrowed) {
+      bytes = Arrays.copyOf(bytes, end());
+      isBorrowed = false;
+    }
     int start = start(at);
     int rest = ends[at] - start;
     System.arraycopy(bytes, ends[at], bytes, start, end() - ends[at]);
@@ -152,6 +163,7 @@ final class PackedKeys {
       length += key.length() - shared;
     }
     bytes = new byte[length];
+    isBorrowed = false;
     if (size > 0) {
       keys.getFirst().copyRange(0, shared, bytes, 0);
     }

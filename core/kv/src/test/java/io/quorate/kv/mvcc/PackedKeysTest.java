@@ -66,4 +66,20 @@ class PackedKeysTest {
     }
     return Bytes.wrap(key);
   }
+
+  @Test
+  void a_copy_and_its_original_change_independently() {
+    PackedKeys original = new PackedKeys();
+    for (String key : List.of("a", "c", "e", "g")) {
+      original.insert(original.size(), Bytes.utf8(key));
+    }
+    original.remove(3);
+    PackedKeys inserted = original.copy();
+    PackedKeys unchanged = original.copy();
+    inserted.insert(1, Bytes.utf8("b"));
+    original.remove(0);
+    assertThat(List.of(unchanged.get(0), unchanged.get(1), unchanged.get(2)))
+        .map(Bytes::toUtf8)
+        .containsExactly("a", "c", "e");
+  }
 }

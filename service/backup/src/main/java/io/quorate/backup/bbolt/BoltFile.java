@@ -2,6 +2,7 @@ package io.quorate.backup.bbolt;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,8 +10,8 @@ import java.util.TreeMap;
 /// Reads a bbolt file that nobody writes to. Everything in it is checked before it is followed, so
 /// a damaged file results in an [InvalidBoltFileException]. Used by one thread.
 public final class BoltFile {
-  /// etcd has ten.
-  private static final int MAX_BUCKETS = 1000;
+  /// etcd has ten, and a further keyspace five.
+  private static final int MAX_BUCKETS = 100_000;
 
   private final SortedMap<String, Bucket> buckets = new TreeMap<>();
 
@@ -34,5 +35,10 @@ public final class BoltFile {
 
   public Optional<Bucket> bucket(String name) {
     return Optional.ofNullable(buckets.get(name));
+  }
+
+  /// The names of all buckets, sorted.
+  public List<String> names() {
+    return List.copyOf(buckets.keySet());
   }
 }

@@ -3,17 +3,21 @@ package io.quorate.server.backup;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import java.time.Duration;
+import java.util.function.Function;
 
 /// etcd's `Maintenance.Snapshot`: sends a keyspace, with the users and members of the cluster, as a
 /// file in etcd's format.
 ///
-/// Without a leader, the file has the state of this server, as in etcd. So there is a backup even
-/// if the cluster has lost its majority.
+/// The name `*` selects all keyspaces; that needs the leaders of all.
+///
+/// Without a leader, the file of one keyspace has the state of this server, as in etcd. So there is
+/// a backup even if the cluster has lost its majority.
 public final class BackupService {
   private final KeyspaceSelector selector;
   private final KeyspaceBackup backup;
@@ -32,7 +36,10 @@ public final class BackupService {
 
   private Requests<SnapshotRequest> begin(Answers<SnapshotResponse> client) {
     String name = KeyspaceSelector.selected();
-    return selector.stream(
-        client, keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout));
+    Function<Keyspace, Requests<SnapshotRequest>> call =
+        keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout);
+    return name.equals(KeyspaceBackup.ALL)
+        ? call.apply(selector.defaultKeyspace())
+        : selector.stream(client, call);
   }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class BackupSource {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
-  private static final KvOperation.Range ALL_KEYS = new KvOperation.Range(ZERO, ZERO);
+  static final KvOperation.Range ALL_KEYS = new KvOperation.Range(ZERO, ZERO);
 
   private final AuthStore users;
 
@@ -116,18 +116,27 @@ final class BackupSource {
   }
 
   /// Waits for a read.
-  ///
-  /// @param query passes an error to its first argument, and the result to the second one
   private static <A> A await(BackupRead backup, BiConsumer<OpenCall, Consumer<A>> query) {
+    try {
+      return await(ask(query));
+    } finally {
+      backup.requireWanted();
+    }
+  }
+
+  /// @param query passes an error to its first argument, and the result to the second one
+  static <A> CompletableFuture<A> ask(BiConsumer<OpenCall, Consumer<A>> query) {
     CompletableFuture<A> result = new CompletableFuture<>();
     query.accept(
         status -> result.completeExceptionally(status.asRuntimeException()), result::complete);
+    return result;
+  }
+
+  static <A> A await(CompletableFuture<A> result) {
     try {
       return result.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    } finally {
-      backup.requireWanted();
     }
   }
 }

@@ -2,10 +2,16 @@ package io.quorate.server.backup;
 
 import io.grpc.Status;
 import io.quorate.backup.EtcdBackupWriter;
+import io.quorate.backup.EtcdUsers;
+import io.quorate.backup.FurtherKeyspace;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.KvSnapshot;
+import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -15,18 +21,23 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes backups of keyspaces to temporary files in the server's data directory.
+/// Writes backups of one keyspace, or of all, to temporary files in the server's data directory.
 ///
 /// One file is written at a time, from a view of the keyspace, while commands go on. The view ends
 /// when the file is complete, and the file when it is closed. What is left after a crash is deleted
 /// at the next start.
 public final class KeyspaceBackup {
   private static final Logger LOG = LoggerFactory.getLogger(KeyspaceBackup.class);
+
+  /// Selects all keyspaces, in place of a name.
+  static final String ALL = "*";
+
   private static final String PREFIX = "backup-";
   private static final String SUFFIX = ".tmp";
 
@@ -44,6 +55,8 @@ public final class KeyspaceBackup {
 
   private final Path folder;
   private final BackupSource source;
+  private final AuthStore users;
+  private final HostedKeyspaces keyspaces;
   private final Semaphore files = new Semaphore(FILES_MAX);
   private final Semaphore turn = new Semaphore(1, true);
 
@@ -54,8 +67,10 @@ public final class KeyspaceBackup {
   }
 
   /// @param folder need not exist
-  public KeyspaceBackup(Path folder, AuthStore users) {
+  public KeyspaceBackup(Path folder, AuthStore users, HostedKeyspaces keyspaces) {
     this.folder = folder;
+    this.users = users;
+    this.keyspaces = keyspaces;
     this.source = new BackupSource(users);
   }
 
@@ -74,7 +89,7 @@ public final class KeyspaceBackup {
 
   /// Passes a backup to `reader`. Takes as long as the client reads.
   ///
-  /// @param name of the keyspace
+  /// @param name of the keyspace, or [#ALL]
   /// @throws io.grpc.StatusRuntimeException if there is no space, or the client has gone
   /// @throws io.quorate.server.rpc.ReadEndedException if there is no memory for such a long read
   public void read(String name, Keyspace keyspace, Client client, Reader reader)
@@ -102,15 +117,13 @@ public final class KeyspaceBackup {
       Files.createDirectories(folder);
       Path file = Files.createTempFile(folder, PREFIX, SUFFIX);
       try {
-        try (BackupRead read = new BackupRead(client)) {
-          write(
-              file,
-              source.read(name, keyspace, read),
-              name,
-              () -> {
-                read.requireWanted();
-                requireSpace();
-              });
+        if (name.equals(ALL)) {
+          writeCluster(file, client);
+        } else {
+          try (BackupRead read = new BackupRead(client)) {
+            write(file, source.read(name, keyspace, read), name, check(read));
+          }
+          warnOfOthers(name);
         }
         // On Unix the name disappears now, and the space is free when the file is closed.
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.DELETE_ON_CLOSE);
@@ -121,6 +134,58 @@ public final class KeyspaceBackup {
     } finally {
       turn.release();
     }
+  }
+
+  private Check check(BackupRead read) {
+    return () -> {
+      read.requireWanted();
+      requireSpace();
+    };
+  }
+
+  /// etcd's tools cannot tell their users.
+  private void warnOfOthers(String name) {
+    int others = keyspaces.all().size() - 1;
+    if (others > 0 && name.equals(Keyspaces.DEFAULT)) {
+      LOG.warn(
+          "a client has saved keyspace {} without the {} other ones; 'quorate backup' saves all",
+          name,
+          others);
+    }
+  }
+
+  private void writeCluster(Path file, Client client) throws IOException {
+    try (ClusterCut cut = new ClusterCut(keyspaces, users, client)) {
+      cut.take();
+      ClusterCut.Part first = cut.parts().getFirst();
+      KvSnapshot keys = first.keys();
+      try (EtcdBackupWriter writer =
+          EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
+        addHistory(writer, keys, check(first.read()));
+        first.read().close();
+        for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
+          addFurther(writer, part, cut.users());
+        }
+        writer.finish(keys.leases(), BackupUsers.of(cut.users(), Keyspaces.DEFAULT));
+      }
+    }
+  }
+
+  /// Of the users it needs only the roles, for their permissions in this keyspace.
+  private void addFurther(EtcdBackupWriter file, ClusterCut.Part part, AuthState auth)
+      throws IOException {
+    KeyspaceEntry entry = part.entry();
+    KvSnapshot keys = part.keys();
+    EtcdBackupWriter writer =
+        file.further(
+            new FurtherKeyspace(entry.name(), entry.engine().word(), entry.quota().number()),
+            keys.revision(),
+            keys.compactRevision());
+    addHistory(writer, keys, check(part.read()));
+    part.read().close();
+    EtcdUsers all = BackupUsers.of(auth, entry.name());
+    writer.finish(
+        keys.leases(), new EtcdUsers(all.areEnabled(), all.revision(), List.of(), all.roles()));
   }
 
   private void awaitTurn(Client client) {
@@ -150,21 +215,26 @@ public final class KeyspaceBackup {
     KvSnapshot keys = content.keys();
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
-      Iterator<HistoryEntry> history = keys.history();
-      long unchecked = CHECKED_BYTES;
-      while (history.hasNext()) {
-        if (unchecked >= CHECKED_BYTES) {
-          unchecked = 0;
-          goesOn.run();
-        }
-        HistoryEntry entry = history.next();
-        writer.add(entry.kv(), entry.sub());
-        unchecked += ENTRY_OVERHEAD + entry.kv().key().length() + entry.kv().value().length();
-      }
+      addHistory(writer, keys, goesOn);
       if (content.mayBeBehind()) {
         writer.markAsPossiblyBehind();
       }
       writer.finish(keys.leases(), BackupUsers.of(content.users(), name));
+    }
+  }
+
+  private static void addHistory(EtcdBackupWriter writer, KvSnapshot keys, Check goesOn)
+      throws IOException {
+    Iterator<HistoryEntry> history = keys.history();
+    long unchecked = CHECKED_BYTES;
+    while (history.hasNext()) {
+      if (unchecked >= CHECKED_BYTES) {
+        unchecked = 0;
+        goesOn.run();
+      }
+      HistoryEntry entry = history.next();
+      writer.add(entry.kv(), entry.sub());
+      unchecked += ENTRY_OVERHEAD + entry.kv().key().length() + entry.kv().value().length();
     }
   }
 

@@ -5,8 +5,10 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
 
 import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.FurtherKeyspace;
 import io.quorate.kv.KvStore;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.recovery.NewNode;
@@ -16,6 +18,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
@@ -32,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +45,8 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/// Creates the data directory of a founder of a new cluster from backups, each of one keyspace. All
-/// founders have to be restored from the same files.
+/// Creates the data directory of a founder of a new cluster from backups, each of one keyspace or
+/// of a whole cluster. All founders have to be restored from the same files.
 ///
 /// Each founder gets the same snapshots, so their logs continue after the same entries.
 public final class Restore {
@@ -54,6 +58,9 @@ public final class Restore {
 
   /// By keyspace. The users are those of the first one.
   private final SequencedMap<String, EtcdBackup> backups;
+
+  /// The settings that the backups have, by keyspace.
+  private final Map<String, FurtherKeyspace> settings = new HashMap<>();
 
   private final ServerOptions options;
   private final long addedRevisions;
@@ -143,6 +150,7 @@ public final class Restore {
       new RestoredFrom(
               backups.values().stream()
                   .map(backup -> backup.path().getFileName().toString())
+                  .distinct()
                   .collect(joining(", ")),
               "revision %d, checksum %08x".formatted(result.revision(), checksum.getValue()))
           .writeTo(options.dataFolder());
@@ -180,6 +188,7 @@ public final class Restore {
 
   private Result restoreGroups(NewNode node, Identity identity, List<Member> founders)
       throws IOException {
+    addFurtherKeyspaces();
     List<Restored> restored = new ArrayList<>();
     if (backups.containsKey(Keyspaces.DEFAULT)) {
       restored.add(restore(node, Keyspaces.DEFAULT, Keyspaces.DEFAULT_GROUP, later));
@@ -195,7 +204,13 @@ public final class Restore {
     Configuration voters =
         Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
     for (String name : others) {
-      keyspaces = keyspaces.withRestored(name, voters, options.engine());
+      FurtherKeyspace saved = settings.get(name);
+      keyspaces =
+          keyspaces.withRestored(
+              name,
+              voters,
+              engineOf(name),
+              saved == null ? Quota.NONE : Quota.of(saved.quotaBytes()));
       restored.add(restore(node, name, keyspaces.lastGroup(), Optional.empty()));
     }
     checksum.update(("last group " + keyspaces.lastGroup()).getBytes(UTF_8)); // see RestoredFrom
@@ -220,6 +235,35 @@ public final class Restore {
         restored.stream().mapToInt(Restored::missingLeases).sum());
   }
 
+  /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.
+  private void addFurtherKeyspaces() throws IOException {
+    for (Map.Entry<String, EtcdBackup> given : List.copyOf(backups.sequencedEntrySet())) {
+      Map<FurtherKeyspace, EtcdBackup> further = given.getValue().furtherKeyspaces();
+      if (!further.isEmpty() && !given.getKey().equals(Keyspaces.DEFAULT)) {
+        throw new FlagException(
+            "%s is a backup of a whole cluster: name it without --keyspace"
+                .formatted(given.getValue().path()));
+      }
+      further.forEach((keyspace, backup) -> {
+        backups.putIfAbsent(keyspace.name(), backup);
+        settings.put(keyspace.name(), keyspace);
+        checksum.update(keyspace.toString().getBytes(UTF_8));
+      });
+    }
+  }
+
+  private EngineName engineOf(String name) throws IOException {
+    FurtherKeyspace keyspace = settings.get(name);
+    if (keyspace == null) {
+      return options.engine();
+    }
+    return EngineName.of(keyspace.engine())
+        .orElseThrow(() ->
+            new IOException(
+                "keyspace %s has the engine '%s', which this release does not know"
+                    .formatted(keyspace.name(), keyspace.engine())));
+  }
+
   /// What one backup had.
   private record Restored(
       AuthState users,
@@ -241,7 +285,7 @@ public final class Restore {
         new KvStateMachine(StoreOptions.LOADING, new PageCache(PageCache.DEFAULT_BYTES));
     keys.useFiles(node.files(group));
     KeyspaceLoader.Loaded loaded = loader.load(keys, loader.users(), more);
-    node.addGroup(group, FIRST_INDEX, keys.withSessions());
+    node.addGroup(group, FIRST_INDEX, keys.withSessions(), EngineKind.of(engineOf(name)));
     KvStore store = keys.store();
     return new Restored(
         BackupUsers.restore(loaded.users(), name, addedRevisions),

@@ -36,10 +36,10 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
   }
 
   /// The same with a keyspace that is restored from a backup, in the [#lastGroup] of the result.
-  /// The backup does not have its quota.
-  public Catalogue withRestored(String name, Configuration founders, EngineName engine) {
+  public Catalogue withRestored(
+      String name, Configuration founders, EngineName engine, Quota quota) {
     return after(
-        new KeyspaceCommand.Create(name, founders, engine, Quota.NONE, Integer.MAX_VALUE, false));
+        new KeyspaceCommand.Create(name, founders, engine, quota, Integer.MAX_VALUE, false));
   }
 
   public Catalogue {

@@ -118,6 +118,18 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     }
   }
 
+  /// The end of an alarm, and of a keyspace.
+  @Override
+  public boolean freesSpace(Bytes command) {
+    try {
+      ClusterCommand decoded = ClusterCommand.decode(command);
+      return decoded instanceof KeyspaceCommand.Drop
+          || (decoded instanceof AlarmCommand alarm && !alarm.active());
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   /// Checksum of the snapshot data, which is small and changes rarely. Java hash codes are
   /// unsuitable, because those of enum constants differ between processes.
   @Override

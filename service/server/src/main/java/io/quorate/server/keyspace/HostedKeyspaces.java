@@ -107,6 +107,11 @@ public final class HostedKeyspaces implements Keyspaces {
     return Optional.ofNullable(hosted.get(name));
   }
 
+  /// The hosted keyspaces, the default one first.
+  public List<Keyspace> all() {
+    return List.copyOf(hosted.values());
+  }
+
   /// Creates and drops keyspaces.
   public KeyspaceChanges changes() {
     return new KeyspaceChanges(this, node, state, cluster, scheduler);

@@ -41,6 +41,7 @@ public final class Keyspace {
   private final Participant participant;
   private final KeyspaceLeases leases;
   private final KeyspaceHistory history;
+  private final KeptDeletions deletions;
   private final KeyspaceRequests requests;
   private @Nullable AutoCompactor compactor;
   private final LongSupplier now;
@@ -58,6 +59,7 @@ public final class Keyspace {
     this.entry = entry;
     this.clusterId = clusterId;
     this.keys = keys;
+    this.deletions = new KeptDeletions(keys);
     this.local = local;
     this.size = new KeyspaceSize(entry, keys, local.memory());
     ReadReservations reservations = new ReadReservations(keys, now);
@@ -190,6 +192,9 @@ public final class Keyspace {
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
     compactIfDue(compaction);
+    if (status().engine().leads()) {
+      deletions.free();
+    }
   }
 
   private void compactIfDue(AutoCompaction compaction) {

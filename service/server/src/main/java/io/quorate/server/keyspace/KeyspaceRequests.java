@@ -284,6 +284,11 @@ public final class KeyspaceRequests {
     }
   }
 
+  /// See [ReadReservations#reserveAll]. Called on the node's thread.
+  public Runnable reserveAll() {
+    return reservations.reserveAll();
+  }
+
   /// The error if a read has waited too long. Called on the node's thread.
   private Status notReached(long minRevision, long sessionRevision) {
     long revision = keys.replica().store().revision();

@@ -1,10 +1,13 @@
 package io.quorate.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.KvStateMachine;
+import org.jspecify.annotations.Nullable;
 
 /// What a server adds to the keys of a keyspace: it counts operations, reports the memory that the
 /// keys take, ends long reads that hold too much of it, and passes changes on to watchers.
@@ -19,6 +22,11 @@ final class LocalKeys implements KvStateMachine.Listener {
   private long reportedBytes;
 
   private long reportedViewBytes;
+
+  /// The state machine and its gathered changes, as last reported.
+  private @Nullable KvStateMachine reportedKeys;
+
+  private long reportedUnwritten;
 
   /// @param memory shared by all keyspaces of the server
   LocalKeys(StoreMemory memory) {
@@ -61,6 +69,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
     longReads.removeOver(keys.store());
+    reportUnwritten(keys);
     reportMemory(keys.store());
     if (hasOutcomes) {
       changes.publish(keys.store().changes()); // watchers may have waited for a value
@@ -86,7 +95,21 @@ final class LocalKeys implements KvStateMachine.Listener {
   void release() {
     longReads.endAll();
     reportMemory(0, 0);
+    memory.unwritten(this, 0);
     changes.end();
+  }
+
+  private void reportUnwritten(KvStateMachine keys) {
+    if (keys.unwrittenBytes() != reportedUnwritten) {
+      reportedKeys = keys;
+      reportedUnwritten = keys.unwrittenBytes();
+      memory.unwritten(this, reportedUnwritten);
+    }
+  }
+
+  /// See [KvStateMachine#flushSoon].
+  void flushSoon() {
+    requireNonNull(reportedKeys).flushSoon();
   }
 
   /// Reports how much memory the keys take, and ends long reads if they hold too much.

@@ -1,8 +1,15 @@
 package io.quorate.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.PageCache;
 import io.quorate.store.StoreOptions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,11 +19,19 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Thread-safe.
 public final class StoreMemory {
+  /// Each keyspace gathers changes until a write is worth it. Together they may keep this much.
+  private static final long UNWRITTEN_BYTES_MAX = 8 << 20;
+
   private final Quota limit;
   private final PageCache pages;
   private final StoreOptions files;
   private final AtomicLong inUse = new AtomicLong();
   private final AtomicLong views = new AtomicLong();
+
+  /// The changes that keyspaces have gathered, and their sum. Owned by the node's thread.
+  private final Map<LocalKeys, Long> unwritten = new LinkedHashMap<>();
+
+  private long unwrittenBytes;
 
   public StoreMemory(Quota limit) {
     this(limit, PageCache.DEFAULT_BYTES, StoreOptions.DEFAULT);
@@ -48,6 +63,26 @@ public final class StoreMemory {
 
   void add(long bytes) {
     inUse.addAndGet(bytes);
+  }
+
+  /// A keyspace has gathered so much. If all together have too much, those with most write theirs,
+  /// also idle ones. Called on the node's thread.
+  void unwritten(LocalKeys keys, long bytes) {
+    long counted = Math.min(bytes, files.writeBytes()); // it writes more than that anyway
+    Long before = counted == 0 ? unwritten.remove(keys) : unwritten.put(keys, counted);
+    unwrittenBytes += counted - (before == null ? 0 : before);
+    if (unwrittenBytes <= UNWRITTEN_BYTES_MAX) {
+      return;
+    }
+    List<LocalKeys> largestFirst = new ArrayList<>(unwritten.keySet());
+    largestFirst.sort(
+        Comparator.comparingLong((LocalKeys each) -> unwritten.getOrDefault(each, 0L)).reversed());
+    for (LocalKeys each : largestFirst) {
+      if (unwrittenBytes > UNWRITTEN_BYTES_MAX / 2) {
+        unwrittenBytes -= requireNonNull(unwritten.remove(each));
+        each.flushSoon();
+      }
+    }
   }
 
   /// What views keep in memory in addition to the keys, because keys have changed since.

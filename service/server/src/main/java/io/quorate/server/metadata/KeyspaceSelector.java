@@ -59,6 +59,11 @@ public final class KeyspaceSelector {
     return KEY.get();
   }
 
+  /// The keyspace of calls without a name, which every server hosts.
+  public Keyspace defaultKeyspace() {
+    return keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+  }
+
   /// Creates a method that is executed by the service of the selected keyspace.
   public <S, Q, A> UnaryMethod<Q, A> method(
       MethodDescriptor<Q, A> method, Function<Keyspace, S> service, Handler<S, Q, A> handler) {
