@@ -13,6 +13,8 @@ enum Fault {
   UPGRADE(Need.NOTHING, ProcessFaults::upgrade),
   MEMBERS(Need.ETCD_API, MemberFaults::replace),
   DAMAGE(Need.ETCD_API, MemberFaults::damage),
+  LIVE_DAMAGE(Need.ETCD_API, MemberFaults::damageWhileRunning),
+  OLDER_VOLUME(Need.QUORATE, MemberFaults::olderVolume),
   PARTITION(Need.PROXY, NetworkFaults::partition),
   BRIDGE(Need.PROXY, NetworkFaults::bridge),
   ONE_WAY(Need.PROXY, NetworkFaults::oneWay),
@@ -21,7 +23,10 @@ enum Fault {
   SLOW_SYNCS(Need.SYNCS, MachineFaults::slowSyncs),
   FAILED_SYNCS(Need.SYNCS, MachineFaults::failedSyncs),
   FULL_DISK(Need.AGENT, MachineFaults::fullDisk),
+  STAYS_FULL(Need.AGENT, MachineFaults::staysFull),
+  MEMORY(Need.QUORATE, MemoryFault::begin),
   CLOCK(Need.AGENT, MachineFaults::wrongTime),
+  TWO(Need.AGENT, Fault::two),
   /// No cluster survives it, so it shows that lost data are found.
   LOST_SYNCS(Need.AGENT, MachineFaults::lostSyncs);
 
@@ -40,6 +45,7 @@ enum Fault {
   enum Need {
     NOTHING(""),
     ETCD_API("its members do not change with etcd's API"),
+    QUORATE("only Quorate promises to survive it"),
     PROXY("no proxy can tell its servers' messages apart"),
     SYNCS("its servers take no Java agent, and strace is missing or not permitted"),
     AGENT("its servers take no Java agent");
@@ -77,6 +83,23 @@ enum Fault {
 
   Happening begin(FaultTarget target) {
     return begin.apply(target);
+  }
+
+  /// A fault of the network, and one of a process or a disk.
+  private static Happening two(FaultTarget target) {
+    Happening network = any(target, PARTITION, BRIDGE, ONE_WAY, SLOW).begin(target);
+    Happening node = any(target, KILL, PAUSE, POWER, SLOW_SYNCS, FULL_DISK).begin(target);
+    return new Happening(
+        "%s, and %s".formatted(network.description, node.description),
+        false,
+        () -> {
+          node.end.run();
+          network.end.run();
+        });
+  }
+
+  private static Fault any(FaultTarget target, Fault... faults) {
+    return faults[target.random().nextInt(faults.length)];
   }
 
   /// All that a cluster can survive.

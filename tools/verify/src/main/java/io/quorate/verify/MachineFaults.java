@@ -55,6 +55,31 @@ final class MachineFaults {
     return forAWhile(target, MachineFault.FULL_DISK, "%s has a full disk");
   }
 
+  /// The disk is still full when the server starts again. It may refuse to start until there is
+  /// space.
+  static Fault.Happening staysFull(FaultTarget target) {
+    ServerProcess node = target.anyNode();
+    cause(target, List.of(node), MachineFault.FULL_DISK);
+    return new Fault.Happening(
+        "%s has a full disk, also after a restart".formatted(node.name()),
+        () -> {
+          node.kill();
+          node.start();
+          cause(target, List.of(node), MachineFault.FULL_DISK);
+          var _ =
+              LocalCluster.await(
+                  node.name() + " to answer or to end",
+                  () ->
+                      Optional.of(node)
+                          .filter(
+                              each -> !each.isAlive() || LocalCluster.status(each).isPresent()));
+          cause(target, List.of(node), MachineFault.NONE);
+          if (!node.isAlive()) {
+            node.start();
+          }
+        });
+  }
+
   static Fault.Happening wrongTime(FaultTarget target) {
     return forAWhile(target, MachineFault.WRONG_TIME, "the clock of %s is an hour late");
   }

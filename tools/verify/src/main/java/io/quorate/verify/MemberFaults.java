@@ -8,8 +8,11 @@ import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,10 +99,83 @@ final class MemberFaults {
         "%s %s".formatted(node.name(), what), () -> startOrReplace(target, node, id));
   }
 
-  private static String damageAFile(Path folder, RandomGenerator random) {
+  /// A running node loses a bit. In the end it restarts, so that it has noticed the damage, if it
+  /// ever does, before another node gets some.
+  static Fault.Happening damageWhileRunning(FaultTarget target) {
+    target.awaitCopies();
+    ServerProcess node = target.anyNode();
+    long id = FaultTarget.status(node).memberId();
+    String what =
+        LocalCluster.await(
+            "a file of " + node.name(), () -> flipAnyBit(node.dataFolder(), target.random()));
+    return new Fault.Happening(
+        "%s %s, while it runs".formatted(node.name(), what),
+        () -> {
+          node.kill();
+          startOrReplace(target, node, id);
+        });
+  }
+
+  /// Empty if the server has just deleted a file.
+  private static Optional<String> flipAnyBit(Path folder, RandomGenerator random) {
+    try {
+      return Optional.of(flipBit(folder, anyFile(folder, random), random));
+    } catch (IOException | UncheckedIOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// A node gets back a copy of its directory from before the fault. It must notice that and stop,
+  /// and at its next start rebuild its disk. Earlier builds cannot, so they are only killed.
+  static Fault.Happening olderVolume(FaultTarget target) {
+    if (!target.earlierNodes().isEmpty()) {
+      return ProcessFaults.kill(target);
+    }
+    target.awaitCopies();
+    ServerProcess node = target.anyNode();
+    Path copy = node.dataFolder().resolveSibling(node.name() + "-older");
+    node.kill();
+    copy(node.dataFolder(), copy);
+    node.start();
+    target.awaitReady();
+    return new Fault.Happening(
+        "%s gets back an older copy of its volume".formatted(node.name()),
+        () -> {
+          node.kill();
+          LocalCluster.delete(node.dataFolder());
+          copy(copy, node.dataFolder());
+          LocalCluster.delete(copy);
+          node.start();
+          var _ =
+              LocalCluster.await(
+                  node.name() + " to notice that its volume is older",
+                  () -> Optional.of(node).filter(each -> !each.isAlive()));
+          node.start();
+          target.awaitReady();
+          target.awaitCopies();
+        });
+  }
+
+  private static void copy(Path from, Path to) {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path each : all.toList()) {
+        Files.copy(each, to.resolve(from.relativize(each)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot copy " + from, e);
+    }
+  }
+
+  private static Path anyFile(Path folder, RandomGenerator random) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       List<Path> files = all.filter(MemberFaults::hasContent).sorted().toList();
-      Path file = files.get(random.nextInt(files.size()));
+      return files.get(random.nextInt(files.size()));
+    }
+  }
+
+  private static String damageAFile(Path folder, RandomGenerator random) {
+    try {
+      Path file = anyFile(folder, random);
       String name = folder.relativize(file).toString();
       switch (random.nextInt(4)) {
         case 0 -> {
@@ -113,7 +189,7 @@ final class MemberFaults {
           }
         }
         default -> {
-          return "has a wrong bit in byte %d of %s".formatted(flipBit(file, random), name);
+          return flipBit(folder, file, random);
         }
       }
     } catch (IOException e) {
@@ -129,14 +205,16 @@ final class MemberFaults {
     }
   }
 
-  private static long flipBit(Path file, RandomGenerator random) throws IOException {
-    try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
-      long at = random.nextLong(content.length());
-      content.seek(at);
-      int before = content.read();
-      content.seek(at);
-      content.write(before ^ (1 << random.nextInt(Byte.SIZE)));
-      return at;
+  private static String flipBit(Path folder, Path file, RandomGenerator random) throws IOException {
+    try (FileChannel content =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      long at = random.nextLong(Math.max(1, content.size()));
+      ByteBuffer one = ByteBuffer.allocate(1);
+      var _ = content.read(one, at);
+      var _ =
+          content.write(
+              one.put(0, (byte) (one.get(0) ^ (1 << random.nextInt(Byte.SIZE)))).clear(), at);
+      return "has a wrong bit in byte %d of %s".formatted(at, folder.relativize(file));
     }
   }
 

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a trial has shown.
 ///
@@ -13,13 +14,29 @@ import java.util.List;
 /// @param seed makes the same plan again
 /// @param faults what has happened, in order
 /// @param unavailable the faults that were asked for and cannot be caused here
+/// @param storage only for servers of Quorate that the trial has started
 record Report(
     String system,
     long seconds,
     long seed,
     List<PastFault> faults,
     List<String> unavailable,
-    List<Judgement> workloads) {
+    List<Judgement> workloads,
+    @Nullable StorageActivity storage) {
+  Report(
+      String system,
+      long seconds,
+      long seed,
+      List<PastFault> faults,
+      List<String> unavailable,
+      List<Judgement> workloads) {
+    this(system, seconds, seed, faults, unavailable, workloads, null);
+  }
+
+  Report with(StorageActivity activity) {
+    return new Report(system, seconds, seed, faults, unavailable, workloads, activity);
+  }
+
   /// @param fromMillis since the clients have started, as `toMillis`
   record PastFault(String fault, String description, long fromMillis, long toMillis) {
     PastFault later(long millis) {
@@ -62,6 +79,10 @@ record Report(
             "%,d".formatted(each.unknown()),
             each.verdict().word()));
     table.print(out);
+    if (storage != null) {
+      out.println();
+      out.println(storage.sentence());
+    }
     for (Judgement each : workloads) {
       if (!each.explanation().isEmpty()) {
         out.println();

@@ -27,7 +27,7 @@ final class ReportPage {
     <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
     <title>quorate verify: %s</title><style>%s</style></head><body>
     <h1>%s</h1>
-    <p>%d seconds, seed %d.%s</p>
+    <p>%d seconds, seed %d.%s%s</p>
     <table><tr><th>workload<th>promise<th class="n">answers<th class="n">unknown<th>verdict</tr>%s</table>
     %s%s</body></html>
     """
@@ -37,6 +37,7 @@ final class ReportPage {
             text(report.system()),
             report.seconds(),
             report.seed(),
+            report.storage() == null ? "" : " " + report.storage().sentence(),
             report.unavailable().isEmpty()
                 ? ""
                 : " Not available: " + text(String.join("; ", report.unavailable())) + ".",

@@ -43,6 +43,16 @@ record TestedSystem(
   private static final List<String> COMPACTION =
       List.of("--auto-compaction-mode=revision", "--auto-compaction-retention=100000");
 
+  /// With the usual thresholds, a short trial would never write a snapshot or a state file.
+  private static final List<String> FREQUENT_SNAPSHOTS =
+      List.of("--snapshot-count=500", "--experimental-snapshot-catchup-entries=100");
+
+  private static final String SMALL_FILES =
+      "-Dquorate.store.smallFiles=true -Dquorate.wal.segmentBytes=12582912";
+
+  /// Keys fill it within seconds.
+  private static final String SMALL_HEAP = "-Xmx256m";
+
   /// In the help of a build that refuses these flags.
   private static final String NO_COMPACTION = "refused: automatic compaction";
 
@@ -84,6 +94,7 @@ record TestedSystem(
   private static TestedSystem quorate(@Nullable String engine, @Nullable String earlier) {
     Optional<String> help = Optional.ofNullable(earlier).map(TestedSystem::help);
     List<String> flags = new ArrayList<>(List.of("--log-format=console"));
+    flags.addAll(FREQUENT_SNAPSHOTS);
     if (engine != null) {
       flags.add("--engine=" + engine);
     }
@@ -132,19 +143,22 @@ record TestedSystem(
       case NOTHING -> true;
       case ETCD_API -> kind != Kind.ZOOKEEPER;
       case PROXY -> kind == Kind.QUORATE || (kind == Kind.ETCD && LocalCluster.canProxyStreams());
-      case AGENT -> kind == Kind.QUORATE;
+      case AGENT, QUORATE -> kind == Kind.QUORATE;
       case SYNCS -> kind == Kind.QUORATE || Strace.isAvailable();
     };
   }
 
-  /// The same servers, with an agent that lets their disks and clocks fail.
-  TestedSystem withAgent(Path folder) {
-    String options =
-        Stream.of(System.getenv("JDK_JAVA_OPTIONS"), "\"%s\"".formatted(FaultAgent.option(folder)))
-            .filter(each -> each != null)
-            .reduce("%s %s"::formatted)
-            .orElseThrow();
-    List<String> environment = List.of("env", "JDK_JAVA_OPTIONS=" + options);
+  /// The same servers of Quorate, with what their JVMs need for a plan: small files, a small heap,
+  /// and an agent that lets their disks and clocks fail.
+  TestedSystem preparedFor(Plan plan, Path folder) {
+    String options = SMALL_FILES;
+    if (plan.needsAgent()) {
+      options += " \"%s\"".formatted(FaultAgent.option(folder));
+    }
+    List<String> environment = new ArrayList<>(List.of("env", added("JDK_JAVA_OPTIONS", options)));
+    if (plan.possible().contains(Fault.MEMORY)) {
+      environment.add(added("QUORATE_JAVA_OPTS", SMALL_HEAP));
+    }
     return new TestedSystem(
         name,
         builds.stream()
@@ -153,6 +167,10 @@ record TestedSystem(
         flags,
         kind,
         servesTree);
+  }
+
+  private static String added(String variable, String options) {
+    return "%s=%s %s".formatted(variable, System.getenv().getOrDefault(variable, ""), options);
   }
 
   /// Prepares the servers without starting them.

@@ -11,6 +11,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.protocol.EngineName;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,8 +118,9 @@ public final class VerifyCommand extends Subcommand {
       split = ",",
       paramLabel = "NAME",
       description =
-          "kill, pause, restart, upgrade, members, damage, partition, bridge, one-way, slow,"
-              + " power, slow-syncs, failed-syncs, full-disk, clock, or none (default: all that are"
+          "kill, pause, restart, upgrade, members, damage, live-damage, older-volume,"
+              + " partition, bridge, one-way, slow, power, slow-syncs, failed-syncs, full-disk,"
+              + " stays-full, memory, clock, two, or none (default: all that are"
               + " possible for the system); or lost-syncs, which no system survives.")
   private List<String> faults = List.of(ALL);
 
@@ -266,7 +268,8 @@ public final class VerifyCommand extends Subcommand {
 
   private Report testNewCluster(TestedSystem tested, Plan plan, Path folder)
       throws InterruptedException {
-    TestedSystem servers = plan.needsAgent() ? tested.withAgent(folder) : tested;
+    boolean isQuorate = tested.kind() == TestedSystem.Kind.QUORATE;
+    TestedSystem servers = isQuorate ? tested.preparedFor(plan, folder) : tested;
     FaultTarget target = servers.cluster(folder, plan.seed());
     Thread onInterrupt = Thread.ofPlatform().unstarted(target.cluster()::close);
     Runtime.getRuntime().addShutdownHook(onInterrupt);
@@ -277,7 +280,9 @@ public final class VerifyCommand extends Subcommand {
       target.start();
       List<Endpoint> nodes =
           target.cluster().nodes().stream().map(node -> node.endpoint()).toList();
-      return run(plan, nodes, target.treePorts(), folder, trial -> trial.run(target));
+      Report report = run(plan, nodes, target.treePorts(), folder, trial -> trial.run(target));
+      target.cluster().nodes().forEach(ServerProcess::kill);
+      return isQuorate ? report.with(StorageActivity.in(folder)) : report;
     } finally {
       target.cluster().close();
       Runtime.getRuntime().removeShutdownHook(onInterrupt);

@@ -93,8 +93,7 @@ public final class Contest {
             median(each.stream().mapToDouble(Result::p99Micros).toArray())));
   }
 
-  private Result launch(Library library, int outstanding)
-      throws IOException, InterruptedException {
+  private Result launch(Library library, int outstanding) throws IOException, InterruptedException {
     Path target = home.resolve(library.module).resolve("target");
     Path output = folder.resolve("output");
     Process process =

@@ -99,7 +99,7 @@ final class LeaseCopy implements AutoCloseable {
 
   /// Renews leases from now on.
   void start() {
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             this::renewDue, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }

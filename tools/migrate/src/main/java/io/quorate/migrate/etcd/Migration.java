@@ -80,7 +80,7 @@ public final class Migration implements AutoCloseable {
     this.source = new Cluster("the source", source, listener);
     this.copy = new Cluster("the target", target, listener);
     this.sourceId = source.status().clusterId();
-    var unused = target.status(); // fails at once if the address is wrong
+    var _ = target.status(); // fails at once if the address is wrong
     this.leases = new LeaseCopy(this.source, copy);
     this.users = new UserCopy(this.source, copy);
     this.target = new Target(copy, leases);

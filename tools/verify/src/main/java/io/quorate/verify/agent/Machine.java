@@ -32,6 +32,9 @@ public final class Machine {
   static void follow(Path folder, String name) throws IOException {
     WatchService changes = folder.getFileSystem().newWatchService();
     var _ = folder.register(changes, StandardWatchEventKinds.ENTRY_CREATE);
+    if (Files.exists(folder.resolve(name))) {
+      begin(MachineFault.of(Files.readString(folder.resolve(name))));
+    }
     Thread follower =
         new Thread(
             () -> {

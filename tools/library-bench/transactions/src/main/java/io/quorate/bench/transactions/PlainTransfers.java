@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /// Transfers without a transaction manager: the client itself prepares and commits them in both
-/// databases, one after the other, and writes no decision. So a crash can leave them half done. This
-/// is what the databases and their driver cost any manager.
+/// databases, one after the other, and writes no decision. So a crash can leave them half done.
+/// This is what the databases and their driver cost any manager.
 final class PlainTransfers {
   /// In the place of the manager's name.
   static final String NAME = "NONE";

@@ -1,0 +1,117 @@
+package io.quorate.verify;
+
+import io.quorate.api.etcd.AlarmMember;
+import io.quorate.api.etcd.AlarmRequest;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.Deleted;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyspaceSettings;
+import io.quorate.client.Op;
+import io.quorate.client.Outcome;
+import io.quorate.client.Txn;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Keys fill the memory of all servers. Then the remedy of the manual must work: delete, compact,
+/// disarm.
+final class MemoryFault {
+  private static final String KEYSPACE = "verify-memory";
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int KEY_BYTES = 4000;
+  private static final int KEYS_PER_TXN = 100;
+
+  private MemoryFault() {}
+
+  static Fault.Happening begin(FaultTarget target) {
+    repeat(
+        target,
+        "a keyspace to fill",
+        client -> {
+          if (client.keyspaces().stream().noneMatch(each -> each.name().equals(KEYSPACE))) {
+            var _ = client.createKeyspace(KEYSPACE, KeyspaceSettings.DEFAULT.withQuotaBytes(-1));
+          }
+          return true;
+        });
+    repeat(target, "the memory to be full", client -> fill(client.inKeyspace(KEYSPACE)));
+    return new Fault.Happening(
+        "keys fill the memory",
+        false,
+        () -> {
+          repeat(target, "the keys to be deleted", client -> empty(client.inKeyspace(KEYSPACE)));
+          repeat(target, "the alarms to end", MemoryFault::disarm);
+        });
+  }
+
+  /// Whether the servers refuse more.
+  private static boolean fill(EtcdClient keyspace) {
+    while (true) {
+      Op[] puts =
+          Stream.generate(
+                  () -> {
+                    byte[] key = new byte[KEY_BYTES];
+                    ThreadLocalRandom.current().nextBytes(key);
+                    key[0] = 'k';
+                    return Op.put(Bytes.wrap(key), Bytes.EMPTY);
+                  })
+              .limit(KEYS_PER_TXN)
+              .toArray(Op[]::new);
+      Outcome<?> outcome = keyspace.txn(Txn.when().then(puts));
+      if (!(outcome instanceof Outcome.Done<?>)) {
+        return outcome instanceof Outcome.Failed<?>(var failure)
+            && failure.message().contains("space exceeded");
+      }
+    }
+  }
+
+  private static boolean empty(EtcdClient keyspace) {
+    return keyspace.delete(KeyRange.prefix(Bytes.utf8("k")))
+            instanceof Outcome.Done<Deleted>(var deleted)
+        && !(keyspace.compactPhysically(deleted.revision()) instanceof Outcome.Unknown<?>);
+  }
+
+  /// Whether writes work again.
+  private static boolean disarm(EtcdClient client) {
+    List<AlarmMember> alarms =
+        client
+            .call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+            .getAlarmsList();
+    for (AlarmMember alarm : alarms) {
+      var _ =
+          client.call(
+              MaintenanceGrpc.getAlarmMethod(),
+              AlarmRequest.newBuilder()
+                  .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                  .setMemberID(alarm.getMemberID())
+                  .setAlarm(alarm.getAlarm())
+                  .build());
+    }
+    return alarms.isEmpty()
+        && client.inKeyspace(KEYSPACE).put(Bytes.utf8("k"), Bytes.EMPTY) instanceof Outcome.Done<?>;
+  }
+
+  private static void repeat(FaultTarget target, String what, Predicate<EtcdClient> step) {
+    try (EtcdClient client =
+        EtcdClient.of(
+            target.cluster().nodes().stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
+      var _ =
+          LocalCluster.await(
+              what,
+              () -> {
+                try {
+                  return Optional.of(client).filter(step);
+                } catch (EtcdException _) {
+                  return Optional.empty();
+                }
+              });
+    }
+  }
+}
