@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
   - services.yaml
   - servers.yaml
+  - backup.yaml
 images:
   - name: quorate
     newName: registry.example.com/quorate

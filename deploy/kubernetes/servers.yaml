@@ -107,6 +107,7 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
+            # For 3 GiB of data in all keyspaces together.
             storage: 10Gi
 ---
 # Nodes are drained one after the other.

@@ -29,7 +29,9 @@ class StoredDataTest {
   /// `adbf93f` has leases, `742a16d` state files, `66f3b49` sessions with random ids, and `60ebbef`
   /// nodes of ZooKeeper's clients.
   static Stream<Arguments> releases() {
-    return Effort.cases(1, List.of("742a16d", "8d4f3ce", "adbf93f", "66f3b49", "60ebbef")).stream()
+    return Effort.cases(
+            1, List.of("19835f04", "742a16d", "8d4f3ce", "adbf93f", "66f3b49", "60ebbef"))
+        .stream()
         .flatMap(
             release -> Stream.of(EngineName.values()).map(engine -> Arguments.of(release, engine)));
   }

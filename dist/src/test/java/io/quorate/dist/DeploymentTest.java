@@ -82,6 +82,16 @@ class DeploymentTest {
   }
 
   @Test
+  void a_job_saves_the_whole_cluster_to_its_volume() {
+    String job = read("deploy/kubernetes/backup.yaml");
+    assertThat(read("deploy/kubernetes/kustomization.yaml")).contains("- backup.yaml");
+    assertThat(job).contains("mountPath: " + first("quorate backup \"(/\\w+)/", job) + "\n");
+    assertThat(read("deploy/kubernetes/services.yaml"))
+        .contains("name: " + first("--endpoints (\\w+):", job) + "\n");
+    assertThat(first("fsGroup: (\\d+)", job)).isEqualTo(first("USER \\d+:(\\d+)", image));
+  }
+
+  @Test
   void the_runtime_of_the_image_has_all_modules_that_the_server_requires() throws IOException {
     Set<String> required = new TreeSet<>();
     for (String module :

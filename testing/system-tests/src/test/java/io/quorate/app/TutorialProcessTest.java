@@ -57,6 +57,7 @@ class TutorialProcessTest {
             "committed\n17\nrice\n",
             "no answer from",
             "backup.db",
+            "orders",
             "Restored member");
   }
 

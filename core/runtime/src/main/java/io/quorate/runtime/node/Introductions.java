@@ -9,6 +9,7 @@ import io.quorate.runtime.codec.Lineage.Founders;
 import io.quorate.runtime.codec.Lineage.Generation;
 import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.codec.Mark;
+import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.recovery.LineageException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,6 +31,10 @@ public final class Introductions {
   /// That of this node's disk; empty before [#begin].
   private Optional<Long> incarnation = Optional.empty();
 
+  /// Whether an earlier release has written this log, and some member may still run it. The node
+  /// stores nothing new then, so that it can return to that release.
+  private boolean isDeferred;
+
   Introductions(Node node) {
     this.node = node;
     this.lineage = node.recovery.lineage();
@@ -39,6 +44,30 @@ public final class Introductions {
   /// introductions.
   public void begin(long incarnation) {
     this.incarnation = Optional.of(incarnation);
+    isDeferred =
+        lineage.equals(Lineage.FIRST)
+            && node.marks.of(node.self).isEmpty()
+            && !node.recovery.groups().isEmpty();
+    node.ports.snapshots().sealFiles(!isDeferred);
+    if (!isDeferred) {
+      recordStart();
+    }
+  }
+
+  /// To be called whenever the node runs.
+  void run() {
+    if (isDeferred
+        && node.peers.members().stream()
+            .allMatch(member ->
+                member.equals(node.self)
+                    || node.versions.of(member) >= PeerMessage.Version.MARKS)) {
+      isDeferred = false;
+      node.ports.snapshots().sealFiles(true);
+      recordStart();
+    }
+  }
+
+  private void recordStart() {
     change(node.marks.of(node.self).map(lineage::after).orElse(lineage));
     node.marks.begin();
   }
@@ -65,7 +94,9 @@ public final class Introductions {
 
   private void change(Lineage next) {
     lineage = next;
-    node.writes.add(node.codec.encode(next));
+    if (!isDeferred || next.standing() != Standing.GOOD) {
+      node.writes.add(node.codec.encode(next));
+    }
   }
 
   public Introduction to(NodeId peer) {
@@ -149,10 +180,10 @@ public final class Introductions {
   }
 
   private Optional<String> objectionToMark(NodeId peer, Mark seen) {
-    Mark current = node.marks.current().orElseThrow();
+    Optional<Mark> current = node.marks.current();
     boolean isMissing =
-        seen.start() > current.start()
-            || Stream.concat(lineage.runs().stream(), Stream.of(current))
+        seen.start() > current.map(Mark::start).orElse(0L)
+            || Stream.concat(lineage.runs().stream(), current.stream())
                 .anyMatch(run -> run.start() == seen.start() && !run.includes(seen));
     if (!isMissing) {
       return Optional.empty();

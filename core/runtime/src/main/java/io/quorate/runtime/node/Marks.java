@@ -95,7 +95,7 @@ public final class Marks {
   void received(NodeId from, Map<NodeId, Mark> marks) {
     marks.forEach((member, mark) -> {
       Mark last = known.get(member);
-      if (member.equals(node.self) || !node.peers.members().contains(member)) {
+      if (written == null || member.equals(node.self) || !node.peers.members().contains(member)) {
         return;
       }
       if (last != null && mark.isOfRun(last)) {

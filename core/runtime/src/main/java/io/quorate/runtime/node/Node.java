@@ -348,6 +348,7 @@ public final class Node {
       throw cause;
     }
     writes.complete();
+    introductions.run();
     requests.enter(now);
     heartbeats.run(now);
     replicas.active().forEach(replica -> replica.expireTimers(now));

@@ -66,6 +66,8 @@ public final class SnapshotStore {
   /// The highest number of a state file.
   private final AtomicLong files = new AtomicLong();
 
+  private volatile boolean sealsFiles = true;
+
   private final WriteMeter stateWrites = new WriteMeter();
   private final WriteMeter snapshotWrites = new WriteMeter();
 
@@ -496,7 +498,13 @@ public final class SnapshotStore {
   }
 
   long newFileNumber() {
-    return files.updateAndGet(last -> Seal.numberAfter(last, disk.tag()));
+    return files.updateAndGet(last -> sealsFiles ? Seal.numberAfter(last, disk.tag()) : last + 1);
+  }
+
+  /// Whether new state files are bound to their names, as by default. Earlier releases cannot read
+  /// these.
+  public void sealFiles(boolean seals) {
+    sealsFiles = seals;
   }
 
   /// Opens the state files that a snapshot needs, in the order in which it was written with them.
