@@ -32,8 +32,9 @@ final class MemoryFault {
   private MemoryFault() {}
 
   static Fault.Happening begin(FaultTarget target) {
+    List<ServerProcess> nodes = target.cluster().nodes();
     repeat(
-        target,
+        nodes,
         "a keyspace to fill",
         client -> {
           if (client.keyspaces().stream().noneMatch(each -> each.name().equals(KEYSPACE))) {
@@ -41,13 +42,22 @@ final class MemoryFault {
           }
           return true;
         });
-    repeat(target, "the memory to be full", client -> fill(client.inKeyspace(KEYSPACE)));
+    repeat(nodes, "the memory to be full", client -> fill(client.inKeyspace(KEYSPACE)));
     return new Fault.Happening(
         "keys fill the memory",
         false,
         () -> {
-          repeat(target, "the keys to be deleted", client -> empty(client.inKeyspace(KEYSPACE)));
-          repeat(target, "the alarms to end", MemoryFault::disarm);
+          repeat(nodes, "the keys to be deleted", client -> empty(client.inKeyspace(KEYSPACE)));
+          // A member that is still full would raise the alarm again.
+          for (ServerProcess node : nodes) {
+            repeat(
+                List.of(node),
+                "room at " + node.name(),
+                client ->
+                    client.inKeyspace(KEYSPACE).put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]))
+                        instanceof Outcome.Done<?>);
+          }
+          repeat(nodes, "the alarms to end", MemoryFault::disarm);
         });
   }
 
@@ -78,7 +88,7 @@ final class MemoryFault {
         && !(keyspace.compactPhysically(deleted.revision()) instanceof Outcome.Unknown<?>);
   }
 
-  /// Whether writes work again.
+  /// Whether there was no alarm left.
   private static boolean disarm(EtcdClient client) {
     List<AlarmMember> alarms =
         client
@@ -94,14 +104,12 @@ final class MemoryFault {
                   .setAlarm(alarm.getAlarm())
                   .build());
     }
-    return alarms.isEmpty()
-        && client.inKeyspace(KEYSPACE).put(Bytes.utf8("k"), Bytes.EMPTY) instanceof Outcome.Done<?>;
+    return alarms.isEmpty();
   }
 
-  private static void repeat(FaultTarget target, String what, Predicate<EtcdClient> step) {
+  private static void repeat(List<ServerProcess> nodes, String what, Predicate<EtcdClient> step) {
     try (EtcdClient client =
-        EtcdClient.of(
-            target.cluster().nodes().stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
+        EtcdClient.of(nodes.stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
       var _ =
           LocalCluster.await(
               what,

@@ -37,13 +37,18 @@ final class KeptDeletions {
     this.keys = keys;
   }
 
+  /// Whether the leader is going to free some.
+  static boolean areLarge(KvStore store) {
+    return store.keptDeletions() >= BYTES_MIN;
+  }
+
   /// To be called regularly by the leader.
   void free() {
     KvStore store = keys.replica().store();
     long compacted = store.compactRevision();
     boolean isPresent = store.revision() == compacted;
     long step = 2 * compacted + (isPresent ? 0 : 1);
-    if (store.keptDeletions() >= BYTES_MIN && triedAt != step) {
+    if (areLarge(store) && triedAt != step) {
       triedAt = step;
       keys.submit(
           isPresent ? NEXT_REVISION : new Command.Compact(compacted + 1, false),

@@ -1,6 +1,5 @@
 package io.quorate.server.keyspace;
 
-import io.quorate.kv.KvStore;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.store.KvGroup;
@@ -49,7 +48,7 @@ final class SpaceRefusals {
     long growth = unconfirmed.getAndSet(0);
     keys.query(
         Consistency.LINEARIZABLE,
-        KvStore::isCompactionDone,
+        store -> store.isCompactionDone() && !KeptDeletions.areLarge(store),
         outcome -> {
           isConfirming = false;
           if (!(outcome instanceof Outcome.Done<Boolean>(var isCompactionDone, _))
