@@ -1,9 +1,20 @@
 package io.quorate.kv;
 
+import io.quorate.bytes.Bytes;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// The commands with which clients and the server make a store smaller.
 public final class Cleanup {
+  private static final Bytes KEY = Bytes.utf8("quorate/compaction");
+
+  /// Makes a revision for a compaction, and leaves the keys as they are.
+  public static final Command NEXT_REVISION =
+      new Command.Txn(
+          List.of(new Compare(KEY, Compare.Relation.EQUAL, new Compare.Operand.Version(0))),
+          List.of(new Command.Put(KEY, Bytes.EMPTY), new Command.DeleteRange(KEY)),
+          List.of());
+
   private Cleanup() {}
 
   /// Whether a command only deletes or compacts, or lets leases end.
@@ -17,7 +28,7 @@ public final class Cleanup {
           Command.EndTreeSession _,
           Command.DeleteUnusedNodes _ ->
           true;
-      case Command.Txn txn -> putsNothing(txn);
+      case Command.Txn txn -> putsNothing(txn) || txn.equals(NEXT_REVISION);
       case Command.Put _,
           Command.Commit _,
           Command.Prepare _,

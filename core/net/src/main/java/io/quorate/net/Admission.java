@@ -35,7 +35,8 @@ public interface Admission {
   /// that. Then the other node may belong to another cluster.
   ///
   /// @param introduction empty if the node runs a release without introductions
-  default Optional<String> objection(NodeIdentity peer, Bytes introduction) {
+  /// @param isDialed whether this node has dialed it, at the address that it has for it
+  default Optional<String> objection(NodeIdentity peer, Bytes introduction, boolean isDialed) {
     return Optional.empty();
   }
 }

@@ -39,7 +39,8 @@ final class DialerHandshake extends Handshake {
       welcome(context, welcome.from(), welcome.introduction());
     } else if (message instanceof Dismissal dismissal) {
       if (dismissal.from().node() == link.node()) {
-        var unused = endpoint.admission().objection(dismissal.from(), dismissal.introduction());
+        var unused =
+            endpoint.admission().objection(dismissal.from(), dismissal.introduction(), true);
       }
       throw new ProtocolViolation("refused by the peer", dismissal.refusal().reason());
     } else if (message instanceof Refusal refusal

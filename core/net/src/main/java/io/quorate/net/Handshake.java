@@ -37,7 +37,9 @@ abstract class Handshake extends ConnectionReader {
   final void requestAdmission(
       ChannelHandlerContext context, NodeIdentity peer, Optional<Bytes> introduction) {
     Optional<String> objection =
-        endpoint.admission().objection(peer, introduction.orElse(Bytes.EMPTY));
+        endpoint
+            .admission()
+            .objection(peer, introduction.orElse(Bytes.EMPTY), this instanceof DialerHandshake);
     if (objection.isPresent()) {
       refuse(context, peer, objection.get());
       return;

@@ -95,6 +95,7 @@ final class NodeDriver {
             task::wakeUp,
             this::report);
     this.node = new Node(settings.self(), settings.options(), ports, found.recovery());
+    node.introductions.begin(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
         new PeerConnections(
             settings,

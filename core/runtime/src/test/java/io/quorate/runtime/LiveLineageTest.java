@@ -97,6 +97,56 @@ class LiveLineageTest {
   }
 
   @Test
+  void a_new_node_that_is_its_own_founder_does_not_stop_the_others() {
+    start(1, 1, 2, 3);
+    start(2, 1, 2, 3);
+    put(1, "a");
+    start(3, 3);
+    put(3, "b");
+    stop(1);
+    start(1, 1, 2, 3);
+    assertThat(running.get(1).node.failure()).failsWithin(Duration.ofMillis(500));
+    put(1, "c");
+  }
+
+  @Test
+  void a_recovered_copy_at_another_address_does_not_stop_the_cluster() throws IOException {
+    startAll();
+    put(3, "a");
+    stop(3);
+    recover(3);
+    places.remove(3);
+    start(3, 1, 2, 3);
+    put(3, "drill");
+    assertThat(running.get(1).node.failure()).failsWithin(Duration.ofMillis(500));
+    put(1, "b");
+  }
+
+  /// The old members remember a later mark of it.
+  @Test
+  void an_older_copy_can_be_the_survivor() throws IOException {
+    startAll();
+    put(1, "a");
+    stop(1);
+    copy(directory(1), folder.resolve("copy"));
+    start(1, 1, 2, 3);
+    put(1, "b");
+    stop(1);
+    Files.move(directory(1), folder.resolve("newer"));
+    Files.move(folder.resolve("copy"), directory(1));
+    recover(1);
+    start(1, 1, 2, 3);
+    assertThat(failure(2).isSuperseded()).isTrue();
+    assertThat(read(1)).containsExactly("a", "d");
+  }
+
+  private void recover(int id) throws IOException {
+    try (StoppedNode survivor = StoppedNode.open(directory(id))) {
+      survivor.makeOnlyMember(Map.of(), new TreeMap<>());
+    }
+  }
+
+  @Test
   void restarts_in_any_order_look_like_no_copy() {
     startAll();
     for (int id : new int[] {1, 2, 2, 3, 1}) {
@@ -115,9 +165,7 @@ class LiveLineageTest {
     put(1, "c");
     stop(1);
     put(2, "only in the old cluster");
-    try (StoppedNode survivor = StoppedNode.open(directory(1))) {
-      survivor.makeOnlyMember(Map.of(), new TreeMap<>());
-    }
+    recover(1);
     start(1, 1, 2, 3);
     assertThat(failure(2).isSuperseded()).isTrue();
     assertThat(failure(3).isSuperseded()).isTrue();

@@ -15,11 +15,13 @@ import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,5 +137,37 @@ class StoreMemoryTest {
     server.await(
         "free space",
         () -> maintenance.status(StatusRequest.getDefaultInstance()).getDbSizeInUse() < 50_000);
+  }
+
+  @Test
+  void history_after_a_compaction_stays_although_it_has_large_deletions() {
+    stop();
+    server = TestServer.alone(folder, TestServer.TIGHT);
+    channel = server.newChannel();
+    for (int i = 0; i < 80; i++) {
+      server.put((i % 2) + "/" + i + "k".repeat(50_000), 0);
+    }
+    long revision = 0;
+    for (String end : List.of("1", "2")) {
+      revision =
+          kv("default")
+              .deleteRange(
+                  DeleteRangeRequest.newBuilder()
+                      .setKey(TestServer.bytes("0"))
+                      .setRangeEnd(TestServer.bytes(end))
+                      .build())
+              .getHeader()
+              .getRevision();
+    }
+    var _ =
+        kv("default")
+            .compact(
+                CompactionRequest.newBuilder().setRevision(revision - 1).setPhysical(true).build());
+    RangeRequest old =
+        RangeRequest.newBuilder().setKey(TestServer.bytes("0")).setRevision(revision - 1).build();
+    long end = System.nanoTime() + 500_000_000;
+    server.await(
+        "some rounds of maintenance",
+        () -> kv("default").range(old).getCount() == 0 && System.nanoTime() - end > 0);
   }
 }

@@ -45,24 +45,28 @@ public record Lineage(
   /// The first members of a group.
   ///
   /// @param fingerprint of their ids
-  public record Founders(long group, int count, long fingerprint) {
+  /// @param sinceMillis the time of day at which this node has first hosted the group
+  public record Founders(long group, int count, long fingerprint, long sinceMillis) {
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
-    public static Founders of(long group, Configuration members) {
+    public static Founders of(long group, Configuration members, long sinceMillis) {
       long fingerprint = 0;
       for (NodeId member : new TreeSet<>(members.members())) {
         fingerprint = Long.rotateLeft((fingerprint ^ member.value()) * MULTIPLIER, 29);
       }
-      return new Founders(group, members.members().size(), fingerprint);
+      return new Founders(group, members.members().size(), fingerprint, sinceMillis);
     }
 
     static void encode(Encoder out, Optional<Founders> founders) {
       out.flag(founders.isPresent());
-      founders.ifPresent(known -> out.u64(known.group).u32(known.count).u64(known.fingerprint));
+      founders.ifPresent(known ->
+          out.u64(known.group).u32(known.count).u64(known.fingerprint).u64(known.sinceMillis));
     }
 
     static Optional<Founders> decode(Decoder<MalformedException> in) {
-      return in.flag() ? Optional.of(new Founders(in.u64(), in.u32(), in.u64())) : Optional.empty();
+      return in.flag()
+          ? Optional.of(new Founders(in.u64(), in.u32(), in.u64(), in.u64()))
+          : Optional.empty();
     }
   }
 
@@ -98,11 +102,13 @@ public record Lineage(
         standing);
   }
 
-  /// That of a survivor which becomes the only member.
+  /// That of a survivor which becomes the only member. Its new peers know none of its runs, and a
+  /// damaged log may use their numbers again.
   ///
   /// @param id random
   public Lineage recovered(long id) {
-    return new Lineage(new Generation(generation.number + 1, id), founders, runs, Standing.GOOD);
+    return new Lineage(
+        new Generation(generation.number + 1, id), founders, List.of(), Standing.GOOD);
   }
 
   void encode(Encoder out) {

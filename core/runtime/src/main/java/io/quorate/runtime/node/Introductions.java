@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /// | the peer | this node |
 /// | --- | --- |
 /// | is of an earlier or unrelated generation | refuses it |
-/// | is a known member, and of a later generation | stops for good |
-/// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader |
+/// | is a known member at its address, and of a later generation | stops for good |
+/// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader first |
 /// | remembers a mark that this disk lacks | stops, and rebuilds its disk at the next start |
 ///
 /// Owned by the node's thread.
@@ -35,6 +35,8 @@ public final class Introductions {
   /// stores nothing new then, so that it can return to that release.
   private boolean isDeferred;
 
+  private long startMillis;
+
   Introductions(Node node) {
     this.node = node;
     this.lineage = node.recovery.lineage();
@@ -42,7 +44,10 @@ public final class Introductions {
 
   /// Records this start. To be called before groups are hosted, by a driver that passes on
   /// introductions.
-  public void begin(long incarnation) {
+  ///
+  /// @param millis the time of day
+  public void begin(long incarnation, long millis) {
+    startMillis = millis;
     this.incarnation = Optional.of(incarnation);
     isDeferred =
         lineage.equals(Lineage.FIRST)
@@ -81,7 +86,7 @@ public final class Introductions {
     if (incarnation.isPresent()
         && hasFounders
         && lineage.founders().filter(known -> known.group() <= group).isEmpty()) {
-      change(lineage.with(Founders.of(group, status.configuration())));
+      change(lineage.with(Founders.of(group, status.configuration(), startMillis)));
     }
   }
 
@@ -99,19 +104,23 @@ public final class Introductions {
     }
   }
 
+  private boolean hasHadLeader() {
+    return lineage
+        .founders()
+        .flatMap(founders -> node.replicas.get(founders.group()))
+        .filter(replica -> replica.engine.status().lastIndex() > 0)
+        .isPresent();
+  }
+
+  /// What a node has seen counts only while it is in good standing itself.
   public Introduction to(NodeId peer) {
-    boolean hasHadLeader =
-        lineage
-            .founders()
-            .flatMap(founders -> node.replicas.get(founders.group()))
-            .filter(replica -> replica.engine.status().lastIndex() > 0)
-            .isPresent();
     return new Introduction(
         isBlank() ? Optional.empty() : Optional.of(lineage.generation()),
         lineage.founders(),
-        hasHadLeader,
+        hasHadLeader(),
         node.recovery
             .incarnation(peer)
+            .filter(_ -> lineage.standing() == Standing.GOOD)
             .flatMap(disk -> node.marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))));
   }
 
@@ -123,19 +132,22 @@ public final class Introductions {
   }
 
   /// Why a peer of the same cluster must be refused. This node may also stop.
-  public Optional<String> objection(NodeId peer, long peerIncarnation, Introduction said) {
+  public Optional<String> objection(
+      NodeId peer, long peerIncarnation, Introduction said, boolean isDialed) {
+    boolean isKnown =
+        isDialed && node.recovery.incarnation(peer).equals(Optional.of(peerIncarnation));
     if (lineage.standing() != Standing.GOOD) {
       return Optional.of("node %s is stopping".formatted(node.self));
     }
     return said.generation()
-        .flatMap(generation -> objectionToGeneration(peer, peerIncarnation, generation))
+        .flatMap(generation -> objectionToGeneration(generation, isKnown))
         .or(() -> objectionToFounders(peer, said))
         .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)));
   }
 
-  /// Only a known disk supersedes this one. Another node with the same ids may be left over from a
-  /// cluster that this one has replaced by a restore.
-  private Optional<String> objectionToGeneration(NodeId peer, long disk, Generation other) {
+  /// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
+  /// a drill, and another disk may be left over from a cluster that this one has replaced.
+  private Optional<String> objectionToGeneration(Generation other, boolean isKnown) {
     Generation own = lineage.generation();
     if (other.equals(own)) {
       return Optional.empty();
@@ -145,8 +157,7 @@ public final class Introductions {
       node.ports.wakeUp().run();
       return Optional.empty();
     }
-    if (other.number() > own.number()
-        && node.recovery.incarnation(peer).equals(Optional.of(disk))) {
+    if (other.number() > own.number() && isKnown) {
       stop(lineage.with(other).with(Standing.SUPERSEDED), LineageException.superseded());
     }
     return Optional.of(otherGeneration(own, other));
@@ -166,10 +177,11 @@ public final class Introductions {
     }
     Founders own = lineage.founders().get();
     Founders others = said.founders().get();
-    if (own.group() != others.group() || own.equals(others)) {
+    if (own.group() != others.group() || own.fingerprint() == others.fingerprint()) {
       return Optional.empty();
     }
-    if (said.hasHadLeader() && node.peers.members().contains(peer)) {
+    boolean isLater = !hasHadLeader() || own.sinceMillis() > others.sinceMillis();
+    if (said.hasHadLeader() && isLater && node.peers.members().contains(peer)) {
       node.fail(
           LineageException.otherFounders(
               node.names.of(peer), own.group(), own.count(), others.count()));

@@ -170,7 +170,7 @@ public final class LogCompaction {
     }
     node.registers.recordAgain();
     node.introductions.recordAgain();
-    node.marks.recordAgain();
+
     recovery.dropped().forEach(group -> node.writes.add(node.codec.encodeDropped(group)));
     recovery
         .incarnations()

@@ -63,13 +63,6 @@ public final class Marks {
     }
   }
 
-  /// Older segments are about to be deleted.
-  void recordAgain() {
-    if (written != null) {
-      node.writes.add(node.codec.encodeMarks(known));
-    }
-  }
-
   /// Followers send each other nothing else.
   void announce(NodeId peer) {
     told.remove(peer);

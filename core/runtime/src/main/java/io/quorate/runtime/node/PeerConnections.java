@@ -65,7 +65,6 @@ public final class PeerConnections implements PeerListener, Admission {
     this.wakeUp = wakeUp;
     this.events = events;
     this.network = network(settings, incarnation, loop, random, this, this);
-    node.introductions.begin(incarnation);
   }
 
   /// See [LiveNode#checkNewPeers].
@@ -79,12 +78,12 @@ public final class PeerConnections implements PeerListener, Admission {
   }
 
   @Override
-  public Optional<String> objection(NodeIdentity identity, Bytes introduction) {
+  public Optional<String> objection(NodeIdentity identity, Bytes introduction, boolean isDialed) {
     NodeId peer = new NodeId(identity.node());
     try {
       Introduction said = Introduction.decode(introduction);
       return identity.cluster() == settings.cluster()
-          ? node.introductions.objection(peer, identity.incarnation(), said)
+          ? node.introductions.objection(peer, identity.incarnation(), said, isDialed)
           : node.introductions.objectionToFounders(peer, said);
     } catch (MalformedException e) {
       return Optional.of("its introduction is malformed: " + e.getMessage());

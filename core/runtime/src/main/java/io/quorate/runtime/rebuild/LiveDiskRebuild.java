@@ -174,7 +174,7 @@ public final class LiveDiskRebuild implements AutoCloseable {
     }
 
     @Override
-    public Optional<String> objection(NodeIdentity peer, Bytes introduction) {
+    public Optional<String> objection(NodeIdentity peer, Bytes introduction, boolean isDialed) {
       try {
         return peer.cluster() == settings.cluster()
             ? rebuild.objection(Introduction.decode(introduction))

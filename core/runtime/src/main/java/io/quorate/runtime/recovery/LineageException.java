@@ -40,7 +40,8 @@ public final class LineageException extends IllegalStateException {
     return new LineageException(
         ("node %s belongs to a cluster that exists already, and has other founders (%d there, %d here,"
                 + " in group %d). A cluster does not grow by a longer list of founders: that would make a"
-                + " second one. Empty the directory of this node and add it to the existing cluster: a"
+                + " second one. Keep a copy of this node's directory if clients have"
+                + " written to it. Then empty it, and add the node to the existing cluster: a"
                 + " server with 'quorate member add' and --initial-cluster-state existing, an embedded"
                 + " node with LiveNode.join and Group.changeMembers")
             .formatted(peer, others, own, group),

@@ -75,7 +75,7 @@ class RecordCodecTest {
   private static final Lineage LINEAGE =
       Lineage.FIRST
           .recovered(-9)
-          .with(new Lineage.Founders(1, 3, -8))
+          .with(new Lineage.Founders(1, 3, -8, 77))
           .after(MARK)
           .with(Lineage.Standing.ROLLED_BACK);
 
@@ -328,5 +328,11 @@ class RecordCodecTest {
 
   private static List<NodeRecord> decoded(List<LogRecord> records) {
     return records.stream().map(RecordCodec::decode).toList();
+  }
+
+  /// A damaged log counts its starts from the beginning again.
+  @Test
+  void a_recovered_lineage_has_no_runs() {
+    assertThat(LINEAGE.recovered(1).runs()).isEmpty();
   }
 }

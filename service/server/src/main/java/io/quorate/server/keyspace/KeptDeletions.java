@@ -1,14 +1,12 @@
 package io.quorate.server.keyspace;
 
-import io.quorate.bytes.Bytes;
+import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
-import io.quorate.kv.Compare;
 import io.quorate.kv.KvStore;
 import io.quorate.runtime.Outcome;
 import io.quorate.store.KvGroup;
-import java.util.List;
 
-/// Frees the keys of a large deletion after a compaction at exactly its revision.
+/// Frees the keys of a large deletion after a compaction at its revision, which is the present one.
 ///
 /// Such a compaction keeps them, because a watch may still begin there. But "delete, then compact
 /// at the present revision" is the remedy for a full store, which then refuses the write that a
@@ -19,19 +17,13 @@ final class KeptDeletions {
   /// Less is not worth a revision that no client has asked for.
   private static final long BYTES_MIN = 1 << 20;
 
-  private static final Bytes KEY = Bytes.utf8("quorate/compaction");
-
-  /// Makes a revision, and leaves the keys as they are.
-  private static final Command NEXT_REVISION =
-      new Command.Txn(
-          List.of(new Compare(KEY, Compare.Relation.EQUAL, new Compare.Operand.Version(0))),
-          List.of(new Command.Put(KEY, Bytes.EMPTY), new Command.DeleteRange(KEY)),
-          List.of());
-
   private final KvGroup keys;
 
-  /// Identifies the last command, so that one without effect is not repeated.
-  private long triedAt;
+  /// The compaction after which this has asked for the next revision, and the one that it has made
+  /// itself. History that a client has kept stays.
+  private long followed;
+
+  private long own;
 
   KeptDeletions(KvGroup keys) {
     this.keys = keys;
@@ -39,24 +31,32 @@ final class KeptDeletions {
 
   /// Whether the leader is going to free some.
   static boolean areLarge(KvStore store) {
-    return store.keptDeletions() >= BYTES_MIN;
+    return store.keptDeletions() >= BYTES_MIN && store.revision() <= store.compactRevision() + 1;
   }
 
   /// To be called regularly by the leader.
   void free() {
     KvStore store = keys.replica().store();
     long compacted = store.compactRevision();
-    boolean isPresent = store.revision() == compacted;
-    long step = 2 * compacted + (isPresent ? 0 : 1);
-    if (areLarge(store) && triedAt != step) {
-      triedAt = step;
-      keys.submit(
-          isPresent ? NEXT_REVISION : new Command.Compact(compacted + 1, false),
-          outcome -> {
-            if (!(outcome instanceof Outcome.Done)) {
-              triedAt = 0;
-            }
-          });
+    if (store.revision() == compacted
+        && areLarge(store)
+        && compacted != followed
+        && compacted != own) {
+      followed = compacted;
+      submit(Cleanup.NEXT_REVISION, () -> followed = 0);
+    } else if (compacted == followed && store.revision() > compacted && own != compacted + 1) {
+      own = compacted + 1;
+      submit(new Command.Compact(own, false), () -> own = 0);
     }
+  }
+
+  private void submit(Command command, Runnable failed) {
+    keys.submit(
+        command,
+        outcome -> {
+          if (!(outcome instanceof Outcome.Done)) {
+            failed.run();
+          }
+        });
   }
 }
