@@ -16,6 +16,7 @@
 
   <!-- A build of its own, so that nobody else needs these libraries. -->
   <modules>
+    <module>../../testing/test-support</module>
     <module>../../core/bytes</module>
     <module>../../core/protocol</module>
     <module>../../core/wal</module>
@@ -61,7 +62,10 @@
         <module>../../core/store</module>
         <module>../../core/transaction</module>
         <module>../../libraries/client</module>
+        <module>../../service/flags</module>
+        <module>../../service/grpc</module>
         <module>../../service/server</module>
+        <module>../../service/zookeeper</module>
         <module>../../testing/testkit</module>
         <module>../../libraries/jta</module>
         <module>transactions</module>
