@@ -29,7 +29,7 @@ final class ObsoleteVersions {
   /// [KeyTree#keptDeletions] when the current pass began.
   private long keptBefore;
 
-  private volatile long keptDeletions;
+  private long keptDeletions;
 
   ObsoleteVersions(KeyTree keys, ChangeLog log) {
     this.keys = keys;

@@ -74,7 +74,12 @@ class FullDiskProcessTest {
       throws Exception {
     LocalCluster cluster = clusterOnSmallDisk();
     AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
-    writes.during(() -> disk.orElseThrow().fill());
+    writes.during(() -> {
+      disk.orElseThrow().fill();
+      cluster.nodes().forEach(node -> awaitMetric(node, "quorate_log_full", 1));
+      disk.orElseThrow().free();
+    });
+    disk.orElseThrow().fill();
     for (ServerProcess node : cluster.nodes()) {
       try (EtcdClient client = EtcdClient.of(node.endpoint(), Duration.ofSeconds(60))) {
         assertThat(writeUntilRefused(client)).as(node.name()).isEqualTo(FULL);
