@@ -2,21 +2,11 @@ package io.quorate.app;
 
 import io.quorate.server.flags.EtcdFlag;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Removes secrets from text that leaves the machine.
 final class Redaction {
   static final String REMOVED = "(removed)";
-
-  /// Flags whose values give access to something, or let a server join another cluster.
-  private static final Set<EtcdFlag> SECRET =
-      Set.of(
-          EtcdFlag.INITIAL_CLUSTER_TOKEN,
-          EtcdFlag.DISCOVERY,
-          EtcdFlag.DISCOVERY_TOKEN,
-          EtcdFlag.DISCOVERY_USER,
-          EtcdFlag.DISCOVERY_PASSWORD);
 
   private static final String WORD = "(?:\"[^\"]*\"|'[^']*'|[^\\s\"',;&}]+)";
 
@@ -29,7 +19,7 @@ final class Redaction {
           Pattern.compile("(://)[^/@\\s\"]+(?=@)"),
           Pattern.compile("(?i)((?:authorization|bearer)[\"']?\\s*[:= ]\\s*).*"),
           Pattern.compile(
-              "(?i)((?:password|passwd|secret|token)(?:[\"']?\\s*[=:]\\s*)|--[\\w-]*password )"
+              "(?i)((?:password|passwd|secret|token|digest)(?:[\"']?\\s*[=:]\\s*)|--[\\w-]*password )"
                   + WORD));
 
   private Redaction() {}
@@ -44,6 +34,6 @@ final class Redaction {
 
   /// The value of a flag.
   static String of(EtcdFlag flag, String value) {
-    return SECRET.contains(flag) ? REMOVED : of(value);
+    return flag.isSecret() ? REMOVED : of(value);
   }
 }

@@ -36,4 +36,12 @@ final class StoredKeyValues extends AbstractList<KeyValue> implements RandomAcce
   public KeyValue get(int index) {
     return log.read(versions.get(index));
   }
+
+  KeyValue withoutValue(int index) {
+    return KeysOnly.of(versions.get(index), log);
+  }
+
+  int valueLength(int index) {
+    return versions.get(index).length() - versions.get(index).key().length();
+  }
 }

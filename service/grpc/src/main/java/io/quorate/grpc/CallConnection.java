@@ -15,6 +15,19 @@ public interface CallConnection {
   /// @return whether the client keeps up, so that it may get more
   boolean update(boolean hasReadAll);
 
+  /// Whether a handler may send a [LongAnswer].
+  default boolean takesLongAnswers() {
+    return false;
+  }
+
+  /// Counts memory that a call holds for as long as its client wants, until the call ends.
+  ///
+  /// @param bytes negative to release some
+  /// @return false if there is no room; nothing is counted then
+  default boolean hold(long bytes) {
+    return true;
+  }
+
   /// The same object for all calls of a connection.
   default Object identity() {
     return this;

@@ -60,13 +60,15 @@ final class CallTracer implements CallConnection {
   /// Begins a call.
   ///
   /// @param memory of its connection
-  CallTracer(CallCounter counts, MethodDescriptor<?, ?> method, ConnectionMemory memory) {
+  /// @param headerBytes of its request; the call keeps them as bytes and as text
+  CallTracer(
+      CallCounter counts, MethodDescriptor<?, ?> method, ConnectionMemory memory, int headerBytes) {
     this.counts = counts;
     this.method = counts.started(method);
     this.unary = method.getType() == MethodType.UNARY;
     this.memory = memory;
     this.reservation = new MemoryReservation(memory::add);
-    reservation.add(CALL_BYTES);
+    reservation.add(CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
   }
 
   @Override
@@ -79,6 +81,27 @@ final class CallTracer implements CallConnection {
       unreadReserved = unread;
     }
     return unread < UNREAD_BYTES;
+  }
+
+  @Override
+  public boolean takesLongAnswers() {
+    return true;
+  }
+
+  @Override
+  public boolean hold(long bytes) {
+    return memory.hold(reservation, bytes);
+  }
+
+  /// A [LongAnswer] begins, which holds so much until the call ends.
+  void beginsLongAnswer(long bytes) {
+    method.sent();
+    reservation.add(bytes);
+    awaitSent(bytes);
+  }
+
+  void answeredPart(long bytes) {
+    counts.sent(bytes);
   }
 
   @Override

@@ -37,6 +37,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   /// The call is ready for more answers while fewer bytes are waiting to be sent.
   private static final int READY_BYTES = 32 << 10;
 
+  /// The next part of a [LongAnswer] is encoded while fewer bytes are waiting.
+  private static final int LONG_READY_BYTES = 512 << 10;
+
   private static final Status FAILED =
       Status.UNKNOWN.withDescription("Application error processing RPC");
 
@@ -72,6 +75,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   private boolean hasFailed;
 
   private boolean isReadyDue;
+  private boolean hasRequest;
   private boolean hasReceivedAll;
   private boolean isHalfClosed;
 
@@ -82,6 +86,14 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   private @Nullable Status result;
 
   private boolean hasEnded;
+
+  /// The answer that is being encoded in parts.
+  private @Nullable LongAnswer longAnswer;
+
+  private boolean awaitsPart;
+
+  /// Writes the end of the call after the last part.
+  private @Nullable Runnable afterLongAnswer;
 
   // ---- used by the threads that answer
 
@@ -210,6 +222,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     Q request = nextRequest();
     if (request != null) {
       wanted--;
+      hasRequest = true;
       listener.onMessage(request);
       return true;
     }
@@ -261,7 +274,11 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
 
   private void fail(Status reason) {
     hasFailed = true;
-    connection.execute(() -> writeEnd(null, reason, new Metadata()));
+    Metadata trailers = new Metadata();
+    if (!hasRequest && reason.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+      trailers.put(GrpcHeaders.EXECUTED, "no");
+    }
+    connection.execute(() -> writeEnd(null, reason, trailers));
   }
 
   // ---- answers
@@ -281,6 +298,12 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   public void sendMessage(A answer) {
     if (isClosed) {
       throw new IllegalStateException("the call has ended");
+    }
+    if (answer instanceof LongAnswer parted) {
+      Metadata first = Objects.requireNonNull(headers);
+      headers = null;
+      connection.execute(() -> begin(first, parted));
+      return;
     }
     Parts parts = new Parts();
     try (InputStream encoded = method.streamResponse(answer)) {
@@ -374,7 +397,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     Metadata first = headers;
     ByteBuf answer = only;
     connection.execute(() -> {
-      if (answer == null) {
+      if (longAnswer != null) {
+        afterLongAnswer = () -> writeEnd(null, status, trailers);
+      } else if (answer == null) {
         writeEnd(first, status, trailers);
       } else {
         writePart(first, answer);
@@ -393,6 +418,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   @Override
   public void onSent(int bytes) {
     int before = unsent.getAndAdd(-bytes);
+    askForPart();
     if (before >= READY_BYTES && before - bytes < READY_BYTES) {
       isReadyDue = true;
       deliver();
@@ -411,6 +437,54 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
         stream.hasHeaders()
             ? GrpcHeaders.end(status, trailers)
             : GrpcHeaders.endOnly(status, trailers));
+  }
+
+  // ---- long answers
+
+  private void begin(Metadata first, LongAnswer answer) {
+    if (hasEnded) {
+      answer.close();
+      return;
+    }
+    longAnswer = answer;
+    tracer.beginsLongAnswer(answer.memory() + 2 * LONG_READY_BYTES);
+    stream.begin(GrpcHeaders.start(first));
+    askForPart();
+  }
+
+  private void askForPart() {
+    if (longAnswer != null && !awaitsPart && unsent.get() < LONG_READY_BYTES) {
+      awaitsPart = true;
+      longAnswer.next(
+          part -> connection.execute(() -> receivePart(part)),
+          failure ->
+              connection.execute(() -> {
+                closeLongAnswer();
+                writeEnd(null, failure, new Metadata());
+              }));
+    }
+  }
+
+  private void receivePart(byte[] part) {
+    awaitsPart = false;
+    if (part.length > 0) {
+      tracer.answeredPart(part.length);
+      unsent.addAndGet(part.length);
+      stream.write(Unpooled.wrappedBuffer(part));
+      askForPart();
+    } else {
+      closeLongAnswer();
+      if (afterLongAnswer != null) {
+        afterLongAnswer.run();
+      }
+    }
+  }
+
+  private void closeLongAnswer() {
+    if (longAnswer != null) {
+      longAnswer.close();
+      longAnswer = null;
+    }
   }
 
   // ---- end
@@ -440,6 +514,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     }
     hasEnded = true;
     isCancelled = isCancel;
+    closeLongAnswer();
     if (deadline != null) {
       deadline.cancel(false);
     }

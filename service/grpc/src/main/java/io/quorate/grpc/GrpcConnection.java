@@ -2,7 +2,6 @@ package io.quorate.grpc;
 
 import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
 import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
-import static io.netty.handler.codec.http.HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Attributes;
@@ -13,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.internal.GrpcUtil;
-import io.grpc.internal.KeepAliveEnforcer;
 import io.grpc.internal.KeepAliveManager;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -33,8 +31,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A connection of a gRPC client. Begins a call for each request of its [Http2Session], and applies
-/// gRPC's rules for pings and for the end of a connection.
+/// A connection with HTTP/2. Begins a call or an [HttpStream] for each request of its
+/// [Http2Session], and applies gRPC's rules for pings and for the end of a connection.
 ///
 /// Used only by the connection's event loop, except for [#execute] and [#allocate].
 final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.Listener {
@@ -53,10 +51,14 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
   private static final AsciiString POST = AsciiString.cached(GrpcUtil.HTTP_METHOD);
 
+  /// With so many answers that the client does not take, no more of its requests are read. A few
+  /// long ones do not hold up its other requests.
+  private static final int UNSENT_ANSWERS_MAX = 100;
+
   private final GrpcConnections server;
   private final LoopTasks tasks;
   private final ConnectionMemory memory;
-  private final KeepAliveEnforcer pings;
+  private final PingRule pings;
 
   @SuppressWarnings("NullAway.Init") // Netty sets it before it calls anything else
   private ChannelHandlerContext context;
@@ -69,14 +71,17 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
   private Attributes attributes = Attributes.EMPTY;
   private boolean isFlushDue;
-  private long answerFramesAtPing;
+
+  /// The memory that is counted for unfinished headers.
+  private long headerMemory;
+
   private @Nullable ScheduledFuture<?> shutdown;
+  private @Nullable ScheduledFuture<?> prefaceCheck;
 
   /// Why calls end without an answer.
   private Status reasonToCancel = CANCELLED;
 
-  GrpcConnection(
-      KeepAliveEnforcer pings, GrpcConnections server, LoopTasks tasks, ConnectionMemory memory) {
+  GrpcConnection(PingRule pings, GrpcConnections server, LoopTasks tasks, ConnectionMemory memory) {
     this.pings = pings;
     this.server = server;
     this.tasks = tasks;
@@ -100,19 +105,44 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
                 server.limits().keepAliveTimeout().toNanos()),
             true);
     keepAlive.onTransportStarted();
+    prefaceCheck =
+        added
+            .executor()
+            .schedule(
+                () -> {
+                  if (!session.hasPreface()) {
+                    var _ = added.close();
+                  }
+                },
+                server.limits().handshakeTimeout().toNanos(),
+                TimeUnit.NANOSECONDS);
   }
 
   @Override
   protected void decode(ChannelHandlerContext sender, ByteBuf in, List<Object> out) {
     session.read(in);
+    long bytes = 2L * session.unfinishedHeaderBytes(); // their buffer grows in steps
+    if (bytes != headerMemory) {
+      memory.add(bytes - headerMemory);
+      headerMemory = bytes;
+    }
   }
 
-  /// The inherited method would go on reading when [StalledClientHandler] has stopped that, because
-  /// this decoder passes no messages on.
+  private void limitReading() {
+    context
+        .channel()
+        .config()
+        .setAutoRead(
+            context.channel().isWritable() || session.unsentAnswers() < UNSENT_ANSWERS_MAX);
+  }
+
+  /// The inherited method would go on reading when [#limitReading] has stopped that, because this
+  /// decoder passes no messages on.
   @Override
   public void channelReadComplete(ChannelHandlerContext sender) {
     keepAlive.onDataReceived();
     discardSomeReadBytes();
+    limitReading();
     sender.fireChannelReadComplete();
   }
 
@@ -121,6 +151,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     if (sender.channel().isWritable()) {
       session.resume();
     }
+    limitReading();
     sender.fireChannelWritabilityChanged();
   }
 
@@ -181,20 +212,10 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   public void onRequest(Stream stream, RequestHeaders headers) {
     AsciiString path = headers.path();
     AsciiString type = headers.get(GrpcHeaders.CONTENT_TYPE);
-    if (path == null || path.isEmpty() || path.charAt(0) != '/') {
+    if (type == null || !GrpcHeaders.isOfGrpc(type) || server.methods().isEmpty()) {
+      HttpStream.begin(context.channel(), stream, headers, memory, server.pages());
+    } else if (path.charAt(0) != '/') {
       refuse(stream, NOT_FOUND, Status.UNIMPLEMENTED, "Expected path to start with /: " + path);
-    } else if (type == null) {
-      refuse(
-          stream,
-          UNSUPPORTED_MEDIA_TYPE,
-          Status.INTERNAL,
-          "Content-Type is missing from the request");
-    } else if (!GrpcHeaders.isOfGrpc(type)) {
-      refuse(
-          stream,
-          UNSUPPORTED_MEDIA_TYPE,
-          Status.INTERNAL,
-          "Content-Type '%s' is not supported".formatted(type));
     } else if (!POST.equals(headers.method())) {
       refuse(
           stream,
@@ -227,11 +248,13 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
             ? Codec.Identity.NONE
             : DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
     if (decompressor == null) {
-      end(stream, Status.UNIMPLEMENTED.withDescription("Can't find decompressor for " + encoding));
+      stream.end(
+          GrpcHeaders.unknownEncoding(
+              Status.UNIMPLEMENTED.withDescription("Can't find decompressor for " + encoding)));
     } else if (method == null) {
       end(stream, Status.UNIMPLEMENTED.withDescription("Method not found: " + path.subSequence(1)));
     } else {
-      beginCall(stream, method, metadata, decompressor);
+      beginCall(stream, method, metadata, decompressor, headers.bytes());
     }
   }
 
@@ -243,36 +266,31 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
       Stream stream,
       ServerMethodDefinition<Q, A> method,
       Metadata metadata,
-      Decompressor decompressor) {
+      Decompressor decompressor,
+      int headerBytes) {
+    int bytesMax =
+        method.getMethodDescriptor().getRequestMarshaller() instanceof LimitedRequests limited
+            ? limited.messageBytesMax()
+            : server.limits().messageBytesMax();
     Long timeoutNanos = metadata.get(GrpcUtil.TIMEOUT_KEY);
-    CallTracer tracer = new CallTracer(server.counts(), method.getMethodDescriptor(), memory);
+    CallTracer tracer =
+        new CallTracer(server.counts(), method.getMethodDescriptor(), memory, headerBytes);
     GrpcCall<Q, A> call =
         new GrpcCall<>(
             this,
             stream,
             method.getMethodDescriptor(),
             tracer,
-            new RequestFrames(decompressor, server.limits().messageBytesMax(), tracer));
+            new RequestFrames(decompressor, bytesMax, tracer));
     stream.listen(call);
     call.start(method, metadata, timeoutNanos);
   }
 
   // ---- pings
 
-  /// Clients may ping whenever they have received something, which many do to measure the
-  /// connection.
   @Override
   public void onPing() {
-    if (session.answerFrames() > answerFramesAtPing) {
-      answerFramesAtPing = session.answerFrames();
-      pings.resetCounters();
-    }
-    if (session.hasStreams()) {
-      pings.onTransportActive();
-    } else {
-      pings.onTransportIdle();
-    }
-    if (!pings.pingAcceptable()) {
+    if (!pings.accepts(session.answerFrames(), session.hasStreams())) {
       reasonToCancel = Status.RESOURCE_EXHAUSTED.withDescription("Too many pings from client");
       session.fail(Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"));
     }
@@ -327,6 +345,9 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   @Override
   public void channelInactive(ChannelHandlerContext sender) throws Exception {
     keepAlive.onTransportTermination();
+    if (prefaceCheck != null) {
+      prefaceCheck.cancel(false);
+    }
     if (shutdown != null) {
       shutdown.cancel(false);
     }

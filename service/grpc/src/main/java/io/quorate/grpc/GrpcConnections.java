@@ -2,7 +2,6 @@ package io.quorate.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.Status;
-import io.grpc.internal.KeepAliveEnforcer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
@@ -14,11 +13,11 @@ import io.quorate.grpc.memory.ConnectionMemory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// All connections of a port that use gRPC.
+/// All connections of a port that use HTTP/2.
 public final class GrpcConnections implements AutoCloseable {
   private final GrpcMethods methods;
   private final GrpcLimits limits;
@@ -26,20 +25,24 @@ public final class GrpcConnections implements AutoCloseable {
   private final CallCounter counts;
   private final Function<Channel, Attributes> attributes;
   private final boolean isSecure;
+  private final BiConsumer<ChannelPipeline, ConnectionMemory> pages;
   private final Map<EventLoop, LoopTasks> tasks = new ConcurrentHashMap<>();
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-  /// Also set for connections that are accepted, but do not use gRPC yet.
+  /// Also set for connections that are accepted, but do not use HTTP/2 yet.
   private volatile boolean isDraining;
 
   /// @param attributes what the calls of a connection know about its client
+  /// @param pages adds the handlers of an [HttpStream]
   public GrpcConnections(
       GrpcMethods methods,
       GrpcLimits limits,
       ClientMemory memory,
       CallCounter counts,
       Function<Channel, Attributes> attributes,
-      boolean isSecure) {
+      boolean isSecure,
+      BiConsumer<ChannelPipeline, ConnectionMemory> pages) {
+    this.pages = pages;
     this.methods = methods;
     this.limits = limits;
     this.memory = memory;
@@ -56,6 +59,10 @@ public final class GrpcConnections implements AutoCloseable {
     return limits;
   }
 
+  BiConsumer<ChannelPipeline, ConnectionMemory> pages() {
+    return pages;
+  }
+
   CallCounter counts() {
     return counts;
   }
@@ -64,14 +71,12 @@ public final class GrpcConnections implements AutoCloseable {
     return attributes.apply(connection);
   }
 
-  /// Adds the handlers for gRPC to the end of a connection's pipeline.
+  /// Adds the handlers for HTTP/2 to the end of a connection's pipeline.
   public void take(ChannelPipeline pipeline) {
     Channel channel = pipeline.channel();
     open.add(channel);
     ConnectionMemory connectionMemory = memory.forConnection(channel);
-    KeepAliveEnforcer pings =
-        new KeepAliveEnforcer(
-            isSecure, limits.pingIntervalMin(isSecure).toNanos(), TimeUnit.NANOSECONDS);
+    PingRule pings = new PingRule(limits.pingIntervalMin(isSecure), isSecure);
     GrpcConnection connection =
         new GrpcConnection(
             pings,

@@ -1,5 +1,7 @@
 package io.quorate.grpc;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
@@ -29,6 +31,10 @@ final class GrpcHeaders {
 
   private static final Http2Headers USUAL_START = start(ENCODINGS);
   private static final Http2Headers SUCCESS = trailers(serialized(Status.OK, new Metadata()));
+
+  /// In the trailers of an error: `no` if the request has certainly had no effect.
+  static final Metadata.Key<String> EXECUTED =
+      Metadata.Key.of("quorate-executed", Metadata.ASCII_STRING_MARSHALLER);
 
   private GrpcHeaders() {}
 
@@ -63,6 +69,13 @@ final class GrpcHeaders {
   /// The only headers of a call without answers.
   static Http2Headers endOnly(Status status, Metadata trailers) {
     return start(serialized(status, trailers));
+  }
+
+  /// The only headers of a call whose requests have an unknown encoding.
+  static Http2Headers unknownEncoding(Status status) {
+    Metadata accepted = new Metadata();
+    accepted.put(GrpcUtil.MESSAGE_ACCEPT_ENCODING_KEY, "gzip".getBytes(US_ASCII));
+    return endOnly(status, accepted);
   }
 
   /// The headers before a text that says why a request is not one of gRPC. Proxies and browsers

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /// Limits for the connections of clients.
 ///
-/// @param messageBytesMax length of the longest accepted message
+/// @param messageBytesMax length of the longest accepted message, unless a method has
+///   [LimitedRequests]
 /// @param headerBytesMax length of the headers of a call
 /// @param keepAliveMinTime shortest allowed interval between a client's pings; the connection is
 ///   closed if there are more

@@ -28,4 +28,8 @@ public final class GrpcMethods {
   @Nullable ServerMethodDefinition<?, ?> find(AsciiString path) {
     return methods.get(path);
   }
+
+  boolean isEmpty() {
+    return methods.isEmpty();
+  }
 }

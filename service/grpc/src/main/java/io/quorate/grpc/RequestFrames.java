@@ -113,7 +113,9 @@ final class RequestFrames {
     if (next < 0 || next > messageBytesMax) {
       throw Status.RESOURCE_EXHAUSTED
           .withDescription(
-              "gRPC message exceeds maximum size %d: %d".formatted(messageBytesMax, next))
+              ("grpc: received message larger than max (%d vs. %d); the server's --max-request-bytes sets"
+                      + " the limit")
+                  .formatted(Integer.toUnsignedLong(next), messageBytesMax))
           .asRuntimeException();
     }
     length = next;

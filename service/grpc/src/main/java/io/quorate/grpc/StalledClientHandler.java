@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /// Closes the connection of a gRPC client that does not receive its answers. There are two cases:
 ///
-/// - The client does not read from its socket. The channel becomes unwritable, and the server stops
-///   reading from the client.
+/// - The client does not read from its socket. The channel becomes unwritable.
 /// - The client does not extend its HTTP/2 flow-control windows. Answers wait in their streams and
 ///   the channel stays writable, but no data frames are written.
 final class StalledClientHandler extends ChannelInboundHandlerAdapter {
@@ -63,7 +62,7 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     boolean isWritable = context.channel().isWritable();
-    context.channel().config().setAutoRead(isWritable);
+
     writeTimeout = cancel(writeTimeout);
     if (!isWritable) {
       writeTimeout =

@@ -195,7 +195,8 @@ public final class EtcdServer implements AutoCloseable {
                 "quorate_client_held_bytes",
                 memory.held(),
                 "Estimated memory that client connections use.");
-    List<MetricSource> sources = new ArrayList<>(List.of(calls, held, ports.limit()));
+    List<MetricSource> sources =
+        new ArrayList<>(List.of(calls, held, ports.limit(), services.watches().metrics()));
     List<Page> monitoring = new ArrayList<>();
     if (options.zooKeeper().isPresent()) {
       ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), memory, bounds);
@@ -267,7 +268,8 @@ public final class EtcdServer implements AutoCloseable {
       throw new UncheckedIOException(e.getMessage(), e);
     } catch (RuntimeException e) {
       node.live().close();
-      throw e;
+      // A node that has stopped meanwhile knows the reason.
+      throw node.live().failure().getNow(e) instanceof RuntimeException reason ? reason : e;
     }
   }
 

@@ -4,6 +4,7 @@ import static io.quorate.server.flags.FlagGroup.*;
 import static io.quorate.server.flags.FlagType.*;
 import static io.quorate.server.flags.Support.*;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -656,6 +657,38 @@ public enum EtcdFlag {
 
   static Optional<EtcdFlag> named(String flagName) {
     return Arrays.stream(values()).filter(flag -> flag.flagName().equals(flagName)).findFirst();
+  }
+
+  /// Whether the value gives access to something, or lets a server join another cluster. Nothing
+  /// may print it.
+  public boolean isSecret() {
+    return switch (this) {
+      case INITIAL_CLUSTER_TOKEN,
+          DISCOVERY,
+          DISCOVERY_TOKEN,
+          DISCOVERY_USER,
+          DISCOVERY_PASSWORD,
+          ZOOKEEPER_SUPER_DIGEST ->
+          true;
+      default -> false;
+    };
+  }
+
+  /// A command line with `mask` in place of the values of secret flags.
+  public static List<String> masked(List<String> words, String mask) {
+    List<String> masked = new ArrayList<>();
+    boolean isValue = false;
+    for (String word : words) {
+      String flag = word.split("=", 2)[0];
+      boolean isSecret =
+          !isValue
+              && flag.startsWith("-")
+              && named(flag.replaceFirst("--?", "")).filter(EtcdFlag::isSecret).isPresent();
+      boolean hasValue = !flag.equals(word);
+      masked.add(isValue ? mask : isSecret && hasValue ? flag + "=" + mask : word);
+      isValue = isSecret && !hasValue;
+    }
+    return masked;
   }
 
   /// The name on the command line without dashes.

@@ -30,8 +30,8 @@ final class FrameLimits {
     }
   }
 
-  /// Counts a call that the client has cancelled, or a stream that the server has ended because of
-  /// an error of the client.
+  /// Counts a call that the client has cancelled before any answer, or a stream that the server has
+  /// ended because of an error of the client.
   void countReset() throws Http2Exception {
     long now = System.nanoTime();
     if (now - resetsBegin > RESETS_NANOS) {

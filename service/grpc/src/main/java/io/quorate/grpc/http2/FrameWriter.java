@@ -15,6 +15,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class FrameWriter {
 
   private static final int JOINED_BYTES_MIN = 1 << 10;
   private static final int CONNECTION = 0;
+  private static final int REMEMBERED_RESETS = 64;
 
   private final ChannelHandlerContext context;
   private final Runnable flushSoon;
@@ -46,6 +48,11 @@ final class FrameWriter {
   private int lastDataStream = CONNECTION;
 
   private int lastDataAt;
+
+  /// The streams that were reset last, in a ring.
+  private final int[] resets = new int[REMEMBERED_RESETS];
+
+  private int nextReset;
 
   private long headerFrames;
   private long dataFrames;
@@ -116,7 +123,14 @@ final class FrameWriter {
 
   // ---- other frames
 
+  /// Whether the client may not know yet that the server has reset a stream.
+  boolean hasResetRecently(int stream) {
+    return Arrays.stream(resets).anyMatch(each -> each == stream);
+  }
+
   void reset(int stream, Http2Error error) {
+    resets[nextReset] = stream;
+    nextReset = (nextReset + 1) % resets.length;
     begin(Http2FrameTypes.RST_STREAM, 0, stream, Integer.BYTES).writeInt((int) error.code());
   }
 

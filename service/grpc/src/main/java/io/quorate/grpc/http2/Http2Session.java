@@ -84,6 +84,12 @@ public final class Http2Session {
   /// The highest id of a stream that was begun or refused.
   private int lastStream;
 
+  /// The highest id that the client has left out.
+  private int lastSkipped;
+
+  /// What has arrived of headers that are not complete.
+  private int unfinishedHeaderBytes;
+
   /// Whether [#lastStream] is final.
   private boolean isFinishing;
 
@@ -117,6 +123,20 @@ public final class Http2Session {
     return streams.count() > 0;
   }
 
+  public boolean hasPreface() {
+    return hasPreface;
+  }
+
+  /// The length of the headers that wait for their rest.
+  public int unfinishedHeaderBytes() {
+    return unfinishedHeaderBytes;
+  }
+
+  /// How many complete answers wait to be sent.
+  public int unsentAnswers() {
+    return streams.ending;
+  }
+
   /// How many frames with data were written.
   public long dataFrames() {
     return writer.dataFrames();
@@ -132,7 +152,7 @@ public final class Http2Session {
   /// Handles the frames that have arrived completely.
   public void read(ByteBuf in) {
     try {
-      while (!hasEnded && readPreface(in) && !readFrames(in)) {}
+      while (!hasEnded && readPreface(in) && readFrame(in)) {}
     } catch (Http2Exception e) {
       fail(e);
     }
@@ -144,11 +164,16 @@ public final class Http2Session {
   /// A client begins with a fixed text, and then its settings (§3.4).
   private boolean readPreface(ByteBuf in) throws Http2Exception {
     int length = PREFACE.readableBytes();
-    if (hasPreface || in.readableBytes() < length + Http2CodecUtil.FRAME_HEADER_LENGTH) {
-      return hasPreface;
+    if (hasPreface) {
+      return true;
     }
-    if (!ByteBufUtil.equals(in.readSlice(length), PREFACE)
-        || in.getByte(in.readerIndex() + TYPE_OFFSET) != Http2FrameTypes.SETTINGS
+    boolean begins =
+        ByteBufUtil.equals(in, in.readerIndex(), PREFACE, 0, Math.min(length, in.readableBytes()));
+    if (begins && in.readableBytes() < length + Http2CodecUtil.FRAME_HEADER_LENGTH) {
+      return false;
+    }
+    if (!begins
+        || in.skipBytes(length).getByte(in.readerIndex() + TYPE_OFFSET) != Http2FrameTypes.SETTINGS
         || (in.getByte(in.readerIndex() + FLAGS_OFFSET) & Http2Flags.ACK) != 0) {
       throw connectionError(PROTOCOL_ERROR, "the connection does not begin as one of HTTP/2");
     }
@@ -156,15 +181,31 @@ public final class Http2Session {
     return true;
   }
 
-  /// Returns false if it has stopped after a frame that breaks the rules of a stream.
-  private boolean readFrames(ByteBuf in) throws Http2Exception {
-    try {
-      reader.readFrame(context, in, frames);
-      return true;
-    } catch (StreamException e) {
-      refuse(e);
+  /// Returns false if no frame has arrived completely.
+  private boolean readFrame(ByteBuf in) throws Http2Exception {
+    if (in.readableBytes() < Http2CodecUtil.FRAME_HEADER_LENGTH) {
       return false;
     }
+    int length = in.getUnsignedMedium(in.readerIndex());
+    if (length > FrameWriter.FRAME_BYTES_MAX) {
+      throw connectionError(Http2Error.FRAME_SIZE_ERROR, "a frame of %d bytes is too long", length);
+    }
+    if (in.readableBytes() < Http2CodecUtil.FRAME_HEADER_LENGTH + length) {
+      return false;
+    }
+    byte type = in.getByte(in.readerIndex() + TYPE_OFFSET);
+    boolean continues =
+        (type == Http2FrameTypes.HEADERS
+                || type == Http2FrameTypes.CONTINUATION
+                || type == Http2FrameTypes.PUSH_PROMISE)
+            && (in.getByte(in.readerIndex() + FLAGS_OFFSET) & Http2Flags.END_HEADERS) == 0;
+    unfinishedHeaderBytes = continues ? unfinishedHeaderBytes + length : 0;
+    try {
+      reader.readFrame(context, in.readSlice(Http2CodecUtil.FRAME_HEADER_LENGTH + length), frames);
+    } catch (StreamException e) {
+      refuse(e);
+    }
+    return true;
   }
 
   /// Ends a stream because of a mistake of the client (§5.4.2).
@@ -188,6 +229,7 @@ public final class Http2Session {
     if (id % 2 == 0) {
       throw connectionError(PROTOCOL_ERROR, "the id %d of a client's stream is even", id);
     }
+    lastSkipped = id > lastStream + 2 ? id - 2 : lastSkipped;
     lastStream = id;
     StreamException mistake = headers.mistake();
     if (mistake instanceof HeaderListSizeException) {
@@ -196,14 +238,22 @@ public final class Http2Session {
     if (mistake != null) {
       throw mistake;
     }
+    long length = headers.contentLength();
+    if (!headers.isComplete() || length < -1 || (isLast && length > 0)) {
+      throw streamError(id, PROTOCOL_ERROR, "the request is malformed");
+    }
     if (streams.count() >= streamsMax) {
       throw streamError(id, Http2Error.REFUSED_STREAM, "too many streams are open");
     }
     Stream stream = streams.add(id);
+    stream.announcedBytes = length;
     try {
       listener.onRequest(stream, headers);
     } catch (RuntimeException e) {
       throw streamError(id, Http2Error.INTERNAL_ERROR, e, "cannot begin: %s", e.getMessage());
+    }
+    if (!stream.isWritable()) {
+      limits.countAnswer(); // it was refused, so no call counts its memory
     }
     if (isLast) {
       stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
@@ -213,10 +263,17 @@ public final class Http2Session {
   /// Further headers of a request are its trailers (§8.1), which nobody needs.
   private void receiveTrailers(int id, boolean isLast) throws Http2Exception {
     Stream stream = find(id);
-    if (stream == null) {
-      throw streamError(id, Http2Error.STREAM_CLOSED, "the stream is closed");
+    if (stream == null && writer.hasResetRecently(id)) {
+      return;
     }
-    if (!isLast || headers.mistake() != null) {
+    if (stream == null) {
+      throw connectionError(
+          id <= lastSkipped ? PROTOCOL_ERROR : Http2Error.STREAM_CLOSED, "stream %d is closed", id);
+    }
+    if (stream.hasReceivedAll()) {
+      throw streamError(id, Http2Error.STREAM_CLOSED, "the request has ended");
+    }
+    if (!isLast || headers.mistake() != null || headers.hasPseudoHeaders()) {
       throw streamError(id, PROTOCOL_ERROR, "invalid trailers");
     }
     stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
@@ -280,6 +337,9 @@ public final class Http2Session {
       Stream stream = find(id);
       if (stream != null) {
         stream.receive(data, padding, isLast);
+      } else if (!isIgnored(id) && !writer.hasResetRecently(id)) {
+        writer.reset(id, Http2Error.STREAM_CLOSED);
+        limits.countAnswer();
       }
       return 0;
     }
@@ -290,7 +350,9 @@ public final class Http2Session {
       Stream stream = find(id);
       if (stream != null) {
         stream.close();
-        limits.countReset();
+        if (!stream.hasHeaders()) {
+          limits.countReset();
+        }
       }
     }
 

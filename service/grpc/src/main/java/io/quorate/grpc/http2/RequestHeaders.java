@@ -1,6 +1,7 @@
 package io.quorate.grpc.http2;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -11,11 +12,14 @@ import io.netty.handler.codec.http2.Http2HeadersDecoder;
 import io.netty.util.AsciiString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The headers of the request that was read last. A connection uses one object for all of them. It
 /// is a plain list, because requests have few headers.
 public final class RequestHeaders {
+  private static final int FIELD_OVERHEAD = 32;
+
   /// Name and value in turns, without the pseudo-headers.
   private final List<AsciiString> fields = new ArrayList<>();
 
@@ -23,18 +27,57 @@ public final class RequestHeaders {
   private int pseudoHeaders;
 
   private AsciiString method = AsciiString.EMPTY_STRING;
-  private @Nullable AsciiString path;
+  private AsciiString path = AsciiString.EMPTY_STRING;
+  private AsciiString authority = AsciiString.EMPTY_STRING;
   private @Nullable StreamException mistake;
+  private int bytes;
 
   RequestHeaders() {}
 
-  /// Empty if the request names none.
   public AsciiString method() {
     return method;
   }
 
-  public @Nullable AsciiString path() {
+  public AsciiString path() {
     return path;
+  }
+
+  /// Empty if the request names none.
+  public AsciiString authority() {
+    return authority;
+  }
+
+  /// The size of all headers, as HTTP/2 counts it (§6.5.2).
+  public int bytes() {
+    return bytes;
+  }
+
+  /// Visits all but the pseudo-headers.
+  public void forEach(BiConsumer<AsciiString, AsciiString> visitor) {
+    for (int i = 0; i < fields.size(); i += 2) {
+      visitor.accept(fields.get(i), fields.get(i + 1));
+    }
+  }
+
+  boolean hasPseudoHeaders() {
+    return pseudoHeaders != 0;
+  }
+
+  /// Whether a request has what each one needs (§8.3.1).
+  boolean isComplete() {
+    return !method.isEmpty()
+        && !path.isEmpty()
+        && (pseudoHeaders & bit(PseudoHeaderName.SCHEME)) != 0;
+  }
+
+  /// -1 if the request names none; less if it is no length.
+  long contentLength() {
+    AsciiString text = get(HttpHeaderNames.CONTENT_LENGTH);
+    try {
+      return text == null ? -1 : text.parseLong() < 0 ? -2 : text.parseLong();
+    } catch (NumberFormatException _) {
+      return -2;
+    }
   }
 
   /// The value of the first header with this name.
@@ -95,12 +138,15 @@ public final class RequestHeaders {
     fields.clear();
     pseudoHeaders = 0;
     method = AsciiString.EMPTY_STRING;
-    path = null;
+    path = AsciiString.EMPTY_STRING;
+    authority = AsciiString.EMPTY_STRING;
     mistake = null;
+    bytes = 0;
   }
 
   /// @throws IllegalArgumentException if the name is not allowed (§8.2.1, §8.3)
   private void addField(AsciiString name, AsciiString value) {
+    bytes += name.length() + value.length() + FIELD_OVERHEAD;
     if (PseudoHeaderName.hasPseudoHeaderFormat(name)) {
       addPseudoHeader(PseudoHeaderName.getPseudoHeader(name), value);
       return;
@@ -124,15 +170,21 @@ public final class RequestHeaders {
   }
 
   @SuppressWarnings("EnumOrdinal") // the bits are not stored
+  private static int bit(PseudoHeaderName name) {
+    return 1 << name.ordinal();
+  }
+
   private void addPseudoHeader(@Nullable PseudoHeaderName name, AsciiString value) {
-    if (name == null || !name.isRequestOnly() || (pseudoHeaders & 1 << name.ordinal()) != 0) {
+    if (name == null || !name.isRequestOnly() || (pseudoHeaders & bit(name)) != 0) {
       throw new IllegalArgumentException("a pseudo-header is unknown or repeated");
     }
-    pseudoHeaders |= 1 << name.ordinal();
+    pseudoHeaders |= bit(name);
     if (name == PseudoHeaderName.METHOD) {
       method = value;
     } else if (name == PseudoHeaderName.PATH) {
       path = value;
+    } else if (name == PseudoHeaderName.AUTHORITY) {
+      authority = value;
     }
   }
 }

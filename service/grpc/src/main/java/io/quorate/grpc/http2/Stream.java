@@ -51,6 +51,9 @@ public final class Stream {
 
   private boolean hasReceivedAll;
 
+  /// What `content-length` still announces; -1 without it.
+  long announcedBytes = -1;
+
   /// May be negative after the client has changed its settings (§6.9.2).
   private int sendWindow;
 
@@ -88,8 +91,19 @@ public final class Stream {
     if (receiveWindow < 0) {
       throw Http2Exception.streamError(id, Http2Error.FLOW_CONTROL_ERROR, "the window is exceeded");
     }
+    if (announcedBytes >= 0) {
+      announcedBytes -= data.readableBytes();
+      if (announcedBytes < 0 || (isLast && announcedBytes > 0)) {
+        throw Http2Exception.streamError(
+            id, Http2Error.PROTOCOL_ERROR, "the content has another length");
+      }
+    }
     hasReceivedAll = isLast;
     consumed(padding + listener.onData(data, isLast));
+  }
+
+  boolean hasReceivedAll() {
+    return hasReceivedAll;
   }
 
   /// Allows the client to send so many more bytes. Sends an update when half of the window is free.
@@ -147,6 +161,7 @@ public final class Stream {
   public void end(@Nullable Http2Headers last) {
     if (isWritable()) {
       isEnding = true;
+      streams.ending++;
       trailers = last;
       if (!hasWaiting()) {
         writeEnd();
@@ -162,7 +177,7 @@ public final class Stream {
     }
   }
 
-  private boolean isWritable() {
+  boolean isWritable() {
     return !isEnding && !isClosed;
   }
 
@@ -241,6 +256,7 @@ public final class Stream {
       return;
     }
     isClosed = true;
+    streams.ending -= isEnding ? 1 : 0;
     if (waiting != null) {
       waiting.forEach(ByteBuf::release);
       waiting = null;

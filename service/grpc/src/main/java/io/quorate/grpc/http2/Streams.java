@@ -28,6 +28,9 @@ final class Streams {
 
   private final ArrayDeque<Stream> line = new ArrayDeque<>();
 
+  /// How many streams have a complete answer that was not sent yet.
+  int ending;
+
   private int received;
   private int sendWindow = DEFAULT_WINDOW_SIZE;
 

@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class ClientMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
 
+  private static final long WARNING_NANOS = 1_000_000_000;
+
   private final long bytesMax;
+  private long nextWarning = System.nanoTime();
   private final LongAdder held = new LongAdder();
   private final Set<ConnectionMemory> connections = ConcurrentHashMap.newKeySet();
 
@@ -48,6 +51,22 @@ public final class ClientMemory {
   /// to refuse a request with an error instead.
   boolean hasRoomFor(long bytes) {
     return held.sum() + bytes <= bytesMax - bytesMax / 8;
+  }
+
+  boolean hasRoomToHold(long bytes) {
+    boolean hasRoom = held.sum() + bytes <= bytesMax / 2;
+    if (!hasRoom && mayWarn()) {
+      LOG.warn("clients use more than half of their {} bytes: refusing further watchers", bytesMax);
+    }
+    return hasRoom;
+  }
+
+  /// True once a second at most.
+  private synchronized boolean mayWarn() {
+    long now = System.nanoTime();
+    boolean isDue = now - nextWarning >= 0;
+    nextWarning = isDue ? now + WARNING_NANOS : nextWarning;
+    return isDue;
   }
 
   /// Whether the limit is exceeded. Then the memory of closed connections is not released yet.
@@ -80,11 +99,13 @@ public final class ClientMemory {
         return;
       }
       keptMax = bytesMax - bytesMax / 4;
-      LOG.warn(
-          "client connections use more than {} bytes: closed that of {}, which used {}",
-          bytesMax,
-          largest.client(),
-          largest.held());
+      if (mayWarn()) {
+        LOG.warn(
+            "client connections use more than {} bytes: closed that of {}, which used {}",
+            bytesMax,
+            largest.client(),
+            largest.held());
+      }
       largest.close();
     }
   }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The memory that a single client connection uses, as a part of [ClientMemory]. Thread-safe.
 public final class ConnectionMemory {
+  /// So much each connection may hold, whatever the others do.
+  private static final long OWN_BYTES = 1 << 20;
+
   private final ClientMemory memory;
   private final Channel connection;
   private final MemoryReservation reservation;
@@ -22,6 +25,19 @@ public final class ConnectionMemory {
   /// Adds or subtracts bytes. May cause this or another connection to be closed.
   public void add(long bytes) {
     reservation.add(bytes);
+  }
+
+  /// Adds memory that stays for as long as the client wants, such as that of a watcher, to a part
+  /// of this connection. All clients together get half of the limit for that, so that requests have
+  /// room.
+  ///
+  /// @return false if there is no room; nothing is added then
+  public boolean hold(MemoryReservation part, long bytes) {
+    boolean fits = bytes <= 0 || held() + bytes <= OWN_BYTES || memory.hasRoomToHold(bytes);
+    if (fits) {
+      part.add(bytes);
+    }
+    return fits;
   }
 
   /// Changes the size of large answers that are ready but not sent yet.

@@ -71,7 +71,8 @@ class FlowControlTest {
     client.send(request(1, false), cancel(1), request(3, false));
     client.session.finish();
     client.send(data(1, HALF / 2, false), request(5, false), data(5, HALF / 2, false));
-    assertThat(client.frames()).containsExactly("goaway 3 NO_ERROR", "window 0 " + HALF);
+    assertThat(client.frames())
+        .containsExactly("goaway 3 NO_ERROR", "reset 1 STREAM_CLOSED", "window 0 " + HALF);
   }
 
   @Test

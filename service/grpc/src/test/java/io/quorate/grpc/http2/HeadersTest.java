@@ -1,6 +1,7 @@
 package io.quorate.grpc.http2;
 
 import static io.quorate.grpc.http2.SessionClient.headers;
+import static io.quorate.grpc.http2.SessionClient.post;
 import static io.quorate.grpc.http2.SessionClient.request;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,15 +43,15 @@ class HeadersTest {
   @Test
   void a_request_has_its_own_headers_and_none_of_the_one_before() {
     noteRequests();
-    client.send(request(1, headers(":method", "POST", ":path", "/p", "a", "1", "a", "2"), true));
-    client.send(request(3, headers("b", "3"), true));
-    assertThat(seen).containsExactly("POST /p 1", "a", "1", "a", "2", " null null", "b", "3");
+    client.send(request(1, post("/p", "a", "1", "a", "2"), true));
+    client.send(request(3, post("/q", "b", "3"), true));
+    assertThat(seen).containsExactly("POST /p 1", "a", "1", "a", "2", "POST /q null", "b", "3");
   }
 
   @Test
   void headers_may_have_a_priority_padding_and_several_frames() {
     noteRequests();
-    Http2Headers headers = headers("b", "~".repeat(30_000));
+    Http2Headers headers = post("/p", "b", "~".repeat(30_000));
     client.send((writer, to, sent) ->
         writer.writeHeaders(to, 1, headers, 0, (short) 16, false, 100, true, sent));
     assertThat(seen).endsWith("b", "~".repeat(30_000));
@@ -60,10 +61,30 @@ class HeadersTest {
   @ValueSource(strings = {"", "A", "a b", "a:b", "\177", "ä", ":other", ":status", ":path", "te"})
   void an_invalid_or_repeated_name_resets_only_its_stream(String name) {
     noteRequests();
-    client.send(request(1, headers(":path", "/p", name, "x", "a", "1"), true));
-    client.send(request(3, headers(":path", "/p", "a", "1"), true));
+    client.send(request(1, post("/p", name, "x", "a", "1"), true));
+    client.send(request(3, post("/p", "a", "1"), true));
     assertThat(client.frames()).containsExactly("reset 1 PROTOCOL_ERROR");
-    assertThat(seen).containsExactly(" /p 1", "a", "1");
+    assertThat(seen).containsExactly("POST /p 1", "a", "1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {":method", ":scheme", ":path"})
+  void a_request_needs_each_pseudo_header(String name) {
+    Http2Headers incomplete = post("/p");
+    incomplete.remove(name);
+    client.send(request(1, incomplete, true), request(3, post(""), true));
+    assertThat(client.frames()).containsExactly("reset 1 PROTOCOL_ERROR", "reset 3 PROTOCOL_ERROR");
+    assertThat(client.events()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "3", "-2", "two"})
+  void content_of_another_length_than_announced_resets_its_stream(String length) {
+    client.send(
+        request(1, post("/p", "content-length", length), false), SessionClient.data(1, 2, true));
+    client.send(
+        request(3, post("/p", "content-length", "2"), false), SessionClient.data(3, 2, true));
+    assertThat(client.frames()).containsExactly("reset 1 PROTOCOL_ERROR");
   }
 
   @Test

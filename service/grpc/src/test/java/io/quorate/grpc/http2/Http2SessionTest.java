@@ -86,8 +86,8 @@ class Http2SessionTest {
   void a_stream_with_an_earlier_id_is_not_begun() {
     client.open(5, true);
     client.send(request(3, true));
-    assertThat(client.frames()).containsExactly("reset 3 STREAM_CLOSED");
-    assertThat(client.events()).isEmpty();
+    assertThat(client.events()).doesNotContain("request 3");
+    assertEndsWith("goaway 5 PROTOCOL_ERROR");
   }
 
   @ParameterizedTest
@@ -142,11 +142,33 @@ class Http2SessionTest {
 
   @Test
   void a_client_that_makes_the_server_reset_too_many_streams_is_disconnected() {
-    client.open(3, true);
-    sendMany(FrameLimits.RESETS_MAX, request(1, true));
-    assertThat(client.frames()).containsOnly("reset 1 STREAM_CLOSED");
-    client.send(request(1, true));
-    assertEndsWith("reset 1 STREAM_CLOSED", "goaway 3 ENHANCE_YOUR_CALM");
+    int id = 1;
+    for (int i = 0; i < FrameLimits.RESETS_MAX; i++, id += 2) {
+      client.send(request(id, SessionClient.post(""), true));
+    }
+    assertThat(client.frames())
+        .hasSize(FrameLimits.RESETS_MAX)
+        .allMatch(frame -> frame.startsWith("reset"));
+    client.send(request(id, SessionClient.post(""), true));
+    assertEndsWith("reset " + id + " PROTOCOL_ERROR", "goaway " + id + " ENHANCE_YOUR_CALM");
+  }
+
+  /// Go's client renews a lease once like this.
+  @Test
+  void streams_that_were_answered_may_be_cancelled_without_a_limit() {
+    for (int id = 1; id < 2 * FrameLimits.RESETS_MAX + 10; id += 2) {
+      client.open(id, false).begin(SessionClient.headers(":status", "200"));
+      client.send(cancel(id));
+      assertThat(client.frames()).noneMatch(frame -> frame.startsWith("goaway"));
+    }
+  }
+
+  @Test
+  void frames_of_a_stream_that_the_client_has_closed_are_mistakes() {
+    client.open(1, false);
+    client.open(3, false);
+    client.send(cancel(1), cancel(3), data(1, 1, true), request(3, true));
+    assertEndsWith("reset 1 STREAM_CLOSED", "goaway 3 STREAM_CLOSED");
   }
 
   @Test

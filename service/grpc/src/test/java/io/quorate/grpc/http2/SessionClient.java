@@ -105,7 +105,16 @@ final class SessionClient implements AutoCloseable {
   }
 
   static Frame request(int id, boolean isLast) {
-    return request(id, headers(":method", "POST", ":path", "/a"), isLast);
+    return request(id, post("/a"), isLast);
+  }
+
+  /// The headers of a request, with further ones.
+  static Http2Headers post(String path, String... namesAndValues) {
+    Http2Headers headers = headers(":method", "POST", ":scheme", "http", ":path", path);
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      headers.add(namesAndValues[i], namesAndValues[i + 1]);
+    }
+    return headers;
   }
 
   static Frame data(int id, int length, boolean isLast) {

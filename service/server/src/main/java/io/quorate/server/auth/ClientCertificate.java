@@ -1,8 +1,8 @@
 package io.quorate.server.auth;
 
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.util.AttributeKey;
+import io.quorate.grpc.HttpStream;
 import io.quorate.net.tls.AllowedNames;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class ClientCertificate {
 
   /// @param connection may also be a stream of a connection with HTTP/2
   public static Optional<Credentials.CommonName> commonName(Channel connection) {
-    Channel whole = connection instanceof Http2StreamChannel ? connection.parent() : connection;
+    Channel whole = connection instanceof HttpStream ? connection.parent() : connection;
     return Optional.ofNullable(whole.attr(NAME).get());
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.kv.Lease;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.tree.Tree;
 import io.quorate.server.auth.AuthState;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvStateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -29,8 +30,6 @@ record KeyspaceLoader(
     long addedRevisions,
     Restore.Observer observer,
     CRC32C checksum) {
-  /// The keyspace that the port for ZooKeeper's clients uses.
-  private static final String OF_TREES = "zookeeper";
 
   /// @param users those of the backup, and of the later changes
   record Loaded(EtcdUsers users, int missingLeases) {}
@@ -90,10 +89,10 @@ record KeyspaceLoader(
 
   /// Elsewhere, ZooKeeper's clients would not find their nodes, and others could not write.
   private void requireRightKeyspace(KeyValue change) throws IOException {
-    if (change.key().equals(Tree.MARKER) && !keyspace.equals(OF_TREES)) {
+    if (change.key().equals(Tree.MARKER) && !keyspace.equals(Keyspaces.OF_TREES)) {
       throw new IOException(
           "%s has the nodes of ZooKeeper's clients: restore it with --keyspace %s=%s"
-              .formatted(backup.path(), OF_TREES, backup.path()));
+              .formatted(backup.path(), Keyspaces.OF_TREES, backup.path()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.etcd;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.CompactionResponse;
@@ -11,9 +12,11 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
+import io.quorate.api.etcd.RangeStreamResponse;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
+import io.quorate.grpc.CallConnection;
 import io.quorate.kv.Command;
 import io.quorate.kv.DecidedWrite;
 import io.quorate.kv.KvError;
@@ -23,6 +26,7 @@ import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
 import io.quorate.kv.RangeResult;
 import io.quorate.kv.RequestCheck;
+import io.quorate.kv.ResponseSize;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongReadReply;
@@ -55,11 +59,15 @@ import java.util.function.Supplier;
 ///
 /// Each object executes one request.
 final class KvService {
+  /// Longer answers to a range are encoded in parts.
+  private static final int WHOLE_BYTES_MAX = 1 << 20;
+
   private final Keyspace keyspace;
   private final RequestLimits limits;
   private final WorkerThreads workers;
   private final ResponseExecutor answers;
   private final ReadOptions options = ReadOptions.current();
+  private final boolean takesParts = CallConnection.KEY.get().takesLongAnswers();
 
   private KvService(
       Keyspace keyspace, RequestLimits limits, WorkerThreads workers, ResponseExecutor answers) {
@@ -76,23 +84,45 @@ final class KvService {
     Function<Keyspace, KvService> of =
         keyspace -> new KvService(keyspace, limits, workers, answers);
     return List.of(
-        selector.method(KVGrpc.getRangeMethod(), of, KvService::range),
+        selector.method(
+            orInParts(KVGrpc.getRangeMethod()),
+            of,
+            (service, request, reply) -> service.range(request, false, reply)),
+        selector.method(
+            orInParts(KVGrpc.getRangeStreamMethod()),
+            of,
+            (service, request, reply) -> service.range(request, true, reply)),
         selector.method(KVGrpc.getPutMethod(), of, KvService::put),
         selector.method(KVGrpc.getDeleteRangeMethod(), of, KvService::deleteRange),
         selector.method(KVGrpc.getTxnMethod(), of, KvService::txn),
         selector.method(KVGrpc.getCompactMethod(), of, KvService::compact));
   }
 
-  private void range(RangeRequest message, Reply<RangeResponse> reply) {
+  /// The same method, whose answer may also be a [RangeInParts].
+  @SuppressWarnings("unchecked") // the port does not pass such an answer to the marshaller
+  private static MethodDescriptor<RangeRequest, Object> orInParts(
+      MethodDescriptor<RangeRequest, ?> method) {
+    return (MethodDescriptor<RangeRequest, Object>) method;
+  }
+
+  /// @param isStream whether the method is `RangeStream`
+  private void range(RangeRequest message, boolean isStream, Reply<Object> reply) {
     KvOperation.Range request = RequestMapper.range(message);
     if (isRefused(RequestCheck.check(request), reply)) {
       return;
     }
+    BiFunction<ResponseHeader, KvResponse.Range, Object> whole =
+        (header, response) -> {
+          RangeResponse answer = ResponseMapper.range(header, response);
+          return isStream
+              ? RangeStreamResponse.newBuilder().setRangeResponse(answer).build()
+              : answer;
+        };
     if (request.rangeEnd().isEmpty()) {
-      readKey(request, reply);
+      readKey(request, whole, reply);
       return;
     }
-    LongReadReply<RangeResponse> reading = new LongReadReply<>(keyspace, reply);
+    LongReadReply<Object> reading = new LongReadReply<>(keyspace, reply);
     readFromView(
         request,
         request.serializable(),
@@ -100,20 +130,36 @@ final class KvService {
         reading,
         (result, repeat) -> {
           switch (result) {
+            case KvResponse.Range response
+                when takesParts && ResponseSize.exceeds(response, WHOLE_BYTES_MAX) ->
+                answerTo(
+                        request,
+                        response,
+                        (header, _) ->
+                            isStream
+                                ? Optional.of(
+                                    RangeInParts.asStream(
+                                        reading.read(), response, header, workers.large()))
+                                : RangeInParts.asMessage(
+                                    reading.read(), response, header, workers.large()))
+                    .get()
+                    .ifPresentOrElse(reply::answer, () -> reading.fail(Errors.ANSWER_TOO_LARGE));
             case KvResponse.Range response ->
-                answers.readLong(
-                    response, reading, answerTo(request, response, ResponseMapper::range), repeat);
+                answers.readLong(response, reading, answerTo(request, response, whole), repeat);
             case KvError error -> reading.fail(Errors.of(error));
           }
         });
   }
 
-  private void readKey(KvOperation.Range request, Reply<RangeResponse> reply) {
+  private void readKey(
+      KvOperation.Range request,
+      BiFunction<ResponseHeader, KvResponse.Range, Object> whole,
+      Reply<Object> reply) {
     Consumer<RangeResult> answer =
         result -> {
           switch (result) {
             case KvResponse.Range response ->
-                answers.read(response, reply, answerTo(request, response, ResponseMapper::range));
+                answers.read(response, reply, answerTo(request, response, whole));
             case KvError error -> reply.fail(Errors.of(error));
           }
         };

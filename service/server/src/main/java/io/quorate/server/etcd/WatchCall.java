@@ -19,8 +19,10 @@ import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,12 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   private static final String NO_MEMORY =
       "quorate: this member has no memory for the changes at present; try again";
 
+  private static final String TOO_MANY =
+      "quorate: this member has no memory for more watchers; cancel some, or give it a larger heap";
+
+  /// The memory of a watcher besides its keys.
+  private static final int WATCHER_BYTES = 450;
+
   private static final Bytes FIRST_KEY = Bytes.wrap(new byte[] {0});
 
   private final Keyspace keyspace;
@@ -46,6 +54,10 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   private final Answers<WatchMessage> client;
   private final int fragmentBytesMax;
   private final long knownHistory;
+  private final WatchCounts counts;
+
+  /// The memory that is counted for each watcher.
+  private final Map<Long, Integer> held = new HashMap<>();
 
   private @Nullable WatchStream<byte[]> stream;
   private boolean closed;
@@ -68,7 +80,9 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       WatchDispatcher<byte[]> dispatcher,
       Answers<WatchMessage> client,
       int fragmentBytesMax,
-      long knownHistory) {
+      long knownHistory,
+      WatchCounts counts) {
+    this.counts = counts;
     this.keyspace = keyspace;
     this.dispatcher = dispatcher;
     this.client = client;
@@ -183,14 +197,34 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   }
 
   private void close(Watchers<byte[]> watchers) {
-    closed = true;
+    markClosed();
     if (stream != null) {
       watchers.close(stream);
     }
   }
 
+  /// The end of the call releases the memory.
+  private void markClosed() {
+    if (!closed && stream != null) {
+      counts.streams.decrement();
+      counts.watchers.add(-held.size());
+      held.clear();
+    }
+    closed = true;
+  }
+
+  private void forget(long id) {
+    fragmented.remove(id);
+    Integer bytes = held.remove(id);
+    if (bytes != null) {
+      var _ = client.hold(-bytes);
+      counts.watchers.decrement();
+    }
+  }
+
   private void execute(
       io.quorate.api.etcd.WatchRequest request, long compacted, Watchers<byte[]> watchers) {
+    counts.streams.add(stream == null ? 1 : 0);
     WatchStream<byte[]> known = stream == null ? watchers.open(this) : stream;
     stream = known;
     switch (request.getRequestUnionCase()) {
@@ -209,12 +243,16 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     Bytes key = request.getKey().isEmpty() ? FIRST_KEY : RequestMapper.bytes(request.getKey());
     Bytes end = RequestMapper.bytes(request.getRangeEnd());
     long id = request.getWatchId();
+    int bytes = WATCHER_BYTES + key.length() + end.length();
     if (request.getStartRevision() < 0) {
       refuse(watchers, "etcdserver: mvcc: required revision has been compacted");
     } else if (!end.isEmpty() && !end.equals(FIRST_KEY) && key.compareTo(end) >= 0) {
       refuse(watchers, "mvcc: watcher range is empty");
     } else if (id != 0 && watchers.has(known, id)) {
       refuse(watchers, "mvcc: duplicate watch ID provided on the WatchStream");
+    } else if (!client.hold(bytes)) {
+      counts.refused.increment();
+      refuse(watchers, TOO_MANY);
     } else {
       if (id == 0) {
         while (watchers.has(known, nextId)) {
@@ -222,6 +260,8 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
         }
         id = nextId++;
       }
+      held.put(id, bytes);
+      counts.watchers.increment();
       if (request.getFragment()) {
         fragmented.add(id);
       }
@@ -338,13 +378,14 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   /// As in etcd, the header has no revision.
   @Override
   public void compacted(long id, long compactRevision) {
-    fragmented.remove(id);
+    forget(id);
     send(response(id, 0).setCanceled(true).setCompactRevision(compactRevision));
     executeDeferred();
   }
 
   @Override
   public void tooLarge(long id, long revision) {
+    forget(id);
     send(
         response(id, revision)
             .setCanceled(true)
@@ -355,7 +396,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   @Override
   public void lost(long id) {
-    fragmented.remove(id);
+    forget(id);
     send(
         response(id, 0)
             .setCanceled(true)
@@ -365,7 +406,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   @Override
   public void cancelled(long id, long revision) {
-    fragmented.remove(id);
+    forget(id);
     send(response(id, revision).setCanceled(true)); // as in etcd, without a reason
   }
 
@@ -382,7 +423,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   @Override
   public void ended(String reason) {
     if (!closed) {
-      closed = true;
+      markClosed();
       client.fail(Status.UNAVAILABLE.withDescription(reason));
     }
   }

@@ -8,6 +8,7 @@ import io.quorate.kv.watch.Watchers;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.StreamGroup;
+import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
@@ -28,6 +29,7 @@ public final class WatchService {
   /// By the number of the group. Dispatchers of dropped keyspaces are empty.
   private final Map<Long, WatchDispatcher<byte[]>> dispatchers = new ConcurrentHashMap<>();
 
+  private final WatchCounts counts = new WatchCounts();
   private volatile boolean isStopped;
 
   /// @param executor delivers the changes
@@ -55,6 +57,10 @@ public final class WatchService {
         WatchMessage::decoded);
   }
 
+  public MetricSource metrics() {
+    return counts;
+  }
+
   /// The watchers of a keyspace.
   WatchDispatcher<byte[]> dispatcher(Keyspace keyspace) {
     WatchDispatcher<byte[]> dispatcher =
@@ -74,7 +80,8 @@ public final class WatchService {
     return selector.currentStream(
         client,
         keyspace ->
-            new WatchCall(keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory));
+            new WatchCall(
+                keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory, counts));
   }
 
   /// Tells quiet watchers that want it how far they are. To be called periodically.

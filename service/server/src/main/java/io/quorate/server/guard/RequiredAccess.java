@@ -74,6 +74,7 @@ import io.quorate.server.auth.Access.AttachedKeys;
 import io.quorate.server.auth.Access.General;
 import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.Permission;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.ReadOptions;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.RequestMapper;
@@ -108,6 +109,12 @@ public final class RequiredAccess {
       case TxnRequest txn -> keys(keyspace, needed -> needed.add(txn));
       case WatchRequest watch when watch.hasCreateRequest() ->
           keys(keyspace, needed -> needed.add(watch.getCreateRequest()));
+      // The leases there are the sessions of ZooKeeper's clients.
+      case LeaseGrantRequest _, LeaseKeepAliveRequest _, LeaseRevokeRequest _
+          when keyspace.equals(Keyspaces.OF_TREES) ->
+          keys(
+              keyspace,
+              needed -> needed.written.add(new KeyRange(keyspace, LOWEST_KEY, LOWEST_KEY)));
       case LeaseKeepAliveRequest renewal -> renewal(keyspace, renewal.getID());
       case LeaseRevokeRequest revoke ->
           keys(keyspace, needed -> needed.writeAttachedTo(revoke.getID()));

@@ -7,6 +7,7 @@ import io.quorate.bytes.JsonText;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.flags.EtcdFlag;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -23,7 +24,6 @@ import java.util.stream.Collectors;
 /// names that tools read from etcd. The memory is that of the JVM; values that only Go has are
 /// missing.
 public final class DebugPage {
-  private static final String PASSWORD = "--discovery-password";
 
   private final Supplier<ReplicaStatus> replica;
 
@@ -53,15 +53,14 @@ public final class DebugPage {
         .collect(Collectors.joining(",\n", "{\n", "\n}\n"));
   }
 
-  /// Anybody can read the page, so it does not contain the password.
+  /// Anybody can read the page, so it contains no secrets.
   private static String commandLine() {
     ProcessHandle.Info process = ProcessHandle.current().info();
     List<String> words = new ArrayList<>(List.of(process.command().orElse("")));
-    for (String word : process.arguments().orElse(new String[0])) {
-      boolean isSecret = words.getLast().equals(PASSWORD);
-      words.add(isSecret ? "***" : word.startsWith(PASSWORD + "=") ? PASSWORD + "=***" : word);
-    }
-    return words.stream().map(JsonText::quote).collect(Collectors.joining(",", "[", "]"));
+    words.addAll(List.of(process.arguments().orElse(new String[0])));
+    return EtcdFlag.masked(words, "***").stream()
+        .map(JsonText::quote)
+        .collect(Collectors.joining(",", "[", "]"));
   }
 
   /// The fields of Go's `runtime.MemStats` that have a counterpart here.

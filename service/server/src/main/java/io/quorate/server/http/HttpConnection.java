@@ -17,8 +17,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.HttpStream;
 import io.quorate.grpc.memory.ConnectionMemory;
 import io.quorate.grpc.memory.MemoryReservation;
 import io.quorate.server.auth.ClientCertificate;
@@ -109,15 +109,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     awaitRequest(context);
-  }
-
-  /// A stream of HTTP/2 becomes active after its handlers were added, and ignores reads before.
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
-    context.fireChannelActive();
-    if (readRequested) {
-      context.read();
-    }
   }
 
   private void awaitRequest(ChannelHandlerContext context) {
@@ -231,7 +222,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     return part instanceof HttpRequest request
         && request.decoderResult().isSuccess()
         && request.protocolVersion().equals(HttpVersion.HTTP_1_1)
-        && !(context.channel() instanceof Http2StreamChannel)
+        && !(context.channel() instanceof HttpStream)
         && request.headers().getAll(HttpHeaderNames.HOST).size() != 1;
   }
 
@@ -341,9 +332,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
+    public boolean hold(long bytes) {
+      return memory.hold(reservation, bytes);
+    }
+
+    @Override
     public Object connection() {
       Channel channel = context.channel();
-      return channel instanceof Http2StreamChannel ? channel.parent() : channel;
+      return channel instanceof HttpStream ? channel.parent() : channel;
     }
 
     @Override
@@ -436,6 +432,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     timeout.cancel();
+    body.drop();
     if (stream != null) {
       stream.closed();
     }

@@ -1,25 +1,18 @@
 package io.quorate.server.http;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
-import io.netty.handler.codec.http2.Http2MultiplexHandler;
-import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.grpc.memory.ConnectionMemory;
 import java.time.Duration;
 
-/// All connections of a port that do not use gRPC.
+/// All connections of a port that use HTTP/1.1, and the pages and JSON for those with HTTP/2.
 public final class HttpConnections implements AutoCloseable {
-  private static final int STREAMS_MAX = 100;
 
   private final HttpLimits limits;
   private final ClientMemory memory;
@@ -49,38 +42,20 @@ public final class HttpConnections implements AutoCloseable {
   public void take(ChannelPipeline pipeline) {
     open.add(pipeline.channel());
     pipeline.channel().config().setAutoRead(false);
+    ConnectionMemory own = memory.forConnection(pipeline.channel());
+    UndecodedBytes undecoded = new UndecodedBytes(own);
     pipeline.addLast(
+        undecoded.beforeDecoder(),
         new HttpServerCodec(decoding),
+        undecoded.afterDecoder(),
+        new WebSocketBridge(pages, origins, limits.bodyBytesMax()),
         new FlowControlHandler(),
-        new HttpConnection(limits, memory.forConnection(pipeline.channel()), origins, pages));
+        new HttpConnection(limits, own, origins, pages));
   }
 
-  /// Adds the HTTP/2 handlers to the end of a connection's pipeline. Each stream of the connection
-  /// is treated like an HTTP/1.1 connection with one request.
-  public void takeHttp2(ChannelPipeline pipeline) {
-    open.add(pipeline.channel());
-    pipeline.channel().config().setAutoRead(true);
-    ConnectionMemory connectionMemory = memory.forConnection(pipeline.channel());
-    pipeline.addLast(
-        Http2FrameCodecBuilder.forServer()
-            .initialSettings(
-                Http2Settings.defaultSettings()
-                    .maxConcurrentStreams(STREAMS_MAX)
-                    .maxHeaderListSize(limits.headerBytesMax()))
-            .build(),
-        new Http2MultiplexHandler(
-            new ChannelInitializer<>() {
-              @Override
-              protected void initChannel(Channel stream) {
-                stream.config().setAutoRead(false);
-                stream
-                    .pipeline()
-                    .addLast(
-                        new Http2StreamFrameToHttpObjectCodec(true),
-                        new FlowControlHandler(),
-                        new HttpConnection(limits, connectionMemory, origins, pages));
-              }
-            }));
+  /// Adds the handler of a stream of HTTP/2, which is treated like a connection with one request.
+  public void takeStream(ChannelPipeline stream, ConnectionMemory ofConnection) {
+    stream.addLast(new HttpConnection(limits, ofConnection, origins, pages));
   }
 
   /// Finishes current requests, including those that are being received, and accepts no others.

@@ -58,6 +58,11 @@ final class JsonStream<A> implements Answers<A> {
   }
 
   @Override
+  public boolean hold(long bytes) {
+    return responder.hold(bytes);
+  }
+
+  @Override
   public void send(A answer) {
     if (hasEnded) {
       return;

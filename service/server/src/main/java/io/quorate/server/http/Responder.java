@@ -27,6 +27,11 @@ interface Responder extends Consumer<Response> {
   /// that may wait long: without this nobody notices.
   default void onClose(Runnable action) {}
 
+  /// See [io.quorate.grpc.CallConnection#hold].
+  default boolean hold(long bytes) {
+    return true;
+  }
+
   /// The same object for all requests of a connection.
   default Object connection() {
     return this;

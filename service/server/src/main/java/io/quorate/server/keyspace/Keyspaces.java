@@ -12,6 +12,9 @@ public interface Keyspaces {
   /// The keyspace that etcd clients use.
   String DEFAULT = "default";
 
+  /// The keyspace that the port for ZooKeeper's clients uses.
+  String OF_TREES = "zookeeper";
+
   /// Number of the group that stores the default keyspace.
   long DEFAULT_GROUP = 2;
 

@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvView;
 import io.quorate.server.rpc.ReadEndedException;
 import java.util.function.BooleanSupplier;
@@ -15,6 +16,8 @@ public final class LongRead {
 
   /// Null when the read is over, so that a task that waits does not keep the keys.
   private volatile @Nullable KvView view;
+
+  private volatile KvResponse.@Nullable Range result;
 
   LongRead(KvView view, BooleanSupplier isAbandoned) {
     this.number = view.number();
@@ -46,9 +49,27 @@ public final class LongRead {
     return isAbandoned.getAsBoolean();
   }
 
+  /// Keeps a result that refers to the view, for as long as the read lasts.
+  public void keep(KvResponse.Range range) {
+    result = range;
+    if (view == null) {
+      result = null;
+    }
+  }
+
+  /// @throws ReadEndedException if the read was ended
+  public KvResponse.Range kept() {
+    KvResponse.Range held = result;
+    if (held == null) {
+      throw new ReadEndedException();
+    }
+    return held;
+  }
+
   /// To be called when the view is not needed any more.
   public void end() {
     view = null;
+    result = null;
   }
 
   boolean isOver() {

@@ -3,6 +3,7 @@ package io.quorate.server.keyspace;
 import io.grpc.Status;
 import io.quorate.kv.KvStore;
 import io.quorate.server.rpc.Reply;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Receives the answer to a [LongRead], which then ends.
@@ -22,6 +23,11 @@ public final class LongReadReply<A> implements Reply<A> {
     LongRead begun = reads.begin(store, reply::isAbandoned);
     read = begun;
     return begun;
+  }
+
+  /// The read that has begun.
+  public LongRead read() {
+    return Objects.requireNonNull(read);
   }
 
   /// Ends the read without an answer.

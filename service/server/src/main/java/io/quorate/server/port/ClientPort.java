@@ -20,8 +20,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/// A port for clients. Serves gRPC and HTTP on the same address; a [PortNegotiator] distinguishes
-/// them.
+/// A port for clients or for monitoring. Serves gRPC, JSON and pages on the same address, also on
+/// the same connection.
 ///
 /// Handlers run on the event loops that read the requests, so they must not block.
 public final class ClientPort implements ServerPort {
@@ -44,7 +44,7 @@ public final class ClientPort implements ServerPort {
 
   static GrpcLimits limits(ServerOptions options, ServerLimits bounds) {
     return new GrpcLimits(
-        RequestLimits.transactionBytesMax(options.limits().requestBytesMax()),
+        messageBytesMax(options),
         HttpLimits.HEADER_BYTES_MAX,
         options.keepAlive().clientPingIntervalMin(),
         foreverIfZero(options.keepAlive().pingInterval()),
@@ -66,7 +66,7 @@ public final class ClientPort implements ServerPort {
   /// Opens the port.
   ///
   /// @param memory accounts for the memory of the connections
-  /// @param http handles connections that do not use gRPC
+  /// @param http handles the requests that are no calls of gRPC
   /// @throws IOException if the port cannot listen on its address
   static ClientPort open(
       Listener listener,
@@ -84,7 +84,8 @@ public final class ClientPort implements ServerPort {
             memory,
             calls,
             CredentialsMetadata::attributes,
-            listener.tls().isPresent());
+            listener.tls().isPresent(),
+            http::takeStream);
     ServerBootstrap server =
         new ServerBootstrap()
             .group(loops)

@@ -100,7 +100,7 @@ public final class ServerPorts implements AutoCloseable {
           url,
           limit.entrance(bounds.connectionsMax()),
           forClients,
-          listener -> HttpPort.open(listener, loops, connections(pages)));
+          listener -> openWithoutGrpc(listener, pages));
     }
   }
 
@@ -115,7 +115,7 @@ public final class ServerPorts implements AutoCloseable {
           url,
           monitoring.entrance(MONITORING_CONNECTIONS_MAX),
           forMonitoring,
-          listener -> HttpPort.open(listener, loops, connections(pages)));
+          listener -> openWithoutGrpc(listener, pages));
     }
   }
 
@@ -129,6 +129,18 @@ public final class ServerPorts implements AutoCloseable {
         limit.entrance(address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax()),
         forClients,
         listener -> new TcpPort(listener, loops, accept));
+  }
+
+  private ServerPort openWithoutGrpc(ServerPort.Listener listener, List<Page> pages)
+      throws IOException {
+    return ClientPort.open(
+        listener,
+        loops,
+        ClientPort.limits(options, bounds),
+        memory,
+        new CallCounts(List.of()),
+        new GrpcMethods(List.of(), List.of()),
+        connections(pages));
   }
 
   private interface Opening {

@@ -9,13 +9,13 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
+import io.quorate.grpc.LimitedRequests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Parses requests, but not those that are too long or would take too much memory.
-///
-/// gRPC has only one limit for the length of a request, which is that of the longest transactions.
+/// Parses requests, but not those that would take too much memory. The port refuses those that are
+/// too long.
 ///
 /// An element of a message can be encoded in two bytes but becomes a Java object of many more.
 /// Therefore the elements of a long message are counted before it is parsed.
@@ -24,7 +24,7 @@ import java.io.InputStream;
 /// @param messageBytesMax limit for the length of a message
 /// @param bytesMax limit for the estimated memory of a parsed message
 record BoundedMarshaller<Q>(Marshaller<Q> usual, int messageBytesMax, long bytesMax)
-    implements Marshaller<BoundedMarshaller.Parsed<Q>> {
+    implements Marshaller<BoundedMarshaller.Parsed<Q>>, LimitedRequests {
   /// Upper bound for the memory of one element, not counting its content.
   static final int PART_BYTES = 64;
 
@@ -52,9 +52,7 @@ record BoundedMarshaller<Q>(Marshaller<Q> usual, int messageBytesMax, long bytes
         return new Parsed.Request<>(usual.parse(stream));
       }
       byte[] message = stream.readAllBytes();
-      if (message.length > messageBytesMax) {
-        return new Parsed.Refused<>(Errors.tooLong(message.length, messageBytesMax));
-      }
+
       CodedInputStream parts = CodedInputStream.newInstance(message);
       parts.setRecursionLimit(UnaryMethod.NESTED_MESSAGES_MAX);
       return countParts(parts, prototype.getDescriptorForType(), 0) * PART_BYTES > bytesMax

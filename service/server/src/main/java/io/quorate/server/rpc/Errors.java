@@ -146,14 +146,6 @@ public final class Errors {
     };
   }
 
-  /// The error of gRPC in Go, which clients of etcd get for such a request, with the flag.
-  public static Status tooLong(int bytes, int bytesMax) {
-    return Status.RESOURCE_EXHAUSTED.withDescription(
-        ("grpc: received message larger than max (%d vs. %d); the server's --max-request-bytes sets"
-                + " the limit")
-            .formatted(bytes, bytesMax));
-  }
-
   /// An unexpected exception while executing the request or building its answer.
   public static Status unanswered(Throwable cause) {
     return Status.INTERNAL.withDescription("quorate: the request could not be answered: " + cause);

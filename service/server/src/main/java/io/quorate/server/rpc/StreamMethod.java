@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.grpc.CallConnection;
+import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,11 @@ public record StreamMethod<Q, A>(
       return false;
     }
 
+    /// See [CallConnection#hold].
+    default boolean hold(long bytes) {
+      return true;
+    }
+
     void send(A answer);
 
     /// Ends the call with success.
@@ -77,14 +83,18 @@ public record StreamMethod<Q, A>(
   }
 
   @Override
-  public ServerMethodDefinition<Q, A> overGrpc(int messageBytesMax, long parsedBytesMax) {
+  public ServerMethodDefinition<Parsed<Q>, A> overGrpc(int messageBytesMax, long parsedBytesMax) {
     return ServerMethodDefinition.create(
-        method,
+        method.toBuilder(
+                new BoundedMarshaller<>(
+                    method.getRequestMarshaller(), messageBytesMax, parsedBytesMax),
+                method.getResponseMarshaller())
+            .build(),
         ServerCalls.asyncBidiStreamingCall(
             observer -> begin((ServerCallStreamObserver<A>) observer)));
   }
 
-  private StreamObserver<Q> begin(ServerCallStreamObserver<A> client) {
+  private StreamObserver<Parsed<Q>> begin(ServerCallStreamObserver<A> client) {
     client.disableAutoRequest();
     GrpcCall<Q, A> begun = new GrpcCall<>(client);
     Requests<Q> requests = call.apply(begun);
@@ -102,8 +112,11 @@ public record StreamMethod<Q, A>(
     client.request(1);
     return new StreamObserver<>() {
       @Override
-      public void onNext(Q request) {
-        requests.request(request, begun::readNext);
+      public void onNext(Parsed<Q> parsed) {
+        switch (parsed) {
+          case Parsed.Request(var request) -> requests.request(request, begun::readNext);
+          case Parsed.Refused(var reason) -> requests.fail(reason);
+        }
       }
 
       @Override
@@ -161,6 +174,11 @@ public record StreamMethod<Q, A>(
     @Override
     public boolean hasRoomFor(long bytes) {
       return unread.hasRoomFor(bytes);
+    }
+
+    @Override
+    public boolean hold(long bytes) {
+      return unread.hold(bytes);
     }
 
     @Override

@@ -88,7 +88,7 @@ class WatchCallTest {
     node.start();
     WatchDispatcher<byte[]> dispatcher =
         new WatchDispatcher<>(keyspace.changes(), this::later, EventMessage::encode);
-    call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0);
+    call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts());
     call.request(
         WatchRequest.newBuilder()
             .setCreateRequest(

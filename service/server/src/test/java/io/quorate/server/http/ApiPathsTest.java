@@ -32,6 +32,7 @@ class ApiPathsTest {
     Set<String> all =
         services.stream()
             .flatMap(service -> service.getMethods().stream())
+            .filter(method -> method != KVGrpc.getRangeStreamMethod()) // nor has it one in etcd
             .map(method -> method.getFullMethodName())
             .collect(Collectors.toSet());
     assertThat(Set.copyOf(ApiPaths.METHODS.values())).isEqualTo(all);

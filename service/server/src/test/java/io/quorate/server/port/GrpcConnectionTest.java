@@ -61,11 +61,12 @@ class GrpcConnectionTest {
             });
     new GrpcConnections(
             new GrpcMethods(List.of(service), List.of()),
-            new GrpcLimits(1_000, HttpLimits.HEADER_BYTES_MAX, time, time, time, 10, time, time),
+            new GrpcLimits(1_000, HttpLimits.HEADER_BYTES_MAX, time, time, time, 1000, time, time),
             new ClientMemory(1 << 20),
             counts,
             _ -> Attributes.EMPTY,
-            false)
+            false,
+            (_, _) -> {})
         .take(channel.pipeline());
   }
 
@@ -75,24 +76,44 @@ class GrpcConnectionTest {
   }
 
   private void beginCall() {
+    send(1, WAIT.getFullMethodName());
+  }
+
+  private void send(int calls, String method) {
     EmbeddedChannel client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
     ChannelHandlerContext to = client.pipeline().firstContext();
     try (DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter()) {
       var _ = to.write(Http2CodecUtil.connectionPrefaceBuf());
       var _ = writer.writeSettings(to, new Http2Settings(), to.newPromise());
-      var _ =
-          writer.writeHeaders(
-              to, 1, FrameClient.call(WAIT.getFullMethodName()), 0, false, to.newPromise());
+      for (int i = 0; i < calls; i++) {
+        var _ =
+            writer.writeHeaders(to, 2 * i + 1, FrameClient.call(method), 0, false, to.newPromise());
+      }
     }
     client.flush();
     channel.writeInbound(client.outboundMessages().toArray());
   }
 
   @Test
-  void nothing_more_is_read_while_the_client_does_not_take_its_answers() {
+  void requests_are_read_while_a_long_answer_fills_the_socket() {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     channel.runPendingTasks();
     beginCall();
+    assertThat(reads).isPositive();
+  }
+
+  @Test
+  void nothing_more_is_read_while_the_client_does_not_take_many_answers() {
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext context) {}
+            });
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    channel.runPendingTasks();
+    send(100, "no.Such/Method");
     assertThat(reads).isZero();
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
     channel.runPendingTasks();

@@ -304,15 +304,26 @@ class PortDifferentialTest {
   }
 
   @Test
-  void requests_without_the_headers_of_grpc_are_refused() {
+  void calls_with_another_method_or_path_are_refused() {
     same(FrameClient.call(ANSWER).method("GET"), message("a"));
     same(FrameClient.call(ANSWER).path("answer"), message("a"));
-    same(FrameClient.call(ANSWER).set("content-type", "application/json"), message("a"));
-    same(FrameClient.call(ANSWER).set("content-type", "application/grpcx"), message("a"));
     same(FrameClient.call(ANSWER).set("content-type", "application/grpc+proto"), message("a"));
-    Http2Headers headers = FrameClient.call(ANSWER);
-    headers.remove("content-type");
-    same(headers, message("a"));
+  }
+
+  /// gRPC's own server refuses them.
+  @Test
+  void other_requests_on_the_same_connection_are_those_of_pages() {
+    Http2Headers untyped = FrameClient.call(ANSWER);
+    untyped.remove("content-type");
+    for (Http2Headers page :
+        List.of(untyped, FrameClient.call(ANSWER).set("content-type", "application/grpcx"))) {
+      assertThat(toPort.send(page, 0, message("a")).getFirst()).contains(":status: 404");
+      same(ANSWER, message("a"));
+    }
+    assertThat(toPort.send(untyped.method("HEAD"), 0))
+        .singleElement()
+        .asString()
+        .contains("content-length: 19");
   }
 
   @Test
@@ -342,14 +353,26 @@ class PortDifferentialTest {
     same(ANSWER, message(1, zipped(content)));
     same(FrameClient.call(ANSWER).set("grpc-encoding", "identity"), message(0, content));
     same(FrameClient.call(ANSWER).set("grpc-encoding", "identity"), message(1, content));
-    same(FrameClient.call(ANSWER).set("grpc-encoding", "other"), message(1, content));
+    assertThat(
+            toPort.send(
+                FrameClient.call(ANSWER).set("grpc-encoding", "other"), 0, message(1, content)))
+        .singleElement()
+        .asString()
+        .contains("grpc-status: 12", "grpc-accept-encoding: gzip");
   }
 
   @Test
   void invalid_messages_are_errors() {
     same(ANSWER, message(2, new byte[3]));
     same(ANSWER, message(0, new byte[] {10, 100}));
-    same(ANSWER, message("x".repeat(MESSAGE_BYTES_MAX)));
+    assertThat(
+            toPort.send(
+                FrameClient.call(ANSWER),
+                0,
+                Arrays.copyOf(message("x".repeat(MESSAGE_BYTES_MAX)), 5)))
+        .singleElement()
+        .asString()
+        .contains("grpc-status: 8", "larger than max", "quorate-executed: no");
     same(ANSWER, Arrays.copyOf(message("incomplete"), 8));
     same(ANSWER, Arrays.copyOf(message("incomplete"), 3));
     same(ANSWER, new byte[0]);

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
+import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class StreamMethodTest {
   }
 
   /// The transport of one call.
-  private static final class Connection extends ServerCall<WatchRequest, WatchResponse> {
+  private static final class Connection extends ServerCall<Parsed<WatchRequest>, WatchResponse> {
     int requested;
     int sent;
     boolean isReady = true;
@@ -94,14 +95,18 @@ class StreamMethodTest {
     }
 
     @Override
-    public MethodDescriptor<WatchRequest, WatchResponse> getMethodDescriptor() {
-      return WatchGrpc.getWatchMethod();
+    public MethodDescriptor<Parsed<WatchRequest>, WatchResponse> getMethodDescriptor() {
+      var usual = WatchGrpc.getWatchMethod();
+      return usual.toBuilder(
+              new BoundedMarshaller<>(usual.getRequestMarshaller(), 1000, 1000),
+              usual.getResponseMarshaller())
+          .build();
     }
   }
 
   private final Connection connection = new Connection();
   private final Echo[] echo = new Echo[1];
-  private final ServerCall.Listener<WatchRequest> client =
+  private final ServerCall.Listener<Parsed<WatchRequest>> client =
       new StreamMethod<WatchRequest, WatchResponse>(
               WatchGrpc.getWatchMethod(),
               answers -> {
@@ -116,10 +121,10 @@ class StreamMethodTest {
   @Test
   void a_client_that_does_not_read_answers_cannot_send_more_requests() {
     client.onReady();
-    client.onMessage(WatchRequest.getDefaultInstance());
+    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
     assertThat(connection.requested).isEqualTo(2);
     connection.isReady = false;
-    client.onMessage(WatchRequest.getDefaultInstance());
+    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
     assertThat(connection.requested).isEqualTo(2);
     connection.isReady = true;
     client.onReady();
@@ -141,7 +146,7 @@ class StreamMethodTest {
   @Test
   void a_call_ends_alone_if_there_is_no_memory_for_its_answer() {
     connection.hasMemory = false;
-    client.onMessage(WatchRequest.getDefaultInstance());
+    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
     assertThat(echo[0].isCancelled).isTrue();
     echo[0].client.send(WatchResponse.getDefaultInstance());
     echo[0].client.fail(Status.UNAVAILABLE);

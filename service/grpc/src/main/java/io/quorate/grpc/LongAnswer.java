@@ -1,0 +1,28 @@
+package io.quorate.grpc;
+
+import io.grpc.Status;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// An answer that is encoded part by part, as fast as the client takes it. A handler sends it in
+/// place of a message, if [CallConnection#takesLongAnswers], and then ends the call as usual.
+public interface LongAnswer {
+  /// The length of what begins each message.
+  int PREFIX_BYTES = RequestFrames.PREFIX_BYTES;
+
+  /// What begins a message of this length.
+  static byte[] prefix(int length) {
+    return ByteBuffer.allocate(PREFIX_BYTES).put((byte) 0).putInt(length).array();
+  }
+
+  /// The memory that it holds until it is closed, besides its parts.
+  long memory();
+
+  /// Encodes the next part. Must not block, and is not called again before it has a result.
+  ///
+  /// @param part gets messages with their prefixes, or a piece of them; an empty array at the end
+  void next(Consumer<byte[]> part, Consumer<Status> failed);
+
+  /// No further part is needed.
+  void close();
+}
