@@ -55,6 +55,13 @@ import org.slf4j.LoggerFactory;
 /// Replicas whose state is partly in files.
 @Isolated // it reads the log
 class StateFilesTest {
+  static {
+    // While another test class starts SLF4J, that returns substitutes for its loggers.
+    synchronized (LoggerFactory.class) {
+      LoggerFactory.getILoggerFactory();
+    }
+  }
+
   private static final int SEEDS = 50;
 
   private static final NodeOptions EVERY_TEN =

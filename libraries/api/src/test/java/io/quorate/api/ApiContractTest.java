@@ -64,7 +64,7 @@ class ApiContractTest {
                     service -> service.getFullName(), service -> service.getMethods().size()));
     assertThat(methods)
         .containsOnly(
-            Map.entry("etcdserverpb.KV", 5),
+            Map.entry("etcdserverpb.KV", 6),
             Map.entry("etcdserverpb.Watch", 1),
             Map.entry("etcdserverpb.Lease", 5),
             Map.entry("etcdserverpb.Cluster", 5),

@@ -72,6 +72,9 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   private Attributes attributes = Attributes.EMPTY;
   private boolean isFlushDue;
 
+  /// Whether it has carried pages or JSON, whose clients do not know gRPC's rule for pings.
+  private boolean hasPages;
+
   /// The memory that is counted for unfinished headers.
   private long headerMemory;
 
@@ -213,6 +216,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     AsciiString path = headers.path();
     AsciiString type = headers.get(GrpcHeaders.CONTENT_TYPE);
     if (type == null || !GrpcHeaders.isOfGrpc(type) || server.methods().isEmpty()) {
+      hasPages = true;
       HttpStream.begin(context.channel(), stream, headers, memory, server.pages());
     } else if (path.charAt(0) != '/') {
       refuse(stream, NOT_FOUND, Status.UNIMPLEMENTED, "Expected path to start with /: " + path);
@@ -290,7 +294,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
   @Override
   public void onPing() {
-    if (!pings.accepts(session.answerFrames(), session.hasStreams())) {
+    if (!hasPages && !pings.accepts(session.answerFrames(), session.hasStreams())) {
       reasonToCancel = Status.RESOURCE_EXHAUSTED.withDescription("Too many pings from client");
       session.fail(Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"));
     }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.security.sasl.SaslException;
@@ -33,6 +34,10 @@ import org.slf4j.LoggerFactory;
 /// Used on the connection's event loop, except for the methods that say otherwise.
 final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+  private static final int IDENTITIES_MAX = 1000;
+
+  /// The memory of an identity besides its name.
+  private static final int IDENTITY_BYTES = 100;
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
@@ -57,7 +62,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// Whether events that wait for the answer to a command will soon be sent without it.
   private boolean isSendingEvents;
 
-  private long unwritableSince;
+  private @Nullable Future<?> stallTimeout;
 
   private volatile long heard;
 
@@ -244,7 +249,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void addIdentities(List<Identity> proved) {
-    identities = Stream.concat(identities.stream(), proved.stream()).distinct().toList();
+    List<Identity> added =
+        proved.stream().distinct().filter(each -> !identities.contains(each)).toList();
+    if (identities.size() + added.size() > IDENTITIES_MAX) {
+      close("it has proved more than %d identities".formatted(IDENTITIES_MAX));
+      return;
+    }
+    added.forEach(each -> memory.add(IDENTITY_BYTES + 2L * each.id().length()));
+    identities = Stream.concat(identities.stream(), added.stream()).toList();
   }
 
   /// The handshake of TLS has checked the client's certificate.
@@ -282,18 +294,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     readWhatFits();
     executeNext();
+    cancelStallTimeout();
     if (!channel.isWritable()) {
-      unwritableSince = port.scheduler().nanoTime();
-      schedule(port.limits().stallTimeout(), this::closeIfStalled);
+      stallTimeout =
+          eventLoop()
+              .schedule(
+                  () -> close("it does not receive its answers"),
+                  port.limits().stallTimeout().toNanos(),
+                  TimeUnit.NANOSECONDS);
     }
     context.fireChannelWritabilityChanged();
   }
 
-  private void closeIfStalled() {
-    if (!channel.isWritable()
-        && port.scheduler().nanoTime() - unwritableSince
-            >= port.limits().stallTimeout().toNanos()) {
-      close("it does not receive its answers");
+  private void cancelStallTimeout() {
+    if (stallTimeout != null) {
+      stallTimeout.cancel(false);
+      stallTimeout = null;
     }
   }
 
@@ -392,6 +408,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    cancelStallTimeout();
     port.counters().abandoned(unanswered);
     context.fireChannelInactive();
   }

@@ -62,6 +62,7 @@ final class Outbox {
   /// @return whether it was kept
   boolean event(long zxidOfChange, Bytes frame) {
     if (isHolding) {
+      memory.add(frame.length());
       held.add(new Event(zxidOfChange, frame));
     } else {
       send(out -> out.raw(frame));
@@ -94,6 +95,7 @@ final class Outbox {
 
   private void writeEvents(long zxidMax, RecordWriter out) {
     for (Event next = held.peek(); next != null && next.zxid <= zxidMax; next = held.peek()) {
+      memory.add(-next.frame.length());
       out.raw(held.remove().frame);
     }
   }

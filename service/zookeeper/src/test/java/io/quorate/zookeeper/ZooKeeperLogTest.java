@@ -25,6 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /// Whenever the server closes the connection of one of ZooKeeper's clients, its log says why.
 class ZooKeeperLogTest {
+  static {
+    // While another test class starts SLF4J, that returns substitutes for its loggers.
+    synchronized (LoggerFactory.class) {
+      LoggerFactory.getILoggerFactory();
+    }
+  }
+
   private static final Logger LOGGER =
       (Logger) LoggerFactory.getLogger(ZooKeeperPort.class.getPackageName());
 

@@ -207,4 +207,14 @@ class ZooKeeperSecurityTest {
     other.setACL("/private", Ids.OPEN_ACL_UNSAFE, -1);
     other.delete("/private", -1);
   }
+
+  @Test
+  void a_connection_cannot_collect_identities_without_a_limit() throws Exception {
+    ZooKeeper client = connect();
+    for (int i = 0; i < 1000; i++) {
+      client.addAuthInfo("digest", ("user" + i + ":secret").getBytes(UTF_8));
+    }
+    assertThatThrownBy(() -> client.exists("/", false))
+        .isInstanceOf(KeeperException.ConnectionLossException.class);
+  }
 }

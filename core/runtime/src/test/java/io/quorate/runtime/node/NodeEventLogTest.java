@@ -23,6 +23,13 @@ import org.slf4j.LoggerFactory;
 
 @Isolated // it reads the log
 class NodeEventLogTest {
+  static {
+    // While another test class starts SLF4J, that returns substitutes for its loggers.
+    synchronized (LoggerFactory.class) {
+      LoggerFactory.getILoggerFactory();
+    }
+  }
+
   private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(LiveNode.class);
   private static final NodeId ONE = new NodeId(0xa1);
   private static final NodeId TWO = new NodeId(0xa2);

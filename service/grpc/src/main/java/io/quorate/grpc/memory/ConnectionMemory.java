@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The memory that a single client connection uses, as a part of [ClientMemory]. Thread-safe.
 public final class ConnectionMemory {
-  /// So much each connection may hold, whatever the others do.
-  private static final long OWN_BYTES = 1 << 20;
+  /// So much each call may hold, whatever the others do.
+  private static final long OWN_BYTES = 64 << 10;
 
   private final ClientMemory memory;
   private final Channel connection;
@@ -33,7 +33,7 @@ public final class ConnectionMemory {
   ///
   /// @return false if there is no room; nothing is added then
   public boolean hold(MemoryReservation part, long bytes) {
-    boolean fits = bytes <= 0 || held() + bytes <= OWN_BYTES || memory.hasRoomToHold(bytes);
+    boolean fits = bytes <= 0 || part.bytes() + bytes <= OWN_BYTES || memory.hasRoomToHold(bytes);
     if (fits) {
       part.add(bytes);
     }

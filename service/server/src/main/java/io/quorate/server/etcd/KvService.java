@@ -98,11 +98,13 @@ final class KvService {
         selector.method(KVGrpc.getCompactMethod(), of, KvService::compact));
   }
 
-  /// The same method, whose answer may also be a [RangeInParts].
+  /// The same method, whose answer may also be a [RangeInParts]. For the server it has one answer,
+  /// however many messages that takes.
   @SuppressWarnings("unchecked") // the port does not pass such an answer to the marshaller
   private static MethodDescriptor<RangeRequest, Object> orInParts(
       MethodDescriptor<RangeRequest, ?> method) {
-    return (MethodDescriptor<RangeRequest, Object>) method;
+    return (MethodDescriptor<RangeRequest, Object>)
+        method.toBuilder().setType(MethodDescriptor.MethodType.UNARY).build();
   }
 
   /// @param isStream whether the method is `RangeStream`

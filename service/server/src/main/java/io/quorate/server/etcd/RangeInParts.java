@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The answer to a long range, which reads its values when the client is ready for them.
 ///
@@ -36,6 +37,8 @@ final class RangeInParts implements LongAnswer {
   /// About the length of the numbers of an element.
   private static final int NUMBERS_BYTES = 32;
 
+  private static final byte COUNT_TAG = RangeResponse.COUNT_FIELD_NUMBER << 3;
+
   private final LongRead read;
   private final ResponseHeader header;
   private final Executor threads;
@@ -46,6 +49,12 @@ final class RangeInParts implements LongAnswer {
 
   /// The index of the next element; -1 after the last part.
   private int next;
+
+  /// What is missing of the only message, once that has begun.
+  private int missing;
+
+  /// Why the message cannot be completed.
+  private @Nullable Status failure;
 
   private RangeInParts(
       LongRead read, KvResponse.Range result, ResponseHeader header, Executor threads, int length) {
@@ -98,8 +107,36 @@ final class RangeInParts implements LongAnswer {
 
   @Override
   public void next(Consumer<byte[]> part, Consumer<Status> failed) {
-    OpenCall call = failed::accept;
-    call.answerBy(threads, () -> part.accept(next < 0 ? new byte[0] : nextPart()));
+    OpenCall call =
+        status -> {
+          failure = status;
+          if (missing > 0) {
+            part.accept(padding());
+          } else {
+            failed.accept(status);
+          }
+        };
+    if (failure != null) {
+      call.fail(failure);
+    } else {
+      call.answerBy(threads, () -> part.accept(next < 0 ? new byte[0] : nextPart()));
+    }
+  }
+
+  /// Clients see the status of a failure only after a complete message. So its rest repeats the
+  /// field `count`, which takes two bytes, or three if it begins with a needless one.
+  private byte[] padding() {
+    byte[] bytes = new byte[missing > PART_BYTES + 1 ? PART_BYTES : missing];
+    int odd = bytes.length % 2;
+    for (int at = odd; at < bytes.length; at += 2) {
+      bytes[at] = COUNT_TAG;
+    }
+    if (odd == 1) {
+      bytes[0] = COUNT_TAG;
+      bytes[1] = (byte) 0x80;
+    }
+    missing -= bytes.length;
+    return bytes;
   }
 
   private byte[] nextPart() {
@@ -120,7 +157,10 @@ final class RangeInParts implements LongAnswer {
       part.setHeader(header);
     }
     if (length >= 0) {
-      return encode(isFirst ? LongAnswer.prefix(length) : new byte[0], part.build());
+      RangeResponse piece = part.build();
+      byte[] bytes = encode(isFirst ? LongAnswer.prefix(length) : new byte[0], piece);
+      missing = (isFirst ? length : missing) - piece.getSerializedSize();
+      return bytes;
     }
     RangeStreamResponse message = RangeStreamResponse.newBuilder().setRangeResponse(part).build();
     return encode(LongAnswer.prefix(message.getSerializedSize()), message);

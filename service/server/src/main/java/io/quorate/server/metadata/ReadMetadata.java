@@ -50,7 +50,8 @@ public final class ReadMetadata implements ServerInterceptor {
   private static final long STALENESS_MILLIS_MAX = Duration.ofDays(1).toMillis();
 
   /// Txns that write ignore the options of reads.
-  private static final Set<String> READS = names(KVGrpc.getRangeMethod(), KVGrpc.getTxnMethod());
+  private static final Set<String> READS =
+      names(KVGrpc.getRangeMethod(), KVGrpc.getRangeStreamMethod(), KVGrpc.getTxnMethod());
 
   private static final Set<String> WRITES =
       names(KVGrpc.getPutMethod(), KVGrpc.getDeleteRangeMethod(), SessionGrpc.getExecuteMethod());

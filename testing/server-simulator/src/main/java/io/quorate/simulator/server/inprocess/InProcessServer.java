@@ -192,14 +192,14 @@ public final class InProcessServer {
       LongConsumer serving,
       Consumer<A> next,
       Consumer<Status> end) {
-    ServerMethodDefinition<Q, Object> definition = served(method);
-    MethodDescriptor<Q, Object> served = definition.getMethodDescriptor();
+    ServerMethodDefinition<Object, Object> definition = served(method);
+    MethodDescriptor<Object, Object> served = definition.getMethodDescriptor();
     Metadata headers = new Metadata();
     headers.put(KEYSPACE, keyspace);
     if (group != 0) {
       headers.put(GROUP, Long.toString(group));
     }
-    ServerCall.Listener<Q> listener =
+    ServerCall.Listener<Object> listener =
         definition
             .getServerCallHandler()
             .startCall(
@@ -213,7 +213,7 @@ public final class InProcessServer {
     return new Stream<>() {
       @Override
       public void send(Q request) {
-        listener.onMessage(request);
+        listener.onMessage(served.parseRequest(method.streamRequest(request)));
       }
 
       @Override
