@@ -20,6 +20,7 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.server.process.ServerLimits;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +54,12 @@ class StoreMemoryTest {
   void stop() {
     channel.shutdownNow();
     server.close();
+  }
+
+  private void replaceServer(ServerLimits limits) {
+    stop();
+    server = TestServer.alone(folder.resolve("another"), limits);
+    channel = server.newChannel();
   }
 
   private KVGrpc.KVBlockingStub kv(String keyspace) {
@@ -102,9 +109,7 @@ class StoreMemoryTest {
   /// Each has too few changes for a write of its own, and all of them are obsolete.
   @Test
   void idle_keyspaces_do_not_keep_their_changes_in_memory() {
-    stop();
-    server = TestServer.alone(folder, TestServer.TIGHT.withStoreBytesMax(16 << 20));
-    channel = server.newChannel();
+    replaceServer(TestServer.TIGHT.withStoreBytesMax(16 << 20));
     PutRequest large =
         put("a").toBuilder().setValue(ByteString.copyFrom(new byte[450_000])).build();
     for (int i = 0; i < 30; i++) {
@@ -120,9 +125,7 @@ class StoreMemoryTest {
 
   @Test
   void a_compaction_at_the_revision_of_a_deletion_frees_its_keys() {
-    stop();
-    server = TestServer.alone(folder, TestServer.TIGHT);
-    channel = server.newChannel();
+    replaceServer(TestServer.TIGHT);
     for (int i = 0; i < 40; i++) {
       server.put(i + "k".repeat(50_000), 0);
     }
@@ -141,9 +144,7 @@ class StoreMemoryTest {
 
   @Test
   void history_after_a_compaction_stays_although_it_has_large_deletions() {
-    stop();
-    server = TestServer.alone(folder, TestServer.TIGHT);
-    channel = server.newChannel();
+    replaceServer(TestServer.TIGHT);
     for (int i = 0; i < 80; i++) {
       server.put((i % 2) + "/" + i + "k".repeat(50_000), 0);
     }
