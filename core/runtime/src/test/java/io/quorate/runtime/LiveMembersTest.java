@@ -17,10 +17,8 @@ import io.quorate.runtime.event.NodeEvent.MembersChanged;
 import io.quorate.runtime.event.NodeEvent.PeerConnected;
 import io.quorate.runtime.event.NodeEvent.PeerDisconnected;
 import io.quorate.runtime.event.NodeEvents;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -68,6 +66,12 @@ class LiveMembersTest {
     }
     change(1, 2, 3);
     put("b");
+    // A member that has never connected is not told that it was removed.
+    await(() ->
+        groups.values().stream()
+                .filter(group -> group.status().appliedIndex() == leader().status().appliedIndex())
+                .count()
+            == 3);
     change(4, 5, 6);
     for (long removed = 1; removed <= 3; removed++) {
       LiveNode node = leave(removed);
@@ -280,10 +284,6 @@ class LiveMembersTest {
   }
 
   static HostPort freePort() {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new HostPort("127.0.0.1", free.getLocalPort());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new HostPort("127.0.0.1", FreePorts.find(1).getFirst());
   }
 }

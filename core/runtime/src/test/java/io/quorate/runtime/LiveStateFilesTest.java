@@ -10,8 +10,6 @@ import io.quorate.runtime.session.ResultCodec;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.runtime.session.Sessions;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
@@ -59,7 +57,7 @@ class LiveStateFilesTest {
   @Test
   void a_node_fetches_what_is_damaged_from_the_others() throws Exception {
     for (long id = 1; id <= 3; id++) {
-      places.put(new NodeId(id), new HostPort("127.0.0.1", freePort()));
+      places.put(new NodeId(id), LiveMembersTest.freePort());
     }
     for (NodeId id : places.keySet()) {
       start(id);
@@ -131,11 +129,5 @@ class LiveStateFilesTest {
         .query(consistency, state -> state.state().texts())
         .get(20, TimeUnit.SECONDS)
         .orElseThrow();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
   }
 }

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.flags.UnixUrl;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.URI;

@@ -24,6 +24,7 @@ import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

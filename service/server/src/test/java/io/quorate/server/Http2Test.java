@@ -9,6 +9,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.flags.FlagParser;
 import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.testsupport.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;

@@ -8,6 +8,7 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.recovery.StoppedNode;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

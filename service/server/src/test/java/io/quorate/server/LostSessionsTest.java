@@ -30,6 +30,7 @@ import io.quorate.backup.EtcdBackup;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -15,6 +15,7 @@ import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

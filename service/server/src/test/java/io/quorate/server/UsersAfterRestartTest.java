@@ -6,6 +6,7 @@ import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.auth.AuthAnswer;
 import io.quorate.server.auth.AuthCommand;
+import io.quorate.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.quorate.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.FreePorts;
 import io.quorate.server.TestServer;
+import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.testsupport;
 
 import java.io.IOException;
 import java.net.InetAddress;
