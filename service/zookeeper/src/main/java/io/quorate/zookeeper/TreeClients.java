@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,6 +37,9 @@ import java.util.stream.Collectors;
 ///
 /// Used on the node's thread, except for the methods that say otherwise.
 final class TreeClients implements KeyspaceListener {
+  /// About how much memory a session takes.
+  private static final int SESSION_BYTES = 400;
+
   private final Keyspace keyspace;
   private final Scheduler scheduler;
   private final BooleanSupplier haveQuotas;
@@ -44,6 +48,8 @@ final class TreeClients implements KeyspaceListener {
   private final TreeSearch<UnusedNode> unused;
   private final TreeSearch<Quota> quotas;
   private final Watches<ClientConnection> watches = new Watches<>(ClientConnection::addMemory);
+
+  private final AtomicBoolean hasSpareSession = new AtomicBoolean(true);
 
   /// By the id of the session.
   private final Map<Long, AttachedClient> clients = new HashMap<>();
@@ -89,6 +95,10 @@ final class TreeClients implements KeyspaceListener {
 
   /// Attaches a connection to a session. May be called by any thread.
   void attach(ClientConnection connection, Handshake handshake, Consumer<Handshake.Result> then) {
+    if (handshake.wantsNewSession() && !hasRoomForSession()) {
+      then.accept(new Handshake.Unavailable("the keyspace has no room for more sessions"));
+      return;
+    }
     TreeSession wanted = handshake.wanted(scheduler::random);
     commands.submit(
         connection,
@@ -108,6 +118,11 @@ final class TreeClients implements KeyspaceListener {
             then.accept(refusal(outcome));
           }
         });
+  }
+
+  /// A full keyspace still gets a few sessions a second, because deleting znodes needs one.
+  private boolean hasRoomForSession() {
+    return keyspace.size().hasRoomFor(SESSION_BYTES) || hasSpareSession.getAndSet(false);
   }
 
   private Handshake.Result refusal(Outcome<KvResult> outcome) {
@@ -182,6 +197,7 @@ final class TreeClients implements KeyspaceListener {
   /// Renews sessions, deletes unused nodes and looks at quotas. To be called several times in the
   /// shortest timeout of a session.
   void tick() {
+    hasSpareSession.set(true);
     renewal.tick(List.copyOf(clients.values()), scheduler.nanoTime());
     unused.tick();
     quotas.tick();

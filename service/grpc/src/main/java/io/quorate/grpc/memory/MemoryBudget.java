@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +22,16 @@ public final class MemoryBudget {
   /// A task is small if it needs at most this fraction of the budget.
   private static final int SMALL_PART = 64;
 
+  /// The memory of a waiting request besides its text.
+  private static final int REQUEST_BYTES = 2 << 10;
+
   private final long bytesMax;
   private final Executor large;
   private final Executor small;
   private final Queue<Task> waiting = new ArrayDeque<>();
   private long bytesInUse;
+
+  private final AtomicLong requestBytes = new AtomicLong();
 
   /// @param bytesMax memory for all running tasks together
   /// @param large executor for large tasks
@@ -62,6 +68,38 @@ public final class MemoryBudget {
     }
     enter(new Task(bytes, () -> large.execute(() -> runAndRelease(bytes, work))));
     return true;
+  }
+
+  /// Whether [#parse] has accepted a request.
+  public enum Admission {
+    ACCEPTED,
+    TOO_LARGE,
+    TOO_MANY
+  }
+
+  /// Runs a task that parses a request, as soon as there is memory for it. The requests that wait
+  /// for this may take twice the budget. That is what all connections may hold, so the limit is
+  /// reached only by clients that close connections without waiting for answers.
+  ///
+  /// @param length of the request
+  /// @param bytes memory that the task needs
+  public Admission parse(long length, long bytes, Runnable work) {
+    if (bytes > bytesMax) {
+      return Admission.TOO_LARGE;
+    }
+    long held = REQUEST_BYTES + length;
+    if (requestBytes.getAndAdd(held) / 2 > bytesMax) {
+      requestBytes.addAndGet(-held);
+      return Admission.TOO_MANY;
+    }
+    var _ =
+        run(
+            bytes,
+            () -> {
+              requestBytes.addAndGet(-held);
+              work.run();
+            });
+    return Admission.ACCEPTED;
   }
 
   /// An executor for tasks that need so many bytes each. A task that needs more than the whole

@@ -3,6 +3,7 @@ package io.quorate.grpc.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.grpc.memory.MemoryBudget.Admission;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,5 +96,18 @@ class MemoryBudgetTest {
     fails[0] = false;
     assertThat(shaky.run(100, () -> {})).isTrue();
     assertThat(later).hasSize(1);
+  }
+
+  @Test
+  void requests_that_wait_to_be_parsed_are_limited() {
+    MemoryBudget parsing = new MemoryBudget(10_000, started::add, started::add);
+    assertThat(parsing.parse(1, 10_001, () -> {})).isEqualTo(Admission.TOO_LARGE);
+    assertThat(parsing.parse(15_000, 100, () -> {})).isEqualTo(Admission.ACCEPTED);
+    assertThat(parsing.parse(15_000, 100, () -> {})).isEqualTo(Admission.ACCEPTED);
+    assertThat(parsing.parse(1, 100, () -> {})).isEqualTo(Admission.TOO_MANY);
+
+    started.remove().run();
+
+    assertThat(parsing.parse(1, 100, () -> {})).isEqualTo(Admission.ACCEPTED);
   }
 }

@@ -26,7 +26,7 @@ public final class WatchService {
   private final MemoryBudget memory;
   private final int fragmentBytesMax;
 
-  /// By the number of the group. Dispatchers of dropped keyspaces are empty.
+  /// By the number of the group.
   private final Map<Long, WatchDispatcher<byte[]>> dispatchers = new ConcurrentHashMap<>();
 
   private final WatchCounts counts = new WatchCounts();
@@ -84,8 +84,10 @@ public final class WatchService {
                 keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory, counts));
   }
 
-  /// Tells quiet watchers that want it how far they are. To be called periodically.
+  /// Tells quiet watchers that want it how far they are, and forgets dropped keyspaces. To be
+  /// called periodically.
   public void reportProgress() {
+    dispatchers.values().removeIf(WatchDispatcher::isEnded);
     dispatchers.values().forEach(dispatcher -> dispatcher.submit(Watchers::reportProgress));
   }
 

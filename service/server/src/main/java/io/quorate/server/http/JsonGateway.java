@@ -121,16 +121,16 @@ public final class JsonGateway {
         reply.accept(NAMED_BY_CERTIFICATE);
         return;
       }
-      execute(
-          bytesToRead(request.body()),
-          REQUEST_TOO_LARGE,
+      parse(
+          request.body(),
+          memory,
+          status -> fail(status, reply),
           () -> {
             switch (method) {
               case UnaryMethod<?, ?> unary -> call(unary, prototype, request, reply);
               case StreamMethod<?, ?> stream -> call(stream, prototype, request, reply);
             }
-          },
-          reply);
+          });
     };
   }
 
@@ -155,23 +155,40 @@ public final class JsonGateway {
     return 2L * body.length() + (long) members * MEMBER_BYTES;
   }
 
+  /// Runs a task that parses a text, as soon as there is memory for it.
+  ///
+  /// @param failed gets the error if the task is refused or fails
+  static void parse(Bytes text, MemoryBudget memory, Consumer<Status> failed, Runnable task) {
+    try {
+      switch (memory.parse(text.length(), bytesToRead(text), guarded(task, failed))) {
+        case ACCEPTED -> {}
+        case TOO_LARGE -> failed.accept(REQUEST_TOO_LARGE);
+        case TOO_MANY -> failed.accept(Errors.of(Reason.OVERLOADED));
+      }
+    } catch (RejectedExecutionException _) {
+      failed.accept(Errors.of(Reason.STOPPED));
+    }
+  }
+
+  private static Runnable guarded(Runnable task, Consumer<Status> failed) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        LOG.error("failed to answer a request: {}", e.toString(), e);
+        failed.accept(Errors.unanswered(e));
+      }
+    };
+  }
+
   /// Runs a task that answers a request as soon as there is memory for it. If the task fails, the
   /// client gets an error.
   ///
   /// @param bytes memory that the task needs
   /// @param tooLarge the error if the task needs more than the whole budget
   private void execute(long bytes, Status tooLarge, Runnable task, Consumer<Response> reply) {
-    Runnable answering =
-        () -> {
-          try {
-            task.run();
-          } catch (RuntimeException | Error e) {
-            LOG.error("failed to answer a request: {}", e.toString(), e);
-            fail(Errors.unanswered(e), reply);
-          }
-        };
     try {
-      if (!memory.run(bytes, answering)) {
+      if (!memory.run(bytes, guarded(task, status -> fail(status, reply)))) {
         fail(tooLarge, reply);
       }
     } catch (RejectedExecutionException _) {
@@ -219,7 +236,7 @@ public final class JsonGateway {
           JsonStream<A> answers = new JsonStream<>(reply, method.message());
           Requests<Q> call = method.call().apply(answers);
           answers.begin(call);
-          new StreamedRequests<>(call, prototype, reply, memory).begin(requests);
+          new StreamedRequests<>(call, prototype, reply, memory).begin(requests, request.body());
         });
   }
 

@@ -1,11 +1,12 @@
 package io.quorate.server.http;
 
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
+import io.quorate.server.rpc.OpenCall;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,24 @@ public final class MetricsPage {
     }
   }
 
-  private void answer(Request request, Consumer<Response> reply) {
-    executor.execute(() -> reply.accept(response()));
+  private void answer(Request request, Responder reply) {
+    OpenCall call =
+        new OpenCall() {
+          @Override
+          public void fail(Status status) {
+            reply.accept(Response.of(JsonGateway.httpStatus(status)));
+          }
+
+          @Override
+          public Object client() {
+            return reply.connection();
+          }
+
+          @Override
+          public boolean isAbandoned() {
+            return reply.isClosed();
+          }
+        };
+    call.answerBy(executor, () -> reply.accept(response()));
   }
 }

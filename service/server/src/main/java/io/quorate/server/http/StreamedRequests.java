@@ -4,13 +4,11 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.memory.MemoryBudget;
-import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +28,9 @@ final class StreamedRequests<Q> {
   /// Those that have arrived. Used by the thread that passes on requests.
   private final Queue<Q> arrived = new ArrayDeque<>();
 
+  /// The memory that is counted for them, until the last one is executed.
+  private long heldBytes;
+
   /// How many requests the call has asked for. Many calls execute a request at once and ask for the
   /// next one meanwhile, so requests are passed on in a loop: a body can have more of them than the
   /// stack has room for.
@@ -44,10 +45,18 @@ final class StreamedRequests<Q> {
     this.memory = memory;
   }
 
-  /// Passes on the requests in the first part of the body, and then the others.
-  void begin(Queue<Q> first) {
-    arrived.addAll(first);
-    passNext();
+  /// Passes on the requests in a part of the body, and then the others.
+  ///
+  /// @param text that part
+  void begin(Queue<Q> first, Bytes text) {
+    long bytes = JsonGateway.bytesToRead(text);
+    if (reply.hold(bytes)) {
+      heldBytes = bytes;
+      arrived.addAll(first);
+      passNext();
+    } else {
+      call.fail(JsonGateway.REQUEST_TOO_LARGE);
+    }
   }
 
   private void passNext() {
@@ -62,6 +71,8 @@ final class StreamedRequests<Q> {
   private void pass() {
     try {
       if (arrived.isEmpty()) {
+        var _ = reply.hold(-heldBytes);
+        heldBytes = 0;
         reply.readOn(next -> next.ifPresentOrElse(this::readLater, call::end));
       } else {
         call.request(arrived.remove(), this::passNext);
@@ -73,23 +84,14 @@ final class StreamedRequests<Q> {
   }
 
   private void readLater(Bytes text) {
-    try {
-      if (!memory.run(JsonGateway.bytesToRead(text), () -> read(text))) {
-        call.fail(JsonGateway.REQUEST_TOO_LARGE);
-      }
-    } catch (RejectedExecutionException _) {
-      call.fail(Errors.of(Reason.STOPPED));
-    }
+    JsonGateway.parse(text, memory, call::fail, () -> read(text));
   }
 
   private void read(Bytes text) {
     try {
-      begin(requests(text, prototype));
+      begin(requests(text, prototype), text);
     } catch (MalformedJsonException e) {
       call.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
-    } catch (RuntimeException | Error e) {
-      LOG.error("failed to read a request: {}", e.toString(), e);
-      call.fail(Errors.unanswered(e));
     }
   }
 

@@ -60,7 +60,7 @@ public record WorkerThreads(
         answers,
         large,
         new MemoryBudget(bytesMax, large, answers),
-        pool(1, "monitoring-"),
+        new Readers("monitoring-", 1, READS_WAITING_MAX),
         new DeliveryThreads(cores, clients, named("watches-")));
   }
 
@@ -118,10 +118,10 @@ public record WorkerThreads(
   /// clients, but only for a limited time.
   @Override
   public void close() {
-    stopReads();
     List<ExecutorService> pools = new ArrayList<>();
     for (Executor each : List.of(reads, longReads, hashes, answers, large, monitoring, watches)) {
       if (each instanceof Readers readers) {
+        readers.stop();
         pools.add(readers.threads());
       } else if (each instanceof ExecutorService pool) {
         pool.shutdown();

@@ -184,4 +184,9 @@ public final class WatchDispatcher<E> {
     watchers = newWatchers(feed.latest().revision());
     return begun;
   }
+
+  /// Whether the keyspace was dropped. Then the dispatcher ends its watchers by itself.
+  public boolean isEnded() {
+    return feed.isEnded();
+  }
 }

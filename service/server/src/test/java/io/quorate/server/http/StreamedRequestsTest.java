@@ -63,7 +63,7 @@ class StreamedRequestsTest {
 
   private static void pass(int requests, Responder client, Call call) {
     new StreamedRequests<>(call, PROTOTYPE, client, MemoryBudget.unlimited())
-        .begin(new ArrayDeque<>(Collections.nCopies(requests, PROTOTYPE)));
+        .begin(new ArrayDeque<>(Collections.nCopies(requests, PROTOTYPE)), Bytes.EMPTY);
   }
 
   @Test
