@@ -7,7 +7,7 @@ ADD dist/target/quorate-*.tar.gz /opt/
 RUN mv /opt/quorate-* /opt/quorate
 # The modules of the JDK that the server and the tools use, and jcmd to examine a running server.
 RUN jlink --output /opt/jre --generate-cds-archive --add-modules \
-    java.instrument,java.logging,java.management,java.naming,java.security.sasl,java.xml,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported
+    java.instrument,java.logging,java.management,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported
 # Only the runtime that has created the AOT cache can use it.
 RUN JAVA_HOME=/opt/jre /opt/quorate/bin/quorate aot-cache
 

@@ -35,6 +35,7 @@
     <module>service/flags</module>
     <module>service/grpc</module>
     <module>service/backup</module>
+    <module>service/zookeeper-import</module>
     <module>service/server</module>
     <module>service/zookeeper</module>
     <module>testing/testkit</module>
@@ -101,6 +102,7 @@
     <curator.version>5.9.0</curator.version>
     <dropwizard.version>4.2.38</dropwizard.version>
     <snappy.version>1.1.10.8</snappy.version>
+    <kerby.version>2.1.1</kerby.version>
     <!-- Services and clients. protoc-gen-grpc-java lags behind the library. -->
     <grpc.version>1.85.1</grpc.version>
     <grpc.protoc.version>1.83.1</grpc.protoc.version>
@@ -307,6 +309,11 @@
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-simplekdc</artifactId>
+        <version>${kerby.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

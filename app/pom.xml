@@ -65,6 +65,13 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <!-- Not on the class path: only 'quorate restore' loads it, from a folder of its own. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper-import</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- etcd's Java client: what users of the API have. -->
     <dependency>
       <groupId>io.etcd</groupId>
@@ -113,6 +120,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>copy-zookeeper-import</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>quorate-zookeeper-import,zookeeper,zookeeper-jute,metrics-core,snappy-java</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib/zookeeper-import</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -23,6 +23,12 @@
       <artifactId>quorate-app</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- It is in a folder of that, and its libraries belong to the list of licences. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper-import</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- The tests find free ports with it. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -53,6 +53,18 @@
       <artifactId>curator-recipes</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper-import</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- A Kerberos server. -->
+    <dependency>
+      <groupId>org.apache.kerby</groupId>
+      <artifactId>kerb-simplekdc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Tests make certificates. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -45,6 +45,12 @@
       <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A Kerberos server. -->
+    <dependency>
+      <groupId>org.apache.kerby</groupId>
+      <artifactId>kerb-simplekdc</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

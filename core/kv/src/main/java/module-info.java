@@ -19,7 +19,8 @@ module io.quorate.kv {
       io.quorate.serversimulator,
       io.quorate.simulator,
       io.quorate.verify,
-      io.quorate.zookeeper;
+      io.quorate.zookeeper,
+      io.quorate.zookeeperimport;
   exports io.quorate.kv.watch to
       io.quorate.server;
   exports io.quorate.kv.mvcc to

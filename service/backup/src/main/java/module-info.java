@@ -9,5 +9,8 @@ module io.quorate.backup {
   exports io.quorate.backup to
       io.quorate.app,
       io.quorate.server,
-      io.quorate.serversimulator;
+      io.quorate.serversimulator,
+      io.quorate.zookeeperimport;
+
+  uses io.quorate.backup.ZooKeeperDirectory.Reader;
 }

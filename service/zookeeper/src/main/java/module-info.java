@@ -9,7 +9,8 @@ module io.quorate.zookeeper {
   requires io.netty.common;
   requires io.netty.handler;
   requires transitive io.netty.transport;
-  requires java.security.sasl;
+  requires java.security.jgss;
+  requires transitive java.security.sasl;
   requires jdk.management;
   requires org.slf4j;
 

@@ -5,6 +5,7 @@ module io.quorate.migrate {
   requires transitive io.quorate.cli;
   requires io.quorate.kv;
   requires io.quorate.zookeeper;
+  requires java.security.sasl;
 
   exports io.quorate.migrate to
       io.quorate.app;

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -48,24 +49,17 @@ final class LogbackSetup {
     context.reset();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level(options.level()));
-    for (LogOutput output : options.outputs()) {
-      LayoutBase<ILoggingEvent> layout =
-          options.format() == LogOptions.Format.JSON ? new Json() : new Console();
-      layout.setContext(context);
-      layout.start();
-      LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
-      encoder.setContext(context);
-      encoder.setLayout(layout);
-      encoder.start();
-      OutputStreamAppender<ILoggingEvent> appender = appender(output);
-      appender.setContext(context);
-      appender.setEncoder(encoder);
-      appender.start();
-      if (!appender.isStarted()) {
-        throw new FlagException("cannot use --log-outputs: " + problem(output));
-      }
-      root.addAppender(appender);
-    }
+    options
+        .outputs()
+        .forEach(output -> root.addAppender(started(output, options.format(), "--log-outputs")));
+    options
+        .audit()
+        .ifPresent(output -> {
+          Logger audit = context.getLogger(LogOptions.AUDIT);
+          audit.setAdditive(false);
+          audit.setLevel(Level.INFO);
+          audit.addAppender(started(output, options.format(), "--zookeeper-audit-log"));
+        });
     // gRPC logs each broken connection, by the JDK's logging.
     GRPC.setLevel(java.util.logging.Level.SEVERE);
     if (!SLF4JBridgeHandler.isInstalled()) {
@@ -74,6 +68,8 @@ final class LogbackSetup {
     }
     context.getLogger("io.netty").setLevel(Level.WARN);
     context.getLogger("io.grpc").setLevel(Level.WARN);
+    // An import reports damaged files itself.
+    context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
     // Without a network Netty takes random bytes in place of a hardware address, which is as good.
     context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
   }
@@ -85,16 +81,19 @@ final class LogbackSetup {
     Logger root =
         ((LoggerContext) LoggerFactory.getILoggerFactory())
             .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    root.iteratorForAppenders()
-        .forEachRemaining(appender -> {
-          if (appender instanceof FileAppender<?> file) {
-            try {
-              file.openFile(file.getFile());
-            } catch (IOException e) {
-              log.error("cannot open the log file again: {}", Reason.text(e));
-            }
-          }
-        });
+    Stream.of(root, root.getLoggerContext().getLogger(LogOptions.AUDIT))
+        .forEach(logger ->
+            logger
+                .iteratorForAppenders()
+                .forEachRemaining(appender -> {
+                  if (appender instanceof FileAppender<?> file) {
+                    try {
+                      file.openFile(file.getFile());
+                    } catch (IOException e) {
+                      log.error("cannot open the log file again: {}", Reason.text(e));
+                    }
+                  }
+                }));
     log.info("received SIGHUP; opened the log files again");
   }
 
@@ -136,6 +135,27 @@ final class LogbackSetup {
                 return FilterReply.NEUTRAL;
               }
             });
+  }
+
+  private static OutputStreamAppender<ILoggingEvent> started(
+      LogOutput output, LogOptions.Format format, String flag) {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    LayoutBase<ILoggingEvent> layout =
+        format == LogOptions.Format.JSON ? new Json() : new Console();
+    layout.setContext(context);
+    layout.start();
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setContext(context);
+    encoder.setLayout(layout);
+    encoder.start();
+    OutputStreamAppender<ILoggingEvent> appender = appender(output);
+    appender.setContext(context);
+    appender.setEncoder(encoder);
+    appender.start();
+    if (!appender.isStarted()) {
+      throw new FlagException("cannot use %s: %s".formatted(flag, problem(output)));
+    }
+    return appender;
   }
 
   private static Level level(LogOptions.Level level) {

@@ -3,12 +3,15 @@ package io.quorate.app.backup;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.EtcdDirectory;
 import io.quorate.backup.EtcdLog;
+import io.quorate.backup.ZooKeeperDirectory;
+import io.quorate.bytes.ControlCharacters;
 import io.quorate.cli.Subcommand;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -37,6 +40,10 @@ import picocli.CommandLine.Parameters;
           + " are restored that are only in its write-ahead log, too. The directory stays as it"
           + " is.",
       "",
+      "With --from-zookeeper, the znodes and sessions of a stopped ZooKeeper server, from 3.4 on, are"
+          + " imported with their versions and zxids. Give all members the directory of the same server:"
+          + " the one with the highest zxid.",
+      "",
       "The options are those of 'etcdutl snapshot restore'. Clients may have seen later revisions"
           + " than the backup has. So the revision is increased by a thousand million, and the"
           + " history before that is compacted: watches then begin anew instead of missing changes."
@@ -49,6 +56,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  quorate restore backup.db --data-dir /var/lib/quorate",
       "  quorate restore /var/lib/etcd --data-dir /var/lib/quorate --bump-revision 0",
+      "  quorate restore --from-zookeeper /var/lib/zookeeper --data-dir /var/lib/quorate",
       "  quorate restore backup.db --keyspace zookeeper=nodes.db --data-dir n1.quorate",
       "  quorate restore backup.db --data-dir n1.quorate --name n1 \\",
       "    --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 \\",
@@ -72,6 +80,18 @@ public final class RestoreCommand extends Subcommand {
           "The backup of another keyspace, such as 'zookeeper'. May be repeated. Users are those of"
               + " the first backup.")
   private Map<String, Path> keyspaces = new LinkedHashMap<>();
+
+  @Option(
+      names = "--from-zookeeper",
+      paramLabel = "DIR",
+      description = "The dataDir of a stopped ZooKeeper server. It stays as it is.")
+  private @Nullable Path zooKeeper;
+
+  @Option(
+      names = "--zookeeper-log-dir",
+      paramLabel = "DIR",
+      description = "Its dataLogDir, if it has one.")
+  private @Nullable Path zooKeeperLogs;
 
   @Option(
       names = "--data-dir",
@@ -146,18 +166,30 @@ public final class RestoreCommand extends Subcommand {
       int leases,
       int users) {}
 
+  /// What `--json` prints for `--from-zookeeper`.
+  record Imported(
+      String dataDir, String clusterId, String memberId, long lastZxid, int znodes, int sessions) {}
+
   @Override
   public Integer call() throws IOException {
     requireAtLeast(0, "--bump-revision", addedRevisions);
     if (compacted && addedRevisions == 0) {
       throw usageError("--mark-compacted requires --bump-revision");
     }
-    if (file == null && keyspaces.isEmpty()) {
-      throw usageError("give a FILE, or --keyspace");
+    if (zooKeeper != null && (file != null || !keyspaces.isEmpty())) {
+      throw usageError("--from-zookeeper cannot be combined with a FILE or --keyspace");
+    } else if (zooKeeper == null && zooKeeperLogs != null) {
+      throw usageError("--zookeeper-log-dir requires --from-zookeeper");
+    } else if (zooKeeper == null && file == null && keyspaces.isEmpty()) {
+      throw usageError("give a FILE, --keyspace or --from-zookeeper");
+    } else if (file != null && ZooKeeperDirectory.contains(file)) {
+      throw usageError("%s is a directory of ZooKeeper: use --from-zookeeper %<s".formatted(file));
     }
     ServerOptions options = options();
     try {
-      if (file != null && EtcdDirectory.contains(file)) {
+      if (zooKeeper != null) {
+        importZooKeeper(zooKeeper, options);
+      } else if (file != null && EtcdDirectory.contains(file)) {
         restoreDirectory(file, options);
       } else {
         restoreFiles(options);
@@ -166,6 +198,36 @@ public final class RestoreCommand extends Subcommand {
       throw usageError(e.getMessage());
     }
     return 0;
+  }
+
+  /// The zxids continue with a new epoch, as after an election in ZooKeeper.
+  private void importZooKeeper(Path data, ServerOptions options) throws IOException {
+    progress().printf("reading %s%n", data).flush();
+    ZooKeeperDirectory.Content content =
+        ZooKeeperDirectory.read(data, Optional.ofNullable(zooKeeperLogs));
+    long last = content.tree().revision();
+    Restore.Result result =
+        new Restore(
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(Keyspaces.OF_TREES, content.tree()),
+                options,
+                content.nextZxid() - last,
+                new RestoreProgress(progress(), Optional.empty()))
+            .run();
+    show(
+        json,
+        new Imported(
+            folder,
+            Long.toHexString(result.cluster()),
+            Long.toHexString(result.member()),
+            last,
+            content.znodes(),
+            result.leases()),
+        RestoreCommand::print);
+    content
+        .warnings()
+        .forEach(warning -> err().println("warning: " + ControlCharacters.escape(warning)));
   }
 
   private void restoreFiles(ServerOptions options) throws IOException {
@@ -288,5 +350,16 @@ public final class RestoreCommand extends Subcommand {
         report.leases,
         report.users,
         report.revision);
+  }
+
+  private static void print(Imported report, PrintWriter out) {
+    out.printf(
+        "Restored member %s of cluster %s to %s. Znodes: %,d, sessions: %,d, last zxid: 0x%x%n",
+        report.memberId,
+        report.clusterId,
+        report.dataDir,
+        report.znodes,
+        report.sessions,
+        report.lastZxid);
   }
 }

@@ -17,6 +17,13 @@ public final class Cleanup {
 
   private Cleanup() {}
 
+  /// Makes a revision for a compaction. A tree accepts no puts, and gets a session of one second.
+  public static Command nextRevision(KvStore store) {
+    return store.hasTree()
+        ? new Command.AttachTreeSession(-store.revision(), KEY, 1, true)
+        : NEXT_REVISION;
+  }
+
   /// Whether a command only deletes or compacts, or lets leases end.
   public static boolean contains(Command command) {
     return switch (command) {

@@ -394,4 +394,9 @@ public final class KvStore {
   public List<Bytes> keysOf(long lease) {
     return leases.keysOf(lease);
   }
+
+  /// The number of keys that have a lease.
+  public long leasedKeyCount() {
+    return leases.keyCount();
+  }
 }

@@ -38,6 +38,8 @@ final class Leases {
 
   private long keyBytes;
 
+  private long attachedKeys;
+
   /// The lease that the current command ends.
   private @Nullable Lease ended;
 
@@ -103,6 +105,7 @@ final class Leases {
     NavigableSet<Bytes> attached = keys.remove(lease.id());
     if (attached != null) {
       attached.forEach(key -> keyBytes -= KEY_BYTES + key.length());
+      attachedKeys -= attached.size();
     }
   }
 
@@ -152,6 +155,7 @@ final class Leases {
       // A copy, because the key may share the array of its command.
       keys.computeIfAbsent(after, _ -> new TreeSet<>()).add(Bytes.wrap(key.toArray()));
       keyBytes += KEY_BYTES + key.length();
+      attachedKeys++;
     }
   }
 
@@ -178,11 +182,17 @@ final class Leases {
   private void detach(Bytes key, long lease) {
     NavigableSet<Bytes> attached = keys.get(lease);
     if (attached != null && attached.remove(key)) {
+      attachedKeys--;
       keyBytes -= KEY_BYTES + key.length();
       if (attached.isEmpty()) {
         keys.remove(lease);
       }
     }
+  }
+
+  /// The number of keys of all leases.
+  long keyCount() {
+    return attachedKeys;
   }
 
   int keyCount(long lease) {

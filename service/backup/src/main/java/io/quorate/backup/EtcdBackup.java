@@ -15,7 +15,6 @@ import io.quorate.kv.EtcdRecord;
 import io.quorate.kv.EtcdRecord.Revision;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ import java.util.regex.Matcher;
 /// Changes are read one at a time, so the memory does not depend on the size of the file.
 /// Everything is checked before it is used: a damaged file results in an [InvalidBackupException].
 /// Used by one thread.
-public final class EtcdBackup implements Closeable {
+public final class EtcdBackup implements Backup {
   private final Path path;
   private final FileChannel channel;
   private final BoltFile file;
@@ -131,12 +130,14 @@ public final class EtcdBackup implements Closeable {
   }
 
   /// The file.
+  @Override
   public Path path() {
     return path;
   }
 
   /// The other keyspaces in a backup of a whole cluster, sorted by name. They are read from the
   /// same file, and need not be closed.
+  @Override
   public SequencedMap<FurtherKeyspace, EtcdBackup> furtherKeyspaces() throws IOException {
     SequencedMap<FurtherKeyspace, EtcdBackup> all = new LinkedHashMap<>();
     for (String bucket : file.names()) {
@@ -161,12 +162,14 @@ public final class EtcdBackup implements Closeable {
   }
 
   /// The revision of the last change.
+  @Override
   public long revision() {
     return revision;
   }
 
   /// The revision of the last compaction; -1 if there was none. If it was not complete, the backup
   /// still has some changes that it makes obsolete.
+  @Override
   public long compactRevision() {
     return compactRevision;
   }
@@ -183,6 +186,7 @@ public final class EtcdBackup implements Closeable {
   }
 
   /// Reads all changes in the order of their revisions.
+  @Override
   public void changes(ChangeVisitor visitor) throws IOException {
     forEach(
         Buckets.KEY,
@@ -208,6 +212,7 @@ public final class EtcdBackup implements Closeable {
   }
 
   /// The leases in the order of their ids, numbered from 1.
+  @Override
   public List<Lease> leases() throws IOException {
     List<Lease> leases = new ArrayList<>();
     forEach(
@@ -224,6 +229,7 @@ public final class EtcdBackup implements Closeable {
     return leases;
   }
 
+  @Override
   public EtcdUsers users() throws IOException {
     Map<Bytes, Bytes> auth = entries(Buckets.AUTH);
     Bytes revisionOfUsers = auth.getOrDefault(Buckets.AUTH_REVISION, Bytes.EMPTY);

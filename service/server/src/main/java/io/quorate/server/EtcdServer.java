@@ -308,6 +308,11 @@ public final class EtcdServer implements AutoCloseable {
     LOG.info("published local member to cluster through raft");
     LOG.info("enabled capabilities for version {}", EtcdVersion.CLUSTER);
     LOG.info("ready to serve client requests on {}", options.addresses().listenClients());
+    if (options.zooKeeper().isPresent() && !core.requiresUsers()) {
+      LOG.warn(
+          "clients of {} can read all znodes, whatever their ACLs say; run 'quorate auth enable', or keep them away from this port",
+          options.addresses().listenClients());
+    }
     ready.complete(null);
   }
 

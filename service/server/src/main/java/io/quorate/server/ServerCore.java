@@ -325,7 +325,7 @@ public final class ServerCore {
   public ProtocolPort.Host portHost(
       ServerLimits bounds, Executor readers, ClientMemory clientMemory) {
     return new ProtocolPort.Host(
-        bounds, keyspaces, options.engine(), scheduler, readers, clientMemory);
+        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers, clientMemory);
   }
 
   /// The interceptors that process each call before the services. The last one does so first.

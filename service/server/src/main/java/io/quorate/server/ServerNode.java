@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.net.HostPort;
 import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Configuration;
@@ -102,7 +103,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     return LiveNode.identity(logFolder(options)).isPresent();
   }
 
-  /// Beside the data of etcd, a server would begin an empty cluster.
+  /// Beside the data of etcd or ZooKeeper, a server would begin an empty cluster.
   static void requireNoOtherData(ServerOptions options) {
     Path folder = options.dataFolder();
     if (Files.isDirectory(folder.resolve("member"))) {
@@ -110,6 +111,12 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
           ("%s has the data of an etcd server. To continue with it, run 'quorate restore %s"
                   + " --data-dir NEW' with the flags of the cluster, and start this server with"
                   + " --data-dir=NEW")
+              .formatted(folder, folder));
+    }
+    if (ZooKeeperDirectory.contains(folder) && !hasData(options)) {
+      throw new FlagException(
+          ("%s has the data of a ZooKeeper server. To continue with it, run 'quorate restore --from-zookeeper %s"
+                  + " --data-dir NEW' with the flags of the cluster, and start this server with --data-dir=NEW. 'quorate migrate' copies a running ensemble")
               .formatted(folder, folder));
     }
   }

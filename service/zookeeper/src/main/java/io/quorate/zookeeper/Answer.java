@@ -10,7 +10,7 @@ import java.util.List;
 /// @param body left out if there is an error
 /// @param size about how many bytes the body takes if it is long; otherwise 0
 /// @param missed events that the client must get before it
-record Answer(int xid, long zxid, TreeError error, Body body, int size, List<WatchEvent> missed) {
+record Answer(int xid, long zxid, TreeError error, Body body, long size, List<WatchEvent> missed) {
   /// Writes the record of an answer.
   @FunctionalInterface
   interface Body {
@@ -31,13 +31,13 @@ record Answer(int xid, long zxid, TreeError error, Body body, int size, List<Wat
     this(xid, zxid, error, Body.EMPTY, 0, List.of());
   }
 
-  /// Writes the frame, and returns the length of its content.
-  int writeTo(RecordWriter out) {
+  /// Writes the frame.
+  void writeTo(RecordWriter out) {
     missed.forEach(event -> out.raw(event.encode()));
     out.begin().int32(xid).int64(zxid).int32(error.code());
     if (error == TreeError.OK) {
       body.writeTo(out);
     }
-    return out.end();
+    var _ = out.end();
   }
 }

@@ -13,13 +13,14 @@ import io.quorate.grpc.memory.ConnectionMemory;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +35,6 @@ import org.slf4j.LoggerFactory;
 /// Used on the connection's event loop, except for the methods that say otherwise.
 final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-  private static final int IDENTITIES_MAX = 1000;
-
-  /// The memory of an identity besides its name.
-  private static final int IDENTITY_BYTES = 100;
-
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
   /// The zxid in answers that do not depend on a state.
@@ -49,14 +45,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final ConnectionMemory memory;
   private final Outbox outbox;
   private final RequestQueue waiting = new RequestQueue();
-  private volatile List<Identity> identities;
+  private final InetAddress host;
+  private final ClientIdentities identities;
+  private final ConnectionCounters counters = new ConnectionCounters();
+  private final long established;
+
+  /// What has arrived behind the handshake, until that is answered.
+  private final List<Object> early = new ArrayList<>();
+
+  private volatile Optional<TreeSession> session = Optional.empty();
   private @Nullable TreeRequests requests;
-  private @Nullable SaslLogin login;
+
   private boolean hasBegun;
   private boolean isBusy;
   private boolean isClosing;
   private boolean isReading;
-  private int unanswered;
+
   private boolean isEnding;
 
   /// Whether events that wait for the answer to a command will soon be sent without it.
@@ -71,8 +75,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.heard = port.scheduler().nanoTime();
     this.memory = memory;
-    this.outbox = new Outbox(channel, memory, port.limits().frameBytesMax());
-    this.identities = List.of(Proof.ofAddress(channel.remoteAddress()));
+    this.outbox = new Outbox(channel, memory);
+    this.host =
+        channel.remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress()
+            : InetAddress.getLoopbackAddress();
+    this.identities = new ClientIdentities(port.options().access(), host, memory);
+    this.established = port.scheduler().wallMillis();
   }
 
   // ---- for any thread
@@ -87,7 +96,30 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /// What the client has proved about itself.
   List<Identity> identities() {
-    return identities;
+    return identities.all();
+  }
+
+  InetAddress host() {
+    return host;
+  }
+
+  /// Empty until the handshake is answered.
+  Optional<TreeSession> session() {
+    return session;
+  }
+
+  ConnectionCounters counters() {
+    return counters;
+  }
+
+  /// The line of `stat`, or with `isFull` that of `cons`.
+  String describe(boolean isFull) {
+    String figures =
+        session
+            .filter(_ -> isFull)
+            .map(known -> counters.full(known, established))
+            .orElseGet(counters::brief);
+    return " %s[%d](%s)".formatted(this, channel.config().isAutoRead() ? 1 : 0, figures);
   }
 
   /// Notes that the server needs more or less memory for the client.
@@ -131,7 +163,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     schedule(
-        port.limits().handshakeTimeout(),
+        port.bounds().handshakeTimeout(),
         () -> {
           if (requests == null) {
             close("it has got no session in time");
@@ -143,21 +175,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     heard = port.scheduler().nanoTime();
+    counters.received();
     switch (message) {
       case Bytes frame when !hasBegun -> begin(frame);
-      case Bytes frame -> receive(frame);
-      case FrameDecoder.TooLong(var xid, var length) -> {
-        LOG.warn(
-            "refused a request of {}: it has {} bytes, and {} are allowed"
-                + " (--zookeeper-jute-maxbuffer)",
-            this,
-            length,
-            port.limits().frameBytesMax());
-        enqueue(xid, new Request.Refused(TreeError.BAD_ARGUMENTS), 0);
-      }
       case FrameDecoder.Invalid(var length) ->
           close("it does not use ZooKeeper's protocol: a frame has the length " + length);
-      default -> throw new IllegalArgumentException("not a frame: " + message);
+      default -> receive(message);
     }
   }
 
@@ -187,11 +210,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 eventLoop()
                     .execute(() -> {
                       switch (result) {
-                        case Handshake.Attached(var session) -> {
-                          requests = new TreeRequests(clients.get(), this, session, port.readers());
-                          outbox.begin(session.zxid(), out -> handshake.accept(session, out));
-                          executeNext();
-                        }
+                        case Handshake.Attached(var attached) ->
+                            accept(handshake, attached, clients.get());
                         case Handshake.Ended() -> {
                           outbox.send(handshake::refuse);
                           closeAfterAnswers("its session has ended, or has another password");
@@ -201,80 +221,111 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                     }));
   }
 
-  private void receive(Bytes frame) {
+  private void accept(Handshake handshake, TreeSession attached, TreeClients clients) {
+    requests = new TreeRequests(clients, this, attached, port);
+    session = Optional.of(attached);
+    outbox.begin(attached.zxid(), out -> handshake.accept(attached, out));
+    counters.sent();
+    early.forEach(message -> {
+      memory.add(-earlyBytes(message));
+      receive(message);
+    });
+    early.clear();
+    readWhatFits();
+    executeNext();
+  }
+
+  private static long earlyBytes(Object message) {
+    return message instanceof Bytes frame ? frame.length() : 0;
+  }
+
+  private void receive(Object message) {
+    if (requests == null) { // clients take the first frame for the answer to the handshake
+      memory.add(earlyBytes(message));
+      early.add(message);
+      readWhatFits();
+    } else if (!isClosing) {
+      switch (message) {
+        case Bytes frame -> read(frame);
+        case FrameDecoder.TooLong frame -> refuse(frame);
+        default -> throw new IllegalArgumentException("not a frame: " + message);
+      }
+    }
+  }
+
+  private void refuse(FrameDecoder.TooLong frame) {
+    port.refusals()
+        .warn(
+            host.getHostAddress(),
+            "too long",
+            "refused a request of %s: it has %d bytes, and %d are allowed (--zookeeper-jute-maxbuffer)"
+                .formatted(this, frame.length(), port.options().frameBytesMax()));
+    dispatch(frame.xid(), frame.operation(), new Request.Refused(TreeError.BAD_ARGUMENTS), 0);
+  }
+
+  private void read(Bytes frame) {
     try {
       RecordReader in = new RecordReader(frame);
       int xid = in.int32();
-      switch (RequestReader.read(in.int32(), in)) {
-        case Request.Ping() ->
-            outbox.answerAtOnce(new Answer(xid, outbox.zxid(), Answer.Body.EMPTY));
-        case Request.Authenticate(var scheme, var proof) -> authenticate(xid, scheme, proof);
-        case Request.Sasl(var token) -> logIn(xid, token);
-        case Request.InOrder request -> enqueue(xid, request, frame.length());
-      }
+      int operation = in.int32();
+      dispatch(xid, operation, RequestReader.read(operation, in), frame.length());
     } catch (MalformedRecordException e) {
       close("a request has no number to answer to: " + e.getMessage());
     }
   }
 
-  private void authenticate(int xid, String scheme, Bytes proof) {
-    List<Identity> proved = port.proof().check(scheme, proof, identities);
-    if (proved.isEmpty()) {
-      outbox.answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
-      closeAfterAnswers("it has proved nothing with the scheme " + scheme);
-      return;
-    }
-    addIdentities(proved);
-    outbox.answerAtOnce(new Answer(xid, NO_ZXID, Answer.Body.EMPTY));
-  }
-
-  private void logIn(int xid, Bytes token) {
-    if (port.saslUsers().passwords().isEmpty()) { // as in ZooKeeper, the client goes on without
-      outbox.answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(Optional.empty())));
-      return;
-    }
+  private void dispatch(int xid, int operation, Request request, int bytes) {
     try {
-      SaslLogin current = login;
-      if (current == null || current.isComplete()) {
-        current = new SaslLogin(port.saslUsers());
-        login = current;
+      switch (request) {
+        case Request.Authenticate(var scheme, var proof) -> {
+          identities.authenticate(scheme, proof);
+          answerAtOnce(new Answer(xid, NO_ZXID, Answer.Body.EMPTY));
+        }
+        case Request.Sasl(var token) -> {
+          Optional<Bytes> next = identities.logIn(token);
+          answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(next)));
+        }
+        // Clients ignore the answers to these, and would go on as if they had succeeded.
+        case Request.Refused _
+            when Operation.setsWatches(operation) || operation == Operation.AUTH.code() ->
+            close("its watches or credentials are malformed or too long");
+        case Request.Ping _, Request.InOrder _ when !identities.suffice() -> {
+          answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_REQUIRED));
+          closeAfterAnswers("it has not authenticated (--zookeeper-require-auth)");
+        }
+        case Request.Ping() -> answerAtOnce(new Answer(xid, outbox.zxid(), Answer.Body.EMPTY));
+        case Request.InOrder inOrder ->
+            enqueue(
+                new Received(
+                    xid, Operation.of(operation), inOrder, identities.all(), bytes, heard));
       }
-      Optional<Bytes> next = current.next(token);
-      addIdentities(current.identities());
-      outbox.answerAtOnce(new Answer(xid, NO_ZXID, out -> out.buffer(next)));
-    } catch (SaslException e) {
-      outbox.answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
-      closeAfterAnswers("its login with SASL was refused: " + e.getMessage());
+    } catch (ClientIdentities.RefusedException e) {
+      answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
+      closeAfterAnswers(String.valueOf(e.getMessage()));
     }
   }
 
-  private void addIdentities(List<Identity> proved) {
-    List<Identity> added =
-        proved.stream().distinct().filter(each -> !identities.contains(each)).toList();
-    if (identities.size() + added.size() > IDENTITIES_MAX) {
-      close("it has proved more than %d identities".formatted(IDENTITIES_MAX));
-      return;
-    }
-    added.forEach(each -> memory.add(IDENTITY_BYTES + 2L * each.id().length()));
-    identities = Stream.concat(identities.stream(), added.stream()).toList();
+  private void answerAtOnce(Answer answer) {
+    counters.sent();
+    outbox.answerAtOnce(answer);
   }
 
   /// The handshake of TLS has checked the client's certificate.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
-      addIdentities(Proof.ofCertificate(context.pipeline().get(SslHandler.class)));
+      identities.addCertificate(context.pipeline().get(SslHandler.class).engine().getSession());
     }
     context.fireUserEventTriggered(event);
   }
 
   // ---- requests in order
 
-  private void enqueue(int xid, Request.InOrder request, int bytes) {
-    memory.add(bytes);
+  private void enqueue(Received request) {
+    memory.add(request.bytes());
     port.counters().received();
-    unanswered++;
-    waiting.add(new Received(xid, request, identities, bytes, port.scheduler().nanoTime()));
+    counters.enqueued();
+    waiting.add(request);
     readWhatFits();
   }
 
@@ -287,7 +338,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /// Reads nothing more while many requests wait, or the client does not read its answers.
   private void readWhatFits() {
-    channel.config().setAutoRead(!waiting.isFull() && channel.isWritable());
+    channel
+        .config()
+        .setAutoRead(
+            !isClosing
+                && !waiting.isFull()
+                && early.size() < RequestQueue.WAITING_MAX
+                && channel.isWritable());
   }
 
   @Override
@@ -300,7 +357,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           eventLoop()
               .schedule(
                   () -> close("it does not receive its answers"),
-                  port.limits().stallTimeout().toNanos(),
+                  port.bounds().stallTimeout().toNanos(),
                   TimeUnit.NANOSECONDS);
     }
     context.fireChannelWritabilityChanged();
@@ -318,7 +375,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void executeNext() {
-    if (isBusy || requests == null || !channel.isWritable()) {
+    if (isBusy || isClosing || requests == null || !channel.isWritable()) {
       return;
     }
     List<Received> batch = waiting.take();
@@ -338,9 +395,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     List<Received> answered = batch.subList(0, answers.size());
     waiting.putBack(batch.subList(answered.size(), batch.size()));
     answered.forEach(request -> memory.add(-request.bytes()));
-    unanswered -= answered.size();
+
     outbox.answer(answers);
-    port.counters().answered(answered, port.scheduler().nanoTime());
+    long now = port.scheduler().nanoTime();
+    port.counters().answered(answered, now);
+    counters.answered(answered, outbox.zxid(), now);
     if (isEnding) {
       closeAfterAnswers("it has ended its session");
       return;
@@ -361,6 +420,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// before the answer that has set it, and the client may have made the change itself. But they do
   /// not wait for a command longer than until the node has executed what it is executing.
   void event(long zxid, Bytes frame) {
+    counters.sent();
     if (outbox.event(zxid, frame) && !isReading && !isSendingEvents) {
       isSendingEvents = true;
       port.scheduler().execute(() -> eventLoop().execute(this::sendEvents));
@@ -390,7 +450,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (requests == null) {
       port.refusals()
           .warn(
-              identities.getFirst().id(),
+              host.getHostAddress(),
               "no session",
               "closed the connection of client %s: %s".formatted(this, reason));
     } else {
@@ -401,7 +461,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// Ignores what still arrives.
   private void closeAfterAnswers(String reason) {
     log(reason);
-    isBusy = true;
     channel.config().setAutoRead(false);
     var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
@@ -409,7 +468,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     cancelStallTimeout();
-    port.counters().abandoned(unanswered);
+    port.counters().abandoned(counters.unanswered());
     context.fireChannelInactive();
   }
 

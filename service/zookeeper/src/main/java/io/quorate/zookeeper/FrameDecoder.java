@@ -17,6 +17,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
   /// The numbers of a request and of its operation.
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
+  /// The C client sets all its watches again with one request. The node's thread needs about a
+  /// third of a second for so many.
+  private static final int SET_WATCHES_BYTES_MAX = 16 << 20;
+
   private final ConnectionMemory memory;
   private final int bytesMax;
   private boolean isFirst = true;
@@ -28,7 +32,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
   private long skipped;
 
   /// A request that is longer than allowed. Its content was skipped.
-  record TooLong(int xid, int length) {}
+  record TooLong(int xid, int operation, int length) {}
 
   /// A frame that cannot be from a client of ZooKeeper. Everything after it is skipped.
   record Invalid(int length) {}
@@ -59,7 +63,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
       skipped = Long.MAX_VALUE;
       out.add(new Invalid(length));
-    } else if (length > bytesMax) {
+    } else if (length > bytesMax && !mayBeLong(length, in)) {
       refuse(length, in, out);
     } else if (in.readableBytes() - Integer.BYTES >= length) {
       hold(0);
@@ -73,6 +77,12 @@ final class FrameDecoder extends ByteToMessageDecoder {
     }
   }
 
+  private static boolean mayBeLong(int length, ByteBuf in) {
+    return length <= SET_WATCHES_BYTES_MAX
+        && in.readableBytes() >= Integer.BYTES + HEADER_BYTES
+        && Operation.setsWatches(in.getInt(in.readerIndex() + HEADER_BYTES));
+  }
+
   private void hold(int bytes) {
     if (bytes != held) {
       memory.add(bytes - held);
@@ -83,8 +93,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
   private void refuse(int length, ByteBuf in, List<Object> out) {
     if (in.readableBytes() >= Integer.BYTES + HEADER_BYTES) {
       in.skipBytes(Integer.BYTES);
-      out.add(new TooLong(in.readInt(), length));
-      skipped = (long) length - Integer.BYTES;
+      out.add(new TooLong(in.readInt(), in.readInt(), length));
+      skipped = (long) length - HEADER_BYTES;
     }
   }
 }

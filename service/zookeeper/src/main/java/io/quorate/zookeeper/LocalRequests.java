@@ -13,7 +13,6 @@ import io.quorate.server.rpc.OpenCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Executes requests of one connection that read nodes or concern watches.
@@ -25,23 +24,22 @@ final class LocalRequests {
   /// Answers that are longer together are prepared one after the other.
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
-  /// What counts for an answer whose length is not known yet.
+  /// What counts for an answer with the data of one znode, whose length is not known yet.
   private static final int LONG_READ_BYTES = 128 << 10;
 
   private final TreeClients clients;
   private final ClientConnection connection;
   private final long session;
-  private final Executor readers;
+  private final PortContext port;
 
   /// @param answers empty for requests that need the view
   private record Begun(List<Optional<Answer>> answers, long zxid, Optional<LongRead> read) {}
 
-  /// @param readers executes reads of values that are not in memory
-  LocalRequests(TreeClients clients, ClientConnection connection, long session, Executor readers) {
+  LocalRequests(TreeClients clients, ClientConnection connection, long session, PortContext port) {
     this.clients = clients;
     this.connection = connection;
     this.session = session;
-    this.readers = readers;
+    this.port = port;
   }
 
   /// @param then gets answers for the first requests, at least for one: the others would make them
@@ -58,7 +56,7 @@ final class LocalRequests {
                 case Outcome.Done(var begun, _) when begun.read.isEmpty() ->
                     then.accept(begun.answers.stream().map(Optional::orElseThrow).toList());
                 case Outcome.Done(var begun, _) ->
-                    new Reading().answerBy(readers, () -> finish(batch, begun, then));
+                    new Reading().answerBy(port.readers(), () -> finish(batch, begun, then));
                 case Outcome.Refused<?> _, Outcome.Unknown<?> _ ->
                     connection.fail(TreeCommands.failure(outcome));
               }
@@ -75,13 +73,21 @@ final class LocalRequests {
     for (int i = 0; i < batch.size() && bytes < BATCH_BYTES_MAX; i++) {
       Optional<Answer> answer = begin(batch.get(i), zxid, tree, store);
       answers.add(answer);
-      bytes += answer.map(Answer::size).orElse(LONG_READ_BYTES);
+      bytes += answer.isPresent() ? answer.get().size() : expectedBytes(batch.get(i));
     }
     Optional<LongRead> read =
         answers.stream().allMatch(Optional::isPresent)
             ? Optional.empty()
             : Optional.of(clients.keyspace().longReads().begin(store, () -> !connection.isOpen()));
     return new Begun(answers, zxid, read);
+  }
+
+  /// A list of many children, or a `multi`, may be of any length. It ends its batch.
+  private static long expectedBytes(Received longRead) {
+    return longRead.request() instanceof Request.GetChildren
+            || longRead.request() instanceof Request.MultiRead
+        ? BATCH_BYTES_MAX
+        : LONG_READ_BYTES;
   }
 
   /// Sets or removes the watches of a request, and answers it if that is quick.
@@ -100,15 +106,21 @@ final class LocalRequests {
                   ? new Answer(xid, zxid, Answer.Body.EMPTY)
                   : new Answer(xid, zxid, TreeError.NO_WATCHER));
       case Request.SetWatches set -> {
-        set.forEach((kind, path) -> watches.add(kind, path, connection));
-        yield Optional.empty();
+        List<WatchEvent> missed =
+            MissedEvents.of(set, tree, zxid, (kind, path) -> watches.add(kind, path, connection));
+        yield Optional.of(
+            new Answer(xid, zxid, TreeError.OK, Answer.Body.EMPTY, received.bytes(), missed));
       }
       case Request.GetEphemerals(var prefix) -> {
         List<String> paths = TreeReader.ephemerals(store.keysOf(session), prefix);
-        yield Optional.of(new Answer(xid, zxid, out -> out.strings(paths)));
+        long size = paths.stream().mapToLong(String::length).sum();
+        yield Optional.of(
+            new Answer(xid, zxid, TreeError.OK, out -> out.strings(paths), size, List.of()));
       }
       case Request.WhoAmI() ->
-          Optional.of(new Answer(xid, zxid, out -> write(received.identities(), out)));
+          Optional.of(
+              new Answer(
+                  xid, zxid, out -> write(ClientIdentities.shown(received.identities()), out)));
       case Request.Refused(var error) -> Optional.of(new Answer(xid, zxid, error));
       case Request.MultiRead _ -> Optional.empty();
     };
@@ -125,7 +137,8 @@ final class LocalRequests {
     return tree.takesLong(read.path(), read instanceof Request.GetChildren)
         ? Optional.empty()
         : Optional.of(
-            new NodeReads(tree, received.identities()).answer(received.xid(), zxid, read));
+            new NodeReads(tree, received.identities(), port.answerBytesMax())
+                .answer(received.xid(), zxid, read));
   }
 
   private static WatchKind kindOf(Request.NodeRead read) {
@@ -146,7 +159,7 @@ final class LocalRequests {
 
   private static void write(List<Identity> identities, RecordWriter out) {
     out.int32(identities.size());
-    identities.forEach(each -> out.string(each.scheme()).string(Proof.user(each)));
+    identities.forEach(each -> out.string(each.scheme()).string(each.id()));
   }
 
   // ---- on other threads
@@ -178,25 +191,18 @@ final class LocalRequests {
       answers.add(begun.answers.get(i).orElseGet(() -> answer(request, begun.zxid, tree)));
     }
     read.end();
-    if (answers.stream().allMatch(answer -> answer.missed().isEmpty())) {
-      then.accept(answers);
-    } else {
-      clients.forget(connection, answers, () -> then.accept(answers));
-    }
+    then.accept(answers);
   }
 
   private Answer answer(Received received, long zxid, TreeReader tree) {
     int xid = received.xid();
-    NodeReads reads = new NodeReads(tree, received.identities());
+    NodeReads reads = new NodeReads(tree, received.identities(), port.answerBytesMax());
     try {
       return switch ((Request.Local) received.request()) {
         case Request.NodeRead read -> reads.answer(xid, zxid, read);
         case Request.MultiRead multi -> reads.answer(xid, zxid, multi);
-        case Request.SetWatches set -> {
-          List<WatchEvent> missed = MissedEvents.of(set, tree, zxid);
-          yield new Answer(xid, zxid, TreeError.OK, Answer.Body.EMPTY, 0, missed);
-        }
-        case Request.AddWatch _,
+        case Request.SetWatches _,
+            Request.AddWatch _,
             Request.FindWatches _,
             Request.GetEphemerals _,
             Request.WhoAmI _,

@@ -5,27 +5,38 @@ import io.quorate.kv.tree.TreeReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
-/// Finds what a client has missed between two connections.
+/// Sets the watches that a client had on an earlier connection. A watch whose change the client has
+/// missed in between is not set: it reports at once.
 final class MissedEvents {
   private final TreeReader tree;
   private final long zxid;
+  private final BiConsumer<WatchKind, String> watch;
   private final List<WatchEvent> events = new ArrayList<>();
 
-  private MissedEvents(TreeReader tree, long zxid) {
+  private MissedEvents(TreeReader tree, long zxid, BiConsumer<WatchKind, String> watch) {
+    this.watch = watch;
     this.tree = tree;
     this.zxid = zxid;
   }
 
   /// @param present the zxid of the state that `tree` reads
-  static List<WatchEvent> of(Request.SetWatches watches, TreeReader tree, long present) {
-    // After a restore from a backup the client has seen more than there is. It may have missed
-    // everything.
-    long seen = watches.zxid() > present ? 0 : watches.zxid();
-    MissedEvents missed = new MissedEvents(tree, seen);
+  /// @param watch sets a watch
+  static List<WatchEvent> of(
+      Request.SetWatches watches,
+      TreeReader tree,
+      long present,
+      BiConsumer<WatchKind, String> watch) {
+    // After a restore from a backup the client may have seen changes that the tree lacks, of any
+    // znode.
+    long seen = watches.zxid() > present || tree.isLost(watches.zxid()) ? 0 : watches.zxid();
+    MissedEvents missed = new MissedEvents(tree, seen, watch);
     watches.data().forEach(missed::ofData);
     watches.exists().forEach(missed::ofExistence);
     watches.children().forEach(missed::ofChildren);
+    watches.persistent().forEach(path -> watch.accept(WatchKind.PERSISTENT, path));
+    watches.recursive().forEach(path -> watch.accept(WatchKind.RECURSIVE, path));
     return missed.events;
   }
 
@@ -35,12 +46,16 @@ final class MissedEvents {
       add(WatchEvent.Change.DELETED, path);
     } else if (node.get().modified() > zxid) {
       add(WatchEvent.Change.DATA, path);
+    } else {
+      watch.accept(WatchKind.DATA, path);
     }
   }
 
   private void ofExistence(String path) {
     if (tree.zxids(path).isPresent()) {
       add(WatchEvent.Change.CREATED, path);
+    } else {
+      watch.accept(WatchKind.DATA, path);
     }
   }
 
@@ -50,6 +65,8 @@ final class MissedEvents {
       add(WatchEvent.Change.DELETED, path);
     } else if (node.get().children() > zxid) {
       add(WatchEvent.Change.CHILDREN, path);
+    } else {
+      watch.accept(WatchKind.CHILDREN, path);
     }
   }
 

@@ -6,10 +6,16 @@ import io.quorate.kv.tree.NodeStat;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreeRead;
 import io.quorate.kv.tree.TreeReader;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Reads nodes for a client.
-record NodeReads(TreeReader tree, List<Identity> identities) {
+///
+/// @param bytesMax a read whose answer would be longer fails
+record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
+  /// About the length of a result without its data and names.
+  private static final int RESULT_BYTES = 80;
+
   TreeRead read(Request.NodeRead read) {
     return switch (read) {
       case Request.Exists(var path, _) -> tree.stat(path, identities);
@@ -21,29 +27,39 @@ record NodeReads(TreeReader tree, List<Identity> identities) {
   }
 
   Answer answer(int xid, long zxid, Request.NodeRead read) {
-    return answer(xid, zxid, read, read(read));
-  }
-
-  static Answer answer(int xid, long zxid, Request.NodeRead read, TreeRead found) {
+    TreeRead found = read(read);
     return found instanceof TreeRead.Failed(var error)
         ? new Answer(xid, zxid, error)
-        : new Answer(
-            xid, zxid, TreeError.OK, out -> write(read, found, out), sizeOf(found), List.of());
+        : answer(xid, zxid, sizeOf(found), out -> write(read, found, out));
   }
 
-  private static int sizeOf(TreeRead found) {
-    return switch (found) {
-      case TreeRead.Data(var data, _) -> data.map(Bytes::length).orElse(0);
-      case TreeRead.Children(var names, _) -> names.stream().mapToInt(String::length).sum();
-      case TreeRead.Stat _, TreeRead.Permissions _, TreeRead.Count _, TreeRead.Failed _ -> 0;
-    };
+  private Answer answer(int xid, long zxid, long size, Answer.Body body) {
+    return size > bytesMax
+        ? new Answer(xid, zxid, TreeError.BAD_ARGUMENTS)
+        : new Answer(xid, zxid, TreeError.OK, body, size, List.of());
+  }
+
+  private static long sizeOf(TreeRead found) {
+    return RESULT_BYTES
+        + switch (found) {
+          case TreeRead.Data(var data, _) -> data.map(Bytes::length).orElse(0);
+          case TreeRead.Children(var names, _) ->
+              names.stream().mapToLong(name -> Integer.BYTES + name.length()).sum();
+          case TreeRead.Stat _, TreeRead.Permissions _, TreeRead.Count _, TreeRead.Failed _ -> 0;
+        };
   }
 
   Answer answer(int xid, long zxid, Request.MultiRead multi) {
-    List<TreeRead> found = multi.reads().stream().map(this::read).toList();
-    return new Answer(
+    List<TreeRead> found = new ArrayList<>();
+    long size = 0;
+    while (found.size() < multi.reads().size() && size <= bytesMax) {
+      found.add(read(multi.reads().get(found.size())));
+      size += sizeOf(found.getLast());
+    }
+    return answer(
         xid,
         zxid,
+        size,
         out -> {
           for (int i = 0; i < found.size(); i++) {
             if (found.get(i) instanceof TreeRead.Failed(var error)) {

@@ -54,4 +54,19 @@ public enum Operation {
   public int code() {
     return code;
   }
+
+  /// As ZooKeeper's `cons` shows the last operation of a connection.
+  String abbreviation() {
+    return switch (this) {
+      case CREATE, CREATE_2, CREATE_CONTAINER, CREATE_TTL -> "CREA";
+      case GET_CHILDREN, GET_CHILDREN_2 -> "GETC";
+      case GET_ALL_CHILDREN_NUMBER -> "GETACN";
+      case MULTI_READ -> "MLTR";
+      default -> name().replace("_", "").substring(0, 4);
+    };
+  }
+
+  static boolean setsWatches(int code) {
+    return code == SET_WATCHES.code || code == SET_WATCHES_2.code;
+  }
 }

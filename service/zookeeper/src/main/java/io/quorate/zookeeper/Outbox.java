@@ -4,13 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.memory.ConnectionMemory;
-import io.quorate.kv.tree.TreeError;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Sends the answers and events of a connection in the order that clients rely on: an event reaches
 /// the client before any answer that shows the new state, and not before the answer that has set
@@ -21,22 +18,19 @@ import org.slf4j.LoggerFactory;
 ///
 /// Used on the connection's event loop.
 final class Outbox {
-  private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
   private record Event(long zxid, Bytes frame) {}
 
   private final Channel channel;
   private final ConnectionMemory memory;
-  private final int frameBytesMax;
+
   private final Queue<Event> held = new ArrayDeque<>();
   private boolean isHolding;
   private long zxid;
 
-  /// @param frameBytesMax what clients accept
-  Outbox(Channel channel, ConnectionMemory memory, int frameBytesMax) {
+  Outbox(Channel channel, ConnectionMemory memory) {
     this.channel = channel;
     this.memory = memory;
-    this.frameBytesMax = frameBytesMax;
   }
 
   /// The zxid of the last answer.
@@ -81,7 +75,7 @@ final class Outbox {
     send(out -> {
       for (Answer answer : answers) {
         writeEvents(answer.zxid(), out);
-        write(answer, out);
+        answer.writeTo(out);
         zxid = Math.max(zxid, answer.zxid());
       }
       writeEvents(Long.MAX_VALUE, out);
@@ -90,27 +84,13 @@ final class Outbox {
 
   /// Sends an answer whose order does not matter.
   void answerAtOnce(Answer answer) {
-    send(out -> write(answer, out));
+    send(answer::writeTo);
   }
 
   private void writeEvents(long zxidMax, RecordWriter out) {
     for (Event next = held.peek(); next != null && next.zxid <= zxidMax; next = held.peek()) {
       memory.add(-next.frame.length());
       out.raw(held.remove().frame);
-    }
-  }
-
-  private void write(Answer answer, RecordWriter out) {
-    int length = answer.writeTo(out);
-    if (length > frameBytesMax) {
-      LOG.warn(
-          "refused a request of {}: the answer has {} bytes, and {} are allowed"
-              + " (--zookeeper-jute-maxbuffer)",
-          channel.remoteAddress(),
-          length,
-          frameBytesMax);
-      out.discard();
-      var _ = new Answer(answer.xid(), answer.zxid(), TreeError.BAD_ARGUMENTS).writeTo(out);
     }
   }
 

@@ -10,13 +10,14 @@ final class PortCounters {
 
   private final LongAdder received = new LongAdder();
   private final LongAdder answered = new LongAdder();
-  private final LongAdder abandoned = new LongAdder();
+  private final LongAdder outstanding = new LongAdder();
   private final LongAdder nanos = new LongAdder();
   private final LongAccumulator nanosMin = new LongAccumulator(Math::min, Long.MAX_VALUE);
   private final LongAccumulator nanosMax = new LongAccumulator(Math::max, 0);
 
   void received() {
     received.increment();
+    outstanding.increment();
   }
 
   /// @param now in nanoseconds
@@ -28,11 +29,12 @@ final class PortCounters {
       nanosMax.accumulate(took);
     }
     answered.add(requests.size());
+    outstanding.add(-requests.size());
   }
 
   /// The connection was closed before so many requests were answered.
   void abandoned(int requests) {
-    abandoned.add(requests);
+    outstanding.add(-requests);
   }
 
   long receivedCount() {
@@ -45,7 +47,7 @@ final class PortCounters {
 
   /// The number of requests that wait for an answer.
   long outstanding() {
-    return Math.max(0, received.sum() - answered.sum() - abandoned.sum());
+    return Math.max(0, outstanding.sum());
   }
 
   double averageMillis() {
@@ -60,5 +62,13 @@ final class PortCounters {
 
   long millisMax() {
     return nanosMax.get() / NANOS_PER_MILLI;
+  }
+
+  void reset() {
+    received.reset();
+    answered.reset();
+    nanos.reset();
+    nanosMin.reset();
+    nanosMax.reset();
   }
 }

@@ -14,44 +14,32 @@ import java.util.Optional;
 /// What ZooKeeper reports about a server, with its names. From any thread.
 final class PortFigures implements MetricSource {
   private static final String PREFIX = "zk_";
+  private static final String SYNCED = "synced_followers";
 
   private final PortCounters counters;
-  private volatile Tree tree = Tree.NONE;
-
-  /// Figures that only the node's thread can read.
-  ///
-  /// @param mode `leader`, `follower`, `observer` or `standalone`
-  /// @param watching the number of connections with watches
-  record Tree(
-      String mode,
-      long zxid,
-      long nodes,
-      long bytes,
-      int connections,
-      int watching,
-      int watchedPaths,
-      long watches) {
-    static final Tree NONE = new Tree("looking", 0, 0, 0, 0, 0, 0, 0);
-  }
+  private final OpenConnections connections;
+  private volatile TreeFigures tree = TreeFigures.NONE;
 
   /// @param kind whether the figure only grows
   record Figure(String name, Kind kind, Number value, String help) {}
 
-  PortFigures(PortCounters counters) {
+  PortFigures(PortCounters counters, OpenConnections connections) {
     this.counters = counters;
+    this.connections = connections;
   }
 
-  Tree tree() {
+  TreeFigures tree() {
     return tree;
   }
 
   /// Reads the figures again. To be called regularly, on the node's thread.
   void update(Optional<TreeClients> clients) {
-    clients.ifPresentOrElse(each -> each.figures(found -> tree = found), () -> tree = Tree.NONE);
+    clients.ifPresentOrElse(
+        each -> each.inspect((found, _) -> found, found -> tree = found.orElse(TreeFigures.NONE)),
+        () -> tree = TreeFigures.NONE);
   }
 
-  List<Figure> all() {
-    Tree now = tree;
+  private List<Figure> all(TreeFigures now) {
     List<Figure> all = new ArrayList<>();
     all.add(gauge("avg_latency", counters.averageMillis(), "Average time of a request in ms."));
     all.add(gauge("min_latency", counters.millisMin(), "Shortest time of a request in ms."));
@@ -69,10 +57,18 @@ final class PortFigures implements MetricSource {
             counters.answeredCount(),
             "Answers to ZooKeeper's clients."));
     all.add(gauge("outstanding_requests", counters.outstanding(), "Requests without an answer."));
-    all.add(gauge("num_alive_connections", now.connections, "Connections of ZooKeeper's clients."));
-    all.add(gauge("znode_count", now.nodes, "Nodes in the tree."));
-    all.add(gauge("watch_count", now.watches, "Watches of this server's clients."));
-    all.add(gauge("approximate_data_size", now.bytes, "Bytes that the tree takes."));
+    all.add(
+        gauge("num_alive_connections", connections.count(), "Connections of ZooKeeper's clients."));
+    all.add(gauge("znode_count", now.nodes(), "Nodes in the tree."));
+    all.add(gauge("watch_count", now.watches(), "Watches of this server's clients."));
+    all.add(gauge("approximate_data_size", now.bytes(), "Bytes that the tree takes."));
+    all.add(gauge("ephemerals_count", now.ephemerals(), "Ephemeral znodes."));
+    all.add(
+        gauge(
+            "global_sessions", now.sessions(), "Sessions of ZooKeeper's clients at all members."));
+    all.add(gauge("quorum_size", now.voters(), "Members that vote."));
+    all.add(
+        gauge(SYNCED, now.syncedFollowers(), "Voters that are up to date, if this member leads."));
     return all;
   }
 
@@ -82,24 +78,33 @@ final class PortFigures implements MetricSource {
 
   @Override
   public void writeTo(MetricsText text) {
-    all().forEach(each -> text.family(PREFIX + each.name, each.kind, each.help).sample(each.value));
+    all(tree)
+        .forEach(each -> text.family(PREFIX + each.name, each.kind, each.help).sample(each.value));
   }
 
   /// The answer to `mntr`.
-  String monitoringPage() {
+  String monitoringPage(TreeFigures now) {
     StringBuilder page = new StringBuilder();
-    monitored()
+    monitored(now)
         .forEach((name, value) ->
             page.append(PREFIX).append(name).append('\t').append(value).append('\n'));
     return page.toString();
   }
 
   /// What monitoring programs read, by its name.
-  Map<String, Object> monitored() {
+  Map<String, Object> monitored(TreeFigures now) {
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("version", StatusPages.VERSION + "-quorate");
-    all.put("server_state", tree.mode);
-    all().forEach(each -> all.put(each.name, each.value));
+    all.put("server_state", now.mode().serverState());
+    if (now.mode() != TreeFigures.Mode.STANDALONE) {
+      all.put("peer_state", now.mode().peerState());
+    }
+    all(now).forEach(each -> all.put(each.name, each.value));
+    if (now.mode() == TreeFigures.Mode.LEADER) {
+      all.put("learners", now.syncedFollowers());
+    } else {
+      all.remove(SYNCED); // programs find the leader by it
+    }
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       all.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
       all.put("max_file_descriptor_count", system.getMaxFileDescriptorCount());
@@ -109,10 +114,10 @@ final class PortFigures implements MetricSource {
   }
 
   Map<String, Object> watches() {
-    Tree now = tree;
+    TreeFigures now = tree;
     return Map.of(
-        "num_connections", now.watching,
-        "num_paths", now.watchedPaths,
-        "num_total_watches", now.watches);
+        "num_connections", now.watching(),
+        "num_paths", now.watchedPaths(),
+        "num_total_watches", now.watches());
   }
 }

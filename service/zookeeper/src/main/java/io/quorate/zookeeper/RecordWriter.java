@@ -32,11 +32,6 @@ public final class RecordWriter {
     return length;
   }
 
-  /// Removes the frame that was written last.
-  void discard() {
-    out.writerIndex(frame);
-  }
-
   public RecordWriter int32(int value) {
     out.writeInt(value);
     return this;

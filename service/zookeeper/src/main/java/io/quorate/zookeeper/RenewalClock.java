@@ -44,4 +44,9 @@ final class RenewalClock {
   boolean isAtRisk(long now) {
     return isDue && now - dueSince > timeout.toNanos() / 3;
   }
+
+  /// Whether a renewal has been due for the whole timeout, so that the client cannot rely on it.
+  boolean isTooLate(long now) {
+    return isDue && now - dueSince > timeout.toNanos();
+  }
 }

@@ -4,7 +4,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreeRequest;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /// A request of a client, without its number.
 sealed interface Request {
@@ -89,15 +88,7 @@ sealed interface Request {
       List<String> children,
       List<String> persistent,
       List<String> recursive)
-      implements Local {
-    void forEach(BiConsumer<WatchKind, String> action) {
-      data.forEach(path -> action.accept(WatchKind.DATA, path));
-      exists.forEach(path -> action.accept(WatchKind.DATA, path));
-      children.forEach(path -> action.accept(WatchKind.CHILDREN, path));
-      persistent.forEach(path -> action.accept(WatchKind.PERSISTENT, path));
-      recursive.forEach(path -> action.accept(WatchKind.RECURSIVE, path));
-    }
-  }
+      implements Local {}
 
   /// A request that fails without being executed.
   record Refused(TreeError error) implements Local {}

@@ -16,7 +16,7 @@ final class RequestQueue {
   private static final int BATCH_BYTES_MAX = 1 << 20;
 
   /// As in ZooKeeper.
-  private static final int WAITING_MAX = 1000;
+  static final int WAITING_MAX = 1000;
 
   private static final int WAITING_BYTES_MAX = 4 << 20;
 

@@ -1,67 +1,97 @@
 package io.quorate.zookeeper;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.kv.tree.Identity;
 import io.quorate.server.flags.SaslUsers;
-import java.util.List;
+import io.quorate.server.flags.ZooKeeperAccess;
+import io.quorate.server.flags.ZooKeeperAccess.Kerberos;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.auth.kerberos.KeyTab;
 import javax.security.sasl.AuthorizeCallback;
 import javax.security.sasl.RealmCallback;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.Nullable;
 
-/// The login of one client with SASL's mechanism DIGEST-MD5. The client proves that it knows a
-/// password without sending it.
+/// The login of one client with SASL: with Kerberos (GSSAPI), or with a password (DIGEST-MD5).
+///
+/// ZooKeeper's protocol does not name the mechanism. With GSSAPI the client sends the first token,
+/// and with DIGEST-MD5 the server does.
 final class SaslLogin {
-  private static final String SCHEME = "sasl";
-
-  /// The names that ZooKeeper's clients expect.
+  /// The names that ZooKeeper's clients expect with DIGEST-MD5.
   private static final String PROTOCOL = "zookeeper";
 
   private static final String SERVER = "zk-sasl-md5";
 
-  private final SaslUsers users;
   private final SaslServer server;
-  private boolean hasBegun;
 
-  /// @throws SaslException if this Java does not know the mechanism
-  SaslLogin(SaslUsers users) throws SaslException {
-    this.users = users;
-    SaslServer created =
-        Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, SERVER, Map.of(), this::answer);
-    if (created == null) {
-      throw new SaslException("DIGEST-MD5 is not available");
+  private SaslLogin(SaslServer server) {
+    this.server = server;
+  }
+
+  /// @param first the client's first token, which [#next] must get, too
+  /// @throws SaslException if the server does not offer the client's mechanism
+  static SaslLogin begin(ZooKeeperAccess access, Bytes first) throws SaslException {
+    if (first.isEmpty()) {
+      return new SaslLogin(
+          server(
+              "DIGEST-MD5", PROTOCOL, SERVER, questions -> answer(questions, access.saslUsers())));
     }
-    this.server = created;
+    Kerberos kerberos =
+        access
+            .kerberos()
+            .orElseThrow(() ->
+                new SaslException(
+                    "the client uses Kerberos (GSSAPI), which needs --zookeeper-kerberos-keytab"));
+    Subject keys = new Subject();
+    keys.getPrivateCredentials().add(KeyTab.getUnboundInstance(kerberos.keytab().toFile()));
+    try {
+      // Without a host, any principal of the service in the keytab is accepted.
+      return new SaslLogin(
+          Subject.callAs(
+              keys,
+              () ->
+                  server(
+                      "GSSAPI",
+                      kerberos.service(),
+                      null,
+                      questions -> authorize(questions, kerberos))));
+    } catch (CompletionException e) {
+      throw new SaslException("cannot use the keytab", e.getCause());
+    }
+  }
+
+  private static SaslServer server(
+      String mechanism, String service, @Nullable String host, CallbackHandler handler)
+      throws SaslException {
+    SaslServer created = Sasl.createSaslServer(mechanism, service, host, Map.of(), handler);
+    if (created == null) {
+      throw new SaslException("this Java has no " + mechanism);
+    }
+    return created;
   }
 
   /// Takes what the client has sent, and returns what it shall get.
   ///
-  /// @throws SaslException if the user does not exist or has another password, or if the client
-  ///   uses another mechanism. Then it sends the first token; with DIGEST-MD5 the server does
+  /// @throws SaslException if the client does not prove who it is
   Optional<Bytes> next(Bytes token) throws SaslException {
-    if (!hasBegun && !token.isEmpty()) {
-      throw new SaslException("only DIGEST-MD5 is supported, and not Kerberos (GSSAPI)");
-    }
-    hasBegun = true;
     return Optional.ofNullable(server.evaluateResponse(token.toArray())).map(Bytes::wrap);
   }
 
-  boolean isComplete() {
-    return server.isComplete();
+  /// The name of the client in ACLs; empty until the login is complete.
+  Optional<String> user() {
+    return server.isComplete() ? Optional.of(server.getAuthorizationID()) : Optional.empty();
   }
 
-  /// What the client has proved so far.
-  List<Identity> identities() {
-    return isComplete() ? List.of(new Identity(SCHEME, server.getAuthorizationID())) : List.of();
-  }
-
-  private void answer(Callback[] questions) {
+  private static void answer(Callback[] questions, SaslUsers users) {
     String name = "";
     for (Callback question : questions) {
       switch (question) {
@@ -76,6 +106,37 @@ final class SaslLogin {
             wish.setAuthorized(wish.getAuthenticationID().equals(wish.getAuthorizationID()));
         default -> {} // the mechanism asks for nothing else
       }
+    }
+  }
+
+  /// A client is who its ticket names, whomever it asks to be.
+  private static void authorize(Callback[] questions, Kerberos kerberos) {
+    for (Callback question : questions) {
+      if (question instanceof AuthorizeCallback wish) {
+        wish.setAuthorized(true);
+        wish.setAuthorizedID(userOf(wish.getAuthenticationID(), defaultRealm(), kerberos));
+      }
+    }
+  }
+
+  /// A principal of another realm keeps its whole name. Otherwise it could pass for a local user.
+  static String userOf(String principal, String defaultRealm, Kerberos kerberos) {
+    String realm = "@" + defaultRealm;
+    if (principal.indexOf('@') != principal.length() - realm.length()
+        || !principal.endsWith(realm)) {
+      return principal;
+    }
+    String name = principal.substring(0, principal.length() - realm.length());
+    return (kerberos.removesHost() ? name.split("/", 2)[0] : name)
+        + (kerberos.removesRealm() ? "" : realm);
+  }
+
+  /// Empty if Kerberos has no configuration on this machine, which a server does not need.
+  private static String defaultRealm() {
+    try {
+      return new KerberosPrincipal("anybody").getRealm();
+    } catch (IllegalArgumentException _) {
+      return "";
     }
   }
 }

@@ -23,6 +23,9 @@ final class SessionRenewal {
 
   private final Leases leases;
 
+  /// Clients without a connection that were heard after their last renewal.
+  private final List<AttachedClient> departed = new ArrayList<>();
+
   /// The number of messages without an answer.
   private int unanswered;
 
@@ -38,6 +41,11 @@ final class SessionRenewal {
     this.leases = leases;
   }
 
+  /// The connection of a client was closed. What was heard on it still renews the session.
+  void depart(AttachedClient client) {
+    departed.add(client);
+  }
+
   /// To be called several times in the shortest timeout of a session.
   ///
   /// @param now in nanoseconds
@@ -51,6 +59,10 @@ final class SessionRenewal {
         due.add(new Renewal(client, heard));
       }
     }
+    departed.removeIf(client ->
+        !client.renewals().isDue(client.connection().heard(), now)
+            || client.renewals().isTooLate(now));
+    departed.forEach(client -> due.add(new Renewal(client, client.connection().heard())));
     if (unanswered == 0) {
       for (int from = 0; from < due.size(); from += PART_MAX) {
         renew(due.subList(from, Math.min(due.size(), from + PART_MAX)));

@@ -1,7 +1,5 @@
 package io.quorate.zookeeper;
 
-import io.netty.channel.EventLoop;
-import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
@@ -11,36 +9,41 @@ import io.quorate.kv.Lease;
 import io.quorate.kv.tree.NodeEvent;
 import io.quorate.kv.tree.Quota;
 import io.quorate.kv.tree.SessionEvent;
-import io.quorate.kv.tree.TreePath;
-import io.quorate.kv.tree.TreeReader;
 import io.quorate.kv.tree.UnusedNode;
-import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceListener;
 import io.quorate.server.lease.LeaseTime;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The clients of a keyspace with a tree that are connected to this server. Tells them of changes,
 /// and closes their connections when their sessions end.
 ///
 /// Used on the node's thread, except for the methods that say otherwise.
 final class TreeClients implements KeyspaceListener {
+  private static final String NO_MAJORITY = "this member has no majority";
+
   /// About how much memory a session takes.
   private static final int SESSION_BYTES = 400;
 
   private final Keyspace keyspace;
+  private final ZooKeeperOptions options;
+  private final Duration leaderTimeout;
   private final Scheduler scheduler;
   private final BooleanSupplier haveQuotas;
   private final TreeCommands commands;
@@ -54,11 +57,22 @@ final class TreeClients implements KeyspaceListener {
   /// By the id of the session.
   private final Map<Long, AttachedClient> clients = new HashMap<>();
 
+  /// Those that this member serves because it has no majority.
+  private final Set<AttachedClient> readOnly = new LinkedHashSet<>();
+
   /// The last revision whose changes were reported.
   private long revision;
 
   /// @param haveQuotas whether quotas have an effect; may be asked by any thread
-  TreeClients(Keyspace keyspace, Scheduler scheduler, BooleanSupplier haveQuotas) {
+  /// @param leaderTimeout a member that has known no leader for so long accepts no more clients
+  TreeClients(
+      Keyspace keyspace,
+      ZooKeeperOptions options,
+      Duration leaderTimeout,
+      Scheduler scheduler,
+      BooleanSupplier haveQuotas) {
+    this.options = options;
+    this.leaderTimeout = leaderTimeout;
     this.haveQuotas = haveQuotas;
     this.keyspace = keyspace;
     this.scheduler = scheduler;
@@ -66,6 +80,7 @@ final class TreeClients implements KeyspaceListener {
     this.renewal = new SessionRenewal(keyspace.leases()::renew);
     this.unused = new TreeSearch<>(keyspace, scheduler, new UnusedNodes(keyspace, scheduler));
     this.quotas = new TreeSearch<>(keyspace, scheduler, new SoftQuotas(scheduler));
+    this.revision = keyspace.keys().replica().store().revision();
   }
 
   /// From any thread.
@@ -95,21 +110,56 @@ final class TreeClients implements KeyspaceListener {
 
   /// Attaches a connection to a session. May be called by any thread.
   void attach(ClientConnection connection, Handshake handshake, Consumer<Handshake.Result> then) {
-    if (handshake.wantsNewSession() && !hasRoomForSession()) {
+    TreeSession wanted = handshake.wanted(options, scheduler::random);
+    BooleanSupplier isWanted = () -> connection.isOpen() && !isCutOff();
+    if (isCutOff()) {
+      attachReadOnly(connection, handshake, wanted, then);
+    } else if (!handshake.wantsNewSession()) {
+      // Attaching ends the session's other connection. So the command must not wait somewhere
+      // while this member is cut off, and be executed when the client has gone to another member.
+      commands.awaitMajority(
+          isWanted,
+          outcome -> {
+            if (outcome instanceof Outcome.Done && connection.isOpen()) {
+              submit(connection, wanted, false, () -> false, then);
+            } else {
+              then.accept(new Handshake.Unavailable(NO_MAJORITY));
+            }
+          });
+    } else if (hasRoomForSession()) {
+      submit(connection, wanted, true, isWanted, then);
+    } else {
       then.accept(new Handshake.Unavailable("the keyspace has no room for more sessions"));
-      return;
     }
-    TreeSession wanted = handshake.wanted(scheduler::random);
+  }
+
+  /// Whether this member has known no leader for longer than an election takes. From any thread.
+  private boolean isCutOff() {
+    return keyspace.withoutLeaderFor().compareTo(leaderTimeout) >= 0;
+  }
+
+  /// From any thread.
+  boolean servesReadOnly() {
+    return options.hasReadOnlyMode() && isCutOff();
+  }
+
+  private void submit(
+      ClientConnection connection,
+      TreeSession wanted,
+      boolean isNew,
+      BooleanSupplier isWanted,
+      Consumer<Handshake.Result> then) {
     commands.submit(
         connection,
         new Command.AttachTreeSession(
-            wanted.id(), wanted.password(), wanted.timeoutSeconds(), handshake.wantsNewSession()),
+            wanted.id(), wanted.password(), wanted.timeoutSeconds(), isNew),
+        isWanted,
         outcome -> {
           if (outcome
               instanceof Outcome.Done(KvResponse.AttachTreeSession(var zxid, var attachment), _)) {
             TreeSession session = wanted.attached(attachment, zxid, secondsToLive(wanted));
             add(connection, session);
-            if (handshake.wantsNewSession()) {
+            if (isNew) {
               then.accept(new Handshake.Attached(session));
             } else {
               renew(session, then);
@@ -118,6 +168,38 @@ final class TreeClients implements KeyspaceListener {
             then.accept(refusal(outcome));
           }
         });
+  }
+
+  /// This member cannot know whether a session has ended, so it never says so.
+  private void attachReadOnly(
+      ClientConnection connection,
+      Handshake handshake,
+      TreeSession wanted,
+      Consumer<Handshake.Result> then) {
+    if (!options.hasReadOnlyMode() || !handshake.acceptsReadOnly()) {
+      then.accept(new Handshake.Unavailable(NO_MAJORITY));
+      return;
+    }
+    keyspace
+        .keys()
+        .query(
+            Consistency.SERIALIZABLE,
+            store ->
+                store.hasTree()
+                    && store.revision() >= handshake.seenZxid()
+                    && (handshake.wantsNewSession()
+                        || store.nodes().hasSession(wanted.id(), wanted.password())),
+            outcome -> {
+              if (outcome instanceof Outcome.Done(Boolean isCurrent, _) && isCurrent) {
+                TreeSession session = wanted.attached(0, revision, secondsToLive(wanted));
+                add(connection, session);
+                then.accept(new Handshake.Attached(session));
+              } else {
+                then.accept(
+                    new Handshake.Unavailable(
+                        NO_MAJORITY + ", and lacks what the client has seen"));
+              }
+            });
   }
 
   /// A full keyspace still gets a few sessions a second, because deleting znodes needs one.
@@ -160,6 +242,7 @@ final class TreeClients implements KeyspaceListener {
     commands.submit(
         connection,
         end,
+        () -> true,
         outcome -> {
           if (outcome instanceof Outcome.Done(KvResponse _, _)
               && keyspace.keys().replica().store().lease(session).isPresent()) {
@@ -184,14 +267,21 @@ final class TreeClients implements KeyspaceListener {
   private void add(ClientConnection connection, TreeSession session) {
     RenewalClock renewals =
         new RenewalClock(Duration.ofMillis(session.timeoutMillis()), scheduler.nanoTime());
-    clients.put(session.id(), new AttachedClient(connection, session, renewals));
-    connection.whenClosed(() -> scheduler.execute(() -> remove(connection, session.id())));
+    AttachedClient client = new AttachedClient(connection, session, renewals);
+    if (session.isReadOnly()) {
+      readOnly.add(client);
+    } else {
+      clients.put(session.id(), client);
+    }
+    connection.whenClosed(() -> scheduler.execute(() -> remove(client)));
   }
 
-  private void remove(ClientConnection connection, long session) {
-    watches.removeAll(connection);
-    clients.computeIfPresent(
-        session, (_, client) -> client.connection().equals(connection) ? null : client);
+  private void remove(AttachedClient client) {
+    watches.removeAll(client.connection());
+    readOnly.remove(client);
+    if (clients.remove(client.session().id(), client)) {
+      renewal.depart(client);
+    }
   }
 
   /// Renews sessions, deletes unused nodes and looks at quotas. To be called several times in the
@@ -199,26 +289,44 @@ final class TreeClients implements KeyspaceListener {
   void tick() {
     hasSpareSession.set(true);
     renewal.tick(List.copyOf(clients.values()), scheduler.nanoTime());
+    readOnly.forEach(this::checkReadOnly);
     unused.tick();
     quotas.tick();
   }
 
+  private void checkReadOnly(AttachedClient client) {
+    long silence = scheduler.nanoTime() - client.connection().heard();
+    if (!isCutOff()) {
+      client.connection().end("this member has a majority again");
+    } else if (TimeUnit.NANOSECONDS.toMillis(silence) > client.session().timeoutMillis()) {
+      client.connection().end("it was not heard within its timeout");
+    }
+  }
+
   /// Closes all connections.
   void close(String reason) {
-    clients.values().forEach(client -> client.connection().end(reason));
+    Stream.concat(clients.values().stream(), readOnly.stream())
+        .forEach(client -> client.connection().end(reason));
   }
 
   // ---- changes
 
   @Override
   public void onApplied(KvStore store, KvResult result) {
-    if (store.revision() > revision && !clients.isEmpty()) {
-      TreeReader tree = store.nodes();
+    if (store.revision() > revision) {
       if (!watches.isEmpty()) {
-        NodeEvent.of(store.changes().from(revision + 1)).forEach(event -> report(event, tree));
+        new EventReport(store, revision + 1, watches).send();
       }
-      if (!(result instanceof KvResponse.ChangeTree)) { // which attaches and ends no session
+      if (!clients.isEmpty()
+          && !(result instanceof KvResponse.ChangeTree)) { // which attaches and ends no session
         SessionEvent.of(store.changes().from(revision + 1)).forEach(this::endOthers);
+      }
+      if (result instanceof KvResponse.RevokeLease
+          && options.access().isAudited()
+          && keyspace.status().engine().leads()) {
+        List<NodeEvent> deleted = NodeEvent.of(store.changes().from(revision + 1));
+        scheduler.runInBackground(
+            () -> deleted.forEach(event -> AuditLog.deletedWithSession(event.path())));
       }
     }
     revision = store.revision();
@@ -230,54 +338,6 @@ final class TreeClients implements KeyspaceListener {
   public void onLoaded(KvStore store) {
     revision = store.revision();
     close("this server has skipped changes, because it had fallen behind");
-  }
-
-  /// Removes watches that have reported what was missed before they were set. From any thread.
-  void forget(ClientConnection connection, List<Answer> answers, Runnable then) {
-    scheduler.execute(() -> {
-      for (Answer answer : answers) {
-        answer.missed().forEach(event -> watches.forget(event.change(), event.path(), connection));
-      }
-      then.run();
-    });
-  }
-
-  private void report(NodeEvent event, TreeReader tree) {
-    switch (event.type()) {
-      case CREATED -> {
-        send(WatchEvent.Change.CREATED, event, tree);
-        reportToParent(event, tree);
-      }
-      case DELETED -> {
-        send(WatchEvent.Change.DELETED, event, tree);
-        reportToParent(event, tree);
-      }
-      case DATA_CHANGED -> send(WatchEvent.Change.DATA, event, tree);
-    }
-  }
-
-  private void reportToParent(NodeEvent event, TreeReader tree) {
-    String parent = TreePath.parent(event.path());
-    send(
-        WatchEvent.Change.CHILDREN,
-        new NodeEvent(NodeEvent.Type.DATA_CHANGED, parent, event.zxid(), List.of()),
-        tree);
-  }
-
-  /// Sends an event to those who watch the node and may read it. Encodes it once, and wakes each
-  /// event loop once.
-  private void send(WatchEvent.Change change, NodeEvent event, TreeReader tree) {
-    Collection<ClientConnection> watchers = watches.changed(change, event.path());
-    if (watchers.isEmpty()) {
-      return;
-    }
-    Bytes frame = new WatchEvent(change, event.path(), event.zxid()).encode();
-    Map<EventLoop, List<ClientConnection>> receivers =
-        watchers.stream()
-            .filter(watcher -> tree.isVisible(event, watcher.identities()))
-            .collect(Collectors.groupingBy(ClientConnection::eventLoop));
-    receivers.forEach(
-        (loop, some) -> loop.execute(() -> some.forEach(each -> each.event(event.zxid(), frame))));
   }
 
   /// Closes the connection of a session if another one was attached, or if the session has ended.
@@ -295,42 +355,20 @@ final class TreeClients implements KeyspaceListener {
 
   // ---- monitoring
 
-  /// Passes on all clients. From any thread.
-  void list(Consumer<Collection<AttachedClient>> then) {
-    scheduler.execute(() -> then.accept(List.copyOf(clients.values())));
-  }
-
-  /// Passes on what monitoring shows, soon: not while a command is being executed.
-  void figures(Consumer<PortFigures.Tree> then) {
+  /// Asks about the tree and its figures, soon: not while a command is being executed. From any
+  /// thread.
+  ///
+  /// @param then gets nothing if the node cannot answer
+  <A> void inspect(BiFunction<TreeFigures, KvStore, A> question, Consumer<Optional<A>> then) {
     keyspace
         .keys()
         .query(
             Consistency.SERIALIZABLE,
-            this::figures,
-            outcome -> {
-              if (outcome instanceof Outcome.Done(PortFigures.Tree found, _)) {
-                then.accept(found);
-              }
-            });
-  }
-
-  private PortFigures.Tree figures(KvStore store) {
-    return new PortFigures.Tree(
-        mode(),
-        store.revision(),
-        store.nodes().countNodes(),
-        store.bytesInUse(),
-        clients.size(),
-        watches.watcherCount(),
-        watches.pathCount(),
-        watches.count());
-  }
-
-  private String mode() {
-    Engine.Status status = keyspace.status().engine();
-    if (status.configuration().members().size() == 1) {
-      return "standalone";
-    }
-    return status.leads() ? "leader" : status.isLearner() ? "observer" : "follower";
+            store -> question.apply(TreeFigures.of(this, store, scheduler.nanoTime()), store),
+            outcome ->
+                then.accept(
+                    outcome instanceof Outcome.Done<A> done
+                        ? Optional.of(done.result())
+                        : Optional.empty()));
   }
 }

@@ -3,11 +3,14 @@ package io.quorate.zookeeper;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResult;
+import io.quorate.kv.KvStore;
+import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.store.KvGroup;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Submits the commands of ZooKeeper's clients. While there is no leader, they wait for one for
@@ -25,27 +28,56 @@ record TreeCommands(KvGroup keys, Scheduler scheduler) {
 
   /// Executes a command at most once.
   ///
-  /// @param client equal for all commands of a client
-  void submit(Object client, Command command, Consumer<Outcome<KvResult>> then) {
-    submit(client, command, scheduler.nanoTime() + PATIENCE.toNanos(), then);
+  /// @param isWanted whether the command may still be submitted
+  void submit(
+      ClientConnection client,
+      Command command,
+      BooleanSupplier isWanted,
+      Consumer<Outcome<KvResult>> then) {
+    this.<SessionResult<KvResult>>repeat(
+        reply -> keys.group().submit(client, KvGroup.encode(command), reply),
+        isWanted,
+        deadline(),
+        outcome ->
+            then.accept(
+                outcome.map(result -> ((SessionResult.Executed<KvResult>) result).result())));
   }
 
-  private void submit(
-      Object client, Command command, long until, Consumer<Outcome<KvResult>> then) {
-    keys.group()
-        .submit(
-            client,
-            KvGroup.encode(command),
-            outcome -> {
-              if (outcome instanceof Outcome.Refused(var reason)
-                  && reason != Outcome.Reason.STOPPED
-                  && scheduler.nanoTime() - until < 0) {
-                scheduler.schedule(PAUSE, () -> submit(client, command, until, then));
+  /// Waits until a majority has answered this member.
+  void awaitMajority(BooleanSupplier isWanted, Consumer<Outcome<Long>> then) {
+    repeat(
+        reply -> keys.query(Consistency.LINEARIZABLE, KvStore::revision, reply),
+        isWanted,
+        deadline(),
+        then);
+  }
+
+  private long deadline() {
+    return scheduler.nanoTime() + PATIENCE.toNanos();
+  }
+
+  private <R> void repeat(
+      Consumer<Consumer<Outcome<R>>> attempt,
+      BooleanSupplier isWanted,
+      long until,
+      Consumer<Outcome<R>> then) {
+    attempt.accept(outcome -> {
+      if (outcome instanceof Outcome.Refused(var reason)
+          && reason != Outcome.Reason.STOPPED
+          && scheduler.nanoTime() - until < 0) {
+        scheduler.schedule(
+            PAUSE,
+            () -> {
+              if (isWanted.getAsBoolean()) {
+                repeat(attempt, isWanted, until, then);
               } else {
-                then.accept(
-                    outcome.map(result -> ((SessionResult.Executed<KvResult>) result).result()));
+                then.accept(outcome);
               }
             });
+      } else {
+        then.accept(outcome);
+      }
+    });
   }
 
   /// Says why a client does not get the answer that it expects.

@@ -1,11 +1,12 @@
 package io.quorate.zookeeper;
 
-import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.extension.ProtocolPort;
+import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.transaction.Scheduler;
+import io.quorate.server.keyspace.Keyspaces;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// Provides the keyspace with ZooKeeper's nodes. The first server that has a port for ZooKeeper's
 /// clients creates it, as soon as all members know the commands that it needs.
 final class TreeHost {
-  static final String KEYSPACE = "zookeeper";
+  private static final String KEYSPACE = Keyspaces.OF_TREES;
 
   private static final Logger LOG = LoggerFactory.getLogger(TreeHost.class);
 
@@ -21,17 +22,17 @@ final class TreeHost {
   private static final int TICKS_BEFORE_LOG = 20;
 
   private final HostedKeyspaces keyspaces;
-  private final EngineName engine;
-  private final Scheduler scheduler;
+  private final ProtocolPort.Host server;
+  private final ZooKeeperOptions options;
+
   private volatile Optional<TreeClients> clients = Optional.empty();
   private boolean isCreating;
   private int waitingTicks;
 
-  /// @param engine of the keyspace, if this server creates it
-  TreeHost(HostedKeyspaces keyspaces, EngineName engine, Scheduler scheduler) {
-    this.keyspaces = keyspaces;
-    this.engine = engine;
-    this.scheduler = scheduler;
+  TreeHost(ZooKeeperOptions options, ProtocolPort.Host server) {
+    this.options = options;
+    this.server = server;
+    this.keyspaces = server.keyspaces();
   }
 
   /// The clients of the keyspace; empty until this server hosts it. From any thread.
@@ -55,7 +56,13 @@ final class TreeHost {
   private void follow(Keyspace present) {
     if (clients.filter(known -> known.keyspace().equals(present)).isEmpty()) {
       clients.ifPresent(known -> known.close("the keyspace was dropped"));
-      TreeClients added = new TreeClients(present, scheduler, keyspaces::supportsNodeQuotas);
+      TreeClients added =
+          new TreeClients(
+              present,
+              options,
+              server.leaderTimeout(),
+              server.scheduler(),
+              keyspaces::supportsNodeQuotas);
       present.listen(added);
       clients = Optional.of(added);
     }
@@ -68,7 +75,7 @@ final class TreeHost {
           .changes()
           .create(
               KEYSPACE,
-              engine,
+              server.options().engine(),
               Quota.NONE,
               outcome -> {
                 isCreating = false;

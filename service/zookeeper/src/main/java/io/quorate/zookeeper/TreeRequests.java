@@ -6,12 +6,13 @@ import io.quorate.kv.tree.TreeAnswer;
 import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreeRequest;
+import io.quorate.kv.tree.TreeResult;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -24,14 +25,15 @@ final class TreeRequests {
   private final ClientConnection connection;
   private final TreeSession session;
   private final LocalRequests local;
+  private final boolean isAudited;
 
-  /// @param readers executes reads of values that are not in memory
   TreeRequests(
-      TreeClients clients, ClientConnection connection, TreeSession session, Executor readers) {
+      TreeClients clients, ClientConnection connection, TreeSession session, PortContext port) {
+    this.isAudited = port.options().access().isAudited();
     this.clients = clients;
     this.connection = connection;
     this.session = session;
-    this.local = new LocalRequests(clients, connection, session.id(), readers);
+    this.local = new LocalRequests(clients, connection, session.id(), port);
   }
 
   /// Executes requests of the same kind that follow each other.
@@ -42,6 +44,13 @@ final class TreeRequests {
   void execute(List<Received> batch, Consumer<List<Answer>> then) {
     Received first = batch.getFirst();
     switch (first.request()) {
+      case Request.Write _, Request.Sync _ when session.isReadOnly() ->
+          then.accept(
+              batch.stream()
+                  .map(each -> new Answer(each.xid(), 0, TreeError.NOT_READ_ONLY))
+                  .toList());
+      case Request.CloseSession() when session.isReadOnly() ->
+          then.accept(List.of(new Answer(first.xid(), 0, Answer.Body.EMPTY)));
       case Request.Write _ -> write(batch, then);
       case Request.Local _ -> local.execute(batch, then);
       case Request.Sync(var path) -> sync(first.xid(), path, then);
@@ -60,7 +69,7 @@ final class TreeRequests {
     List<TreeRequest> allowed =
         batch.stream().filter(isAllowed).map(request -> write(request).changes()).toList();
     if (allowed.isEmpty()) {
-      then.accept(answers(batch, isAllowed, List.of()));
+      answer(batch, isAllowed, List.of(), then);
       return;
     }
     clients
@@ -74,10 +83,20 @@ final class TreeRequests {
                 batch.getFirst().identities(),
                 allowed,
                 clients.haveQuotas()),
+            connection::isOpen,
             outcome -> {
               if (outcome instanceof Outcome.Done(KvResponse.ChangeTree(_, var answers), _)) {
-                then.accept(answers(batch, isAllowed, answers));
+                answer(batch, isAllowed, answers, then);
               } else {
+                boolean isUnknown = outcome instanceof Outcome.Unknown;
+                audit(() ->
+                    batch.forEach(request ->
+                        AuditLog.log(
+                            session.id(),
+                            request,
+                            isUnknown && isAllowed.test(request)
+                                ? List.of()
+                                : notExecuted(request))));
                 connection.fail(TreeCommands.failure(outcome));
               }
             });
@@ -98,8 +117,11 @@ final class TreeRequests {
 
   /// @param isAllowed whether a request was executed. The others have found the quota exceeded
   /// @param results of those that were executed
-  private static List<Answer> answers(
-      List<Received> batch, Predicate<Received> isAllowed, List<TreeAnswer> results) {
+  private void answer(
+      List<Received> batch,
+      Predicate<Received> isAllowed,
+      List<TreeAnswer> results,
+      Consumer<List<Answer>> then) {
     Iterator<TreeAnswer> next = results.iterator();
     List<Answer> answers = new ArrayList<>();
     long zxid = 0;
@@ -108,11 +130,26 @@ final class TreeRequests {
         TreeAnswer result = next.next();
         zxid = result.zxid();
         answers.add(Results.answer(request.xid(), write(request), result));
+        audit(() -> AuditLog.log(session.id(), request, result.results()));
       } else {
         answers.add(new Answer(request.xid(), zxid, TreeError.QUOTA_EXCEEDED));
+        audit(() -> AuditLog.log(session.id(), request, notExecuted(request)));
       }
     }
-    return answers;
+    then.accept(answers);
+  }
+
+  private static List<TreeResult> notExecuted(Received request) {
+    return Collections.nCopies(
+        write(request).changes().changes().size(),
+        new TreeResult.Failed(TreeError.RUNTIME_INCONSISTENCY));
+  }
+
+  /// Writing to a file must not delay the node's thread.
+  private void audit(Runnable logging) {
+    if (isAudited) {
+      connection.eventLoop().execute(logging);
+    }
   }
 
   // ---- others

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ final class WatchTable<W> {
 
   Set<W> watchers() {
     return byWatcher.keySet();
+  }
+
+  void forEach(BiConsumer<W, String> visitor) {
+    byWatcher.forEach((watcher, paths) -> paths.forEach(path -> visitor.accept(watcher, path)));
   }
 
   /// @return false if there was such a watch already

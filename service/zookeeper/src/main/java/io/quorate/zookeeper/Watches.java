@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
 /// All watches of this server's clients. Decides who learns of a change.
@@ -62,17 +63,6 @@ final class Watches<W> {
     return table(kind).contains(path, watcher);
   }
 
-  /// Removes the watches of a watcher that report only once, because it has learned of the change
-  /// in another way.
-  void forget(WatchEvent.Change change, String path, W watcher) {
-    if (change != WatchEvent.Change.CHILDREN) {
-      var _ = remove(WatchKind.DATA, path, watcher);
-    }
-    if (change == WatchEvent.Change.CHILDREN || change == WatchEvent.Change.DELETED) {
-      var _ = remove(WatchKind.CHILDREN, path, watcher);
-    }
-  }
-
   void removeAll(W watcher) {
     tables.values().forEach(table -> table.removeAll(watcher));
   }
@@ -98,5 +88,14 @@ final class Watches<W> {
       }
     }
     return watchers;
+  }
+
+  /// Visits the watches of znodes' data, which is what ZooKeeper lists, and those that stay.
+  void forEach(BiConsumer<W, String> visitor) {
+    tables.forEach((kind, table) -> {
+      if (kind != WatchKind.CHILDREN) {
+        table.forEach(visitor);
+      }
+    });
   }
 }

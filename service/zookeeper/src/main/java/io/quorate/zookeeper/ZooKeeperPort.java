@@ -21,6 +21,7 @@ public final class ZooKeeperPort implements ProtocolPort {
   private final TreeHost host;
   private final PortContext context;
   private final PortFigures figures;
+  private final OpenConnections connections;
   private final StatusPages pages;
 
   /// Lets a server find this port.
@@ -37,34 +38,40 @@ public final class ZooKeeperPort implements ProtocolPort {
   public ZooKeeperPort(ZooKeeperOptions options, Host server) {
     this.options = options;
     this.memory = server.memory();
-    this.host = new TreeHost(server.keyspaces(), server.engine(), server.scheduler());
-    PortCounters counters = new PortCounters();
+    this.host = new TreeHost(options, server);
     this.context =
         new PortContext(
+            options,
+            server.bounds(),
             host::clients,
-            new PortLimits(
-                options.frameBytesMax(),
-                server.bounds().handshakeTimeout(),
-                server.bounds().stallTimeout()),
-            new Proof(options.superDigest()),
-            options.saslUsers(),
-            counters,
+            new PortCounters(),
             new ConnectionLog(LOG, System::nanoTime),
             server.scheduler(),
             server.readers());
-    this.figures = new PortFigures(counters);
-    this.pages = new StatusPages(options, host::clients, counters, figures);
+    this.connections = new OpenConnections(options.connectionsPerHostMax());
+    this.figures = new PortFigures(context.counters(), connections);
+    this.pages = new StatusPages(context, server.options(), connections, figures);
   }
 
   @Override
   public void accept(Channel channel) {
     ConnectionMemory used = memory.forConnection(channel);
-    channel
-        .pipeline()
-        .addLast(
-            new FrameDecoder(used, options.frameBytesMax()),
-            pages,
-            new ClientConnection(context, channel, used));
+    ClientConnection connection = new ClientConnection(context, channel, used);
+    if (connections.add(connection)) {
+      channel
+          .pipeline()
+          .addLast(new FrameDecoder(used, options.frameBytesMax()), pages, connection);
+    } else {
+      String client = connection.host().getHostAddress();
+      context
+          .refusals()
+          .warn(
+              client,
+              "too many",
+              "refused a connection of %s: it has %d already (--zookeeper-max-client-cnxns)"
+                  .formatted(client, options.connectionsPerHostMax()));
+      var _ = channel.close();
+    }
   }
 
   /// Renews sessions, and creates the keyspace if it is missing.
@@ -76,7 +83,11 @@ public final class ZooKeeperPort implements ProtocolPort {
 
   @Override
   public List<Page> pages() {
-    return new CommandPages(figures::monitored, figures::watches).pages();
+    return new CommandPages(
+            () -> figures.monitored(figures.tree()),
+            figures::watches,
+            () -> figures.tree().access())
+        .pages();
   }
 
   @Override

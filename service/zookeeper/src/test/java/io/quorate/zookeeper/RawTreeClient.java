@@ -2,6 +2,7 @@ package io.quorate.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -23,10 +24,12 @@ final class RawTreeClient implements AutoCloseable {
   static final int EXISTS = 3;
   static final int GET_DATA = 4;
   static final int SET_DATA = 5;
+  static final int SET_ACL = 7;
   static final int GET_CHILDREN = 8;
   static final int SYNC = 9;
   static final int PING = 11;
   static final int MULTI = 14;
+  static final int MULTI_READ = 22;
   static final int AUTH = 100;
   static final int SET_WATCHES = 101;
   static final int ADD_WATCH = 106;
@@ -38,6 +41,7 @@ final class RawTreeClient implements AutoCloseable {
   private final DataInputStream in;
   private final DataOutputStream out;
   private int lastXid;
+  private boolean isPipelining;
 
   /// What the server has granted.
   record Session(int timeout, long id, byte[] password, int length) {}
@@ -53,7 +57,7 @@ final class RawTreeClient implements AutoCloseable {
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     this.in = new DataInputStream(socket.getInputStream());
-    this.out = new DataOutputStream(socket.getOutputStream());
+    this.out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 16));
   }
 
   int localPort() {
@@ -97,6 +101,16 @@ final class RawTreeClient implements AutoCloseable {
     /// The permissions of everybody for everything.
     Record open() {
       return i32(1).i32(31).text("world").text("anyone");
+    }
+
+    /// Begins a part of a `multi`.
+    Record part(int type) {
+      return i32(type).bool(false).i32(-1);
+    }
+
+    /// Ends a `multi`.
+    Record end() {
+      return i32(-1).bool(true).i32(-1);
     }
 
     private interface Writing {
@@ -169,6 +183,12 @@ final class RawTreeClient implements AutoCloseable {
   }
 
   Session connect(long session, byte[] password, int timeout) throws IOException {
+    askForSession(session, password, timeout, false);
+    return readSession();
+  }
+
+  void askForSession(long session, byte[] password, int timeout, boolean acceptsReadOnly)
+      throws IOException {
     sendFrame(
         new Record()
             .i32(0)
@@ -176,9 +196,30 @@ final class RawTreeClient implements AutoCloseable {
             .i32(timeout)
             .i64(session)
             .buffer(password)
-            .bool(false)
+            .bool(acceptsReadOnly)
             .toBytes());
-    return readSession();
+  }
+
+  /// The answer to a four-letter word.
+  static String word(int port, String letters) {
+    try (RawTreeClient client = new RawTreeClient(port)) {
+      client.sendBytes(letters.getBytes(UTF_8));
+      return client.readAll();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Sends all requests of an action in one packet.
+  void pipeline(Requests requests) throws IOException {
+    isPipelining = true;
+    requests.send();
+    isPipelining = false;
+    out.flush();
+  }
+
+  interface Requests {
+    void send() throws IOException;
   }
 
   Session readSession() throws IOException {
@@ -207,7 +248,9 @@ final class RawTreeClient implements AutoCloseable {
   void sendFrame(byte[] frame) throws IOException {
     out.writeInt(frame.length);
     out.write(frame);
-    out.flush();
+    if (!isPipelining) {
+      out.flush();
+    }
   }
 
   void sendBytes(byte[] bytes) throws IOException {

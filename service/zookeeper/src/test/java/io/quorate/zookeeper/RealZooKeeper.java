@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /// A server of ZooKeeper in this process.
 public final class RealZooKeeper implements AutoCloseable {
@@ -21,11 +22,27 @@ public final class RealZooKeeper implements AutoCloseable {
   }
 
   private final ServerCnxnFactory port = new NIOServerCnxnFactory();
+  private final ZooKeeperServer server;
 
   public RealZooKeeper(Path folder) throws IOException, InterruptedException {
-    Path data = Files.createDirectory(folder);
-    port.configure(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CONNECTIONS_MAX);
-    port.startup(new ZooKeeperServer(data.toFile(), data.toFile(), TICK_MILLIS));
+    this(folder, folder, 0);
+  }
+
+  /// @param number of the port, or 0 for any
+  public RealZooKeeper(Path data, Path logs, int number) throws IOException, InterruptedException {
+    server =
+        new ZooKeeperServer(
+            new FileTxnSnapLog(
+                Files.createDirectories(logs).toFile(), Files.createDirectories(data).toFile()),
+            TICK_MILLIS,
+            "");
+    port.configure(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), number), CONNECTIONS_MAX);
+    port.startup(server);
+  }
+
+  ZooKeeperServer server() {
+    return server;
   }
 
   public int port() {

@@ -6,6 +6,7 @@ import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeRequest;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
@@ -14,7 +15,9 @@ class RequestQueueTest {
   private void add(int xid, int changes) {
     TreeChange change = new TreeChange.Delete("/a", TreeChange.ANY_VERSION);
     TreeRequest request = new TreeRequest(Collections.nCopies(changes, change));
-    queue.add(new Received(xid, new Request.Write(request, List.of(), true), List.of(), 1, 0));
+    queue.add(
+        new Received(
+            xid, Optional.empty(), new Request.Write(request, List.of(), true), List.of(), 1, 0));
   }
 
   private List<Integer> take() {

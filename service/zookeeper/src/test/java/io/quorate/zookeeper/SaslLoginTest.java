@@ -4,16 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.server.flags.SaslUsers;
+import io.quorate.server.flags.ZooKeeperAccess;
+import io.quorate.server.flags.ZooKeeperAccess.Kerberos;
+import io.quorate.server.flags.ZooKeeperOptions;
+import java.nio.file.Path;
 import javax.security.sasl.SaslException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SaslLoginTest {
   @Test
-  void kerberos_is_refused_with_its_reason() throws SaslException {
-    assertThatThrownBy(() -> new SaslLogin(SaslUsers.NONE).next(Bytes.utf8("ticket")))
+  void kerberos_without_a_keytab_is_refused_with_the_flag() throws SaslException {
+    ZooKeeperAccess access = ZooKeeperOptions.defaults().access();
+
+    assertThatThrownBy(() -> SaslLogin.begin(access, Bytes.utf8("ticket")))
         .isInstanceOf(SaslException.class)
-        .hasMessageContaining("Kerberos");
-    assertThat(new SaslLogin(SaslUsers.NONE).next(Bytes.EMPTY)).isPresent();
+        .hasMessageContaining("--zookeeper-kerberos-keytab");
+    assertThat(SaslLogin.begin(access, Bytes.EMPTY).next(Bytes.EMPTY)).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kafka/a@OURS, false, false, kafka/a@OURS",
+    "kafka/a@OURS, true, false, kafka@OURS",
+    "kafka/a@OURS, false, true, kafka/a",
+    "kafka/a@OURS, true, true, kafka",
+    "kafka/a@THEIRS, true, true, kafka/a@THEIRS",
+    "kafka/a@THEIRS@OURS, true, true, kafka/a@THEIRS@OURS"
+  })
+  void only_principals_of_the_default_realm_are_shortened(
+      String principal, boolean removesHost, boolean removesRealm, String user) {
+    Kerberos kerberos = new Kerberos(Path.of("keytab"), "zookeeper", removesHost, removesRealm);
+
+    assertThat(SaslLogin.userOf(principal, "OURS", kerberos)).isEqualTo(user);
   }
 }

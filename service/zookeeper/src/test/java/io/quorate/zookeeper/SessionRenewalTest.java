@@ -6,7 +6,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.ConnectionLog;
-import io.quorate.server.flags.SaslUsers;
+import io.quorate.server.TestServer;
+import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -61,10 +62,9 @@ class SessionRenewalTest {
   private ClientConnection connection() {
     PortContext port =
         new PortContext(
+            ZooKeeperOptions.defaults(),
+            TestServer.TIGHT,
             Optional::empty,
-            new PortLimits(1000, SESSION, SESSION),
-            new Proof(Optional.empty()),
-            SaslUsers.NONE,
             new PortCounters(),
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),
             scheduler,
@@ -85,7 +85,7 @@ class SessionRenewalTest {
             new RenewalClock(SESSION, now));
     for (int i = 0; i < 120 && channel.isOpen(); i++) {
       now += TICK.toNanos();
-      channel.writeInbound(new FrameDecoder.TooLong(i, 0));
+      channel.writeInbound(new FrameDecoder.TooLong(i, 0, 0));
       answer();
       renewal.tick(List.of(client), now);
       channel.runPendingTasks();
@@ -110,5 +110,24 @@ class SessionRenewalTest {
   @Test
   void a_client_goes_to_another_server_if_no_leader_answers() {
     assertThat(staysConnected(SESSION)).isFalse();
+  }
+
+  @Test
+  void what_was_heard_before_the_connection_closed_renews_the_session_once() {
+    ClientConnection connection = connection();
+    channel.pipeline().addLast(connection);
+    renewal.depart(
+        new AttachedClient(
+            connection,
+            new TreeSession(1, Bytes.EMPTY, 30_000, 1, 1),
+            new RenewalClock(SESSION, now)));
+    now += TICK.toNanos();
+    channel.writeInbound(new FrameDecoder.TooLong(1, 0, 0));
+
+    renewal.tick(List.of(), now);
+    assertThat(waiting).isPresent();
+    answer();
+    renewal.tick(List.of(), now);
+    assertThat(waiting).isEmpty();
   }
 }

@@ -58,6 +58,56 @@ class ZooKeeperBackupTest {
     }
   }
 
+  @Test
+  void a_watcher_learns_that_a_restore_has_undone_a_change() throws Exception {
+    Path file = folder.resolve("backup.db");
+    int port = FreePorts.find(1).getFirst();
+    String flag = "--zookeeper-listen=127.0.0.1:" + port;
+    long seen;
+    try (TestServer server = TestServer.alone(folder.resolve("data"), TestServer.TIGHT, flag);
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      client.create("/config", "old");
+      save(server, file);
+      seen =
+          client
+              .call(
+                  RawTreeClient.SET_DATA,
+                  new RawTreeClient.Record().text("/config").text("new").i32(-1))
+              .zxid();
+    }
+    Path restored = folder.resolve("restored");
+    try (EtcdBackup backup = EtcdBackup.open(file)) {
+      ServerOptions options = ServerOptions.parse(List.of("--data-dir=" + restored));
+      var _ =
+          new Restore(
+                  Optional.empty(),
+                  Optional.empty(),
+                  Map.of("zookeeper", backup),
+                  options,
+                  1000,
+                  _ -> {})
+              .run();
+    }
+
+    try (TestServer _ = TestServer.alone(restored, TestServer.TIGHT, flag);
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      client.send(
+          -8,
+          RawTreeClient.SET_WATCHES,
+          new RawTreeClient.Record().i64(seen).texts("/config").texts().texts());
+      assertThat(client.readEvent().path()).isEqualTo("/config");
+
+      long present = client.read().zxid();
+      assertThat(
+              client
+                  .call(
+                      RawTreeClient.SET_WATCHES,
+                      new RawTreeClient.Record().i64(present).texts("/config").texts().texts())
+                  .error())
+          .isZero();
+    }
+  }
+
   private static void save(TestServer server, Path file) throws IOException {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "zookeeper");

@@ -28,6 +28,7 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random requests to this server and to a real ZooKeeper, by ZooKeeper's own client, have the same
 /// results, errors and events. Only times, zxids and the ids of sessions differ.
@@ -68,8 +69,12 @@ class ZooKeeperDifferentialTest {
     final ZooKeeper zooKeeper;
     final Queue<String> events = new ConcurrentLinkedQueue<>();
 
-    Client(int port) throws IOException {
-      this.zooKeeper = new ZooKeeper("127.0.0.1:" + port, TIMEOUT_MILLIS, this);
+    Client(int port, String transport) throws IOException {
+      ZKClientConfig config = new ZKClientConfig();
+      config.setProperty(
+          ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET,
+          "org.apache.zookeeper.ClientCnxnSocket" + transport);
+      this.zooKeeper = new ZooKeeper("127.0.0.1:" + port, TIMEOUT_MILLIS, this, config);
     }
 
     @Override
@@ -298,13 +303,14 @@ class ZooKeeperDifferentialTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void both_give_the_same_answers(long seed) throws IOException, InterruptedException {
+  @CsvSource({"1, NIO", "2, NIO", "3, Netty"})
+  void both_give_the_same_answers(long seed, String transport)
+      throws IOException, InterruptedException {
     Random random = new Random(seed);
     String root = "/seed" + seed;
     int exceeded = 0;
-    try (Client here = new Client(port);
-        Client there = new Client(theirs.port())) {
+    try (Client here = new Client(port, transport);
+        Client there = new Client(theirs.port(), "NIO")) {
       List<Client> both = List.of(here, there);
       for (Client client : both) {
         client.zooKeeper.addAuthInfo("digest", "user:secret".getBytes(UTF_8));

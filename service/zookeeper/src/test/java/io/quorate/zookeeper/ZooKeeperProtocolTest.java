@@ -1,6 +1,5 @@
 package io.quorate.zookeeper;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.TestServer;
@@ -34,7 +33,7 @@ class ZooKeeperProtocolTest {
             folder,
             TestServer.TIGHT,
             "--zookeeper-listen=127.0.0.1:" + port,
-            "--zookeeper-4lw-commands-whitelist=ruok,srvr,mntr,isro,wchs,stat,cons,conf,dump,envi");
+            "--zookeeper-4lw-commands-whitelist=ruok,srvr,mntr,isro,wchs,stat,cons,conf,dump,envi,wchc,srst,crst,dirs,gtmk");
   }
 
   @AfterAll
@@ -117,9 +116,9 @@ class ZooKeeperProtocolTest {
       other.create("/many", "");
       Record multi = new Record();
       for (int i = 0; i < 2500; i++) {
-        part(RawTreeClient.CREATE, multi).text("/many/" + i).text("").open().i32(1);
+        multi.part(RawTreeClient.CREATE).text("/many/" + i).text("").open().i32(1);
       }
-      long before = client.call(RawTreeClient.MULTI, end(multi)).zxid();
+      long before = client.call(RawTreeClient.MULTI, multi.end()).zxid();
       long after = client.call(RawTreeClient.CLOSE, new Record()).zxid();
       assertThat(after).isGreaterThanOrEqualTo(before + 3);
       assertThat(client.isEnded()).isTrue();
@@ -237,10 +236,10 @@ class ZooKeeperProtocolTest {
   void a_failed_multi_says_which_part_has_failed() throws IOException {
     try (RawTreeClient client = RawTreeClient.connected(port)) {
       Record multi = new Record();
-      part(RawTreeClient.CREATE, multi).text("/multi").text("").open().i32(0);
-      part(RawTreeClient.DELETE, multi).text("/missing").i32(-1);
-      part(RawTreeClient.DELETE, multi).text("/multi").i32(-1);
-      Reply reply = client.call(RawTreeClient.MULTI, end(multi));
+      multi.part(RawTreeClient.CREATE).text("/multi").text("").open().i32(0);
+      multi.part(RawTreeClient.DELETE).text("/missing").i32(-1);
+      multi.part(RawTreeClient.DELETE).text("/multi").i32(-1);
+      Reply reply = client.call(RawTreeClient.MULTI, multi.end());
       assertThat(reply.error()).isZero();
       for (int error : new int[] {0, -101, -2}) {
         assertThat(reply.body().i32()).isEqualTo(-1);
@@ -251,14 +250,6 @@ class ZooKeeperProtocolTest {
       assertThat(reply.body().i32()).isEqualTo(-1);
       assertThat(reply.body().bool()).isTrue();
     }
-  }
-
-  private static Record part(int type, Record multi) {
-    return multi.i32(type).bool(false).i32(-1);
-  }
-
-  private static Record end(Record multi) {
-    return multi.i32(-1).bool(true).i32(-1);
   }
 
   // ---- watches
@@ -361,6 +352,29 @@ class ZooKeeperProtocolTest {
     }
   }
 
+  @Test
+  void watches_that_cannot_be_set_again_end_the_connection() throws IOException {
+    try (RawTreeClient client = RawTreeClient.connected(port)) {
+      client.send(-8, RawTreeClient.SET_WATCHES, new Record().i64(1).i32(5));
+
+      assertThat(client.isEnded()).isTrue();
+    }
+  }
+
+  @Test
+  void a_read_whose_answer_cannot_fit_into_memory_fails() throws IOException {
+    try (RawTreeClient client = RawTreeClient.connected(port)) {
+      client.create("/often", "x".repeat(1_000_000));
+      Record reads = new Record();
+      for (int i = 0; i < 10_000; i++) {
+        reads.part(RawTreeClient.GET_DATA).text("/often").bool(false);
+      }
+
+      assertThat(client.call(RawTreeClient.MULTI_READ, reads.end()).error()).isEqualTo(-8);
+      assertThat(client.create("/after-often", "").error()).isZero();
+    }
+  }
+
   // ---- monitoring
 
   @Test
@@ -379,6 +393,31 @@ class ZooKeeperProtocolTest {
     assertThat(server.metric("zk_znode_count")).isGreaterThan(3);
   }
 
+  @Test
+  void lists_of_connections_sessions_and_watches_have_the_form_of_zookeeper() throws IOException {
+    try (RawTreeClient client = new RawTreeClient(port)) {
+      String id = "0x" + Long.toHexString(client.connect(0, new byte[16], 10_000).id());
+      client.call(RawTreeClient.CREATE, new Record().text("/listed").text("").open().i32(1));
+      client.call(RawTreeClient.GET_DATA, new Record().text("/listed").bool(true));
+      String address = " /127.0.0.1:%d[1](queued=0,recved=3,sent=3".formatted(client.localPort());
+
+      assertThat(text("stat"))
+          .contains("\nClients:\n", address + ")\n", ")\n\nLatency min/avg/max: ");
+      assertThat(text("cons"))
+          .contains(address + ",sid=" + id + ",lop=GETD,est=", ",to=10000,lcxid=0x2,lzxid=0x");
+      assertThat(text("dump"))
+          .contains(id + "\t10000ms\n", id + ":\n\t/listed\n", " sessionId: " + id + "\n");
+      assertThat(text("wchc")).contains(id + "\n\t/listed\n");
+      assertThat(text("mntr")).containsPattern("zk_ephemerals_count\t[1-9]");
+      assertThat(text("crst")).isEqualTo("Connection stats reset.\n");
+      assertThat(text("stat"))
+          .contains(":%d[1](queued=0,recved=0,sent=0)".formatted(client.localPort()));
+      assertThat(text("srst")).isEqualTo("Server stats reset.\n");
+      assertThat(text("dirs")).containsPattern("^datadir_size: [1-9]");
+      assertThat(text("gtmk")).isEqualTo("gtmk is not implemented by Quorate.\n");
+    }
+  }
+
   /// With the names of ZooKeeper's HTTP server.
   @Test
   void commands_have_pages_with_json() {
@@ -393,10 +432,7 @@ class ZooKeeperProtocolTest {
     assertThat(server.get("/commands/wchs").body()).contains("\"num_total_watches\" : ");
   }
 
-  private static String text(String command) throws IOException {
-    try (RawTreeClient client = new RawTreeClient(port)) {
-      client.sendBytes(command.getBytes(UTF_8));
-      return client.readAll();
-    }
+  private static String text(String command) {
+    return RawTreeClient.word(port, command);
   }
 }

@@ -24,6 +24,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
@@ -39,9 +40,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// What ZooKeeper's own client can prove about itself.
 @Timeout(60)
+@ResourceLock("JAAS")
 class ZooKeeperSecurityTest {
   private static final String PASSWORD = "password";
   private static final byte[] DATA = "data".getBytes(UTF_8);
@@ -74,6 +77,7 @@ class ZooKeeperSecurityTest {
             "--zookeeper-tls-listen=127.0.0.1:" + tlsPort,
             "--zookeeper-super-digest="
                 + DigestAuthenticationProvider.generateDigest("super:secret"),
+            "--zookeeper-x509-superuser=CN=admin",
             "--zookeeper-sasl-users-file=" + write("users", "ann:secret\n"),
             "--cert-file=" + write("cert", own.getCertificatePathPEM()),
             "--key-file=" + write("key", own.getPrivateKeyPEM()),
@@ -215,6 +219,14 @@ class ZooKeeperSecurityTest {
       client.addAuthInfo("digest", ("user" + i + ":secret").getBytes(UTF_8));
     }
     assertThatThrownBy(() -> client.exists("/", false))
-        .isInstanceOf(KeeperException.ConnectionLossException.class);
+        .isInstanceOf(KeeperException.AuthFailedException.class);
+  }
+
+  @Test
+  void a_certificate_can_name_a_superuser() throws Exception {
+    connectWithTls("CN=owner")
+        .create("/of-owner", DATA, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+
+    assertThat(connectWithTls("CN=admin").getData("/of-owner", false, null)).isEqualTo(DATA);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,18 +27,85 @@ class KafkaProcessTest {
 
   @TempDir private Path folder;
   private MavenProgram kafka;
-  private int port;
+  private final List<Integer> ports = LocalCluster.freePorts(4);
+  private final int port = ports.getLast();
 
-  @Test
-  void a_broker_continues_while_each_member_is_restarted() throws Exception {
+  @BeforeEach
+  void download() throws Exception {
     kafka =
         MavenProgram.of(
             Files.createDirectory(folder.resolve("kafka")),
             List.of(
                 "org.apache.kafka:kafka_2.13:" + VERSION,
                 "org.apache.kafka:kafka-tools:" + VERSION));
-    List<Integer> ports = LocalCluster.freePorts(4);
-    port = ports.getLast();
+  }
+
+  /// The broker keeps its session. So it stays the controller, whose writes check the version of a
+  /// znode.
+  @Test
+  void a_broker_continues_when_its_zookeeper_is_stopped_and_imported() throws Exception {
+    Path data = folder.resolve("zookeeper");
+    Process zooKeeper =
+        kafka.start(
+            "zookeeper",
+            "org.apache.zookeeper.server.ZooKeeperServerMain",
+            "" + ports.getFirst(),
+            data.toString());
+    Process broker = startBroker(ports.subList(0, 1));
+    List<String> listen =
+        List.of("--log-format=console", "--zookeeper-listen=127.0.0.1:" + ports.getFirst());
+    try (LocalCluster cluster =
+        Quorate.cluster(Files.createDirectory(folder.resolve("cluster")), 1, listen)) {
+      createTopic("topic");
+      send("topic", "before");
+      String controller = controller();
+
+      zooKeeper.destroyForcibly().waitFor();
+      importInto(cluster.nodes().getFirst(), data);
+      cluster.start();
+
+      createTopic("later");
+      send("topic", "after");
+      assertThat(receive("topic", 2)).containsExactly("before", "after");
+      assertThat(controller()).isEqualTo(controller);
+    } finally {
+      zooKeeper.destroyForcibly();
+      assertThat(broker.destroyForcibly().waitFor(1, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  private void importInto(ServerProcess server, Path data)
+      throws IOException, InterruptedException {
+    List<String> command = Quorate.java(Main.class.getName());
+    command.addAll(List.of("restore", "--from-zookeeper=" + data));
+    server.flags().stream()
+        .filter(flag ->
+            flag.matches(
+                "--(name|data-dir|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*"))
+        .forEach(command::add);
+    Path output = folder.resolve("import.out");
+    assertThat(
+            new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start()
+                .waitFor())
+        .as(Files.readString(output))
+        .isZero();
+  }
+
+  /// The stat of the controller's ephemeral znode.
+  private String controller() throws Exception {
+    ZooKeeper client = new ZooKeeper("127.0.0.1:" + ports.getFirst(), 30_000, _ -> {});
+    try {
+      return client.exists("/kafka/controller", false).toString();
+    } finally {
+      client.close();
+    }
+  }
+
+  @Test
+  void a_broker_continues_while_each_member_is_restarted() throws Exception {
     try (LocalCluster cluster = ZooKeeperCluster.start(folder, ports.subList(0, 3))) {
       Process broker = startBroker(ports.subList(0, 3));
       try {
@@ -70,6 +140,7 @@ class KafkaProcessTest {
         listeners=PLAINTEXT://127.0.0.1:%d
         zookeeper.connect=%s/kafka
         log.dirs=%s
+        zookeeper.session.timeout.ms=60000
         offsets.topic.replication.factor=1
         group.initial.rebalance.delay.ms=0
         """

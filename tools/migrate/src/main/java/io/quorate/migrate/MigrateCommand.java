@@ -6,6 +6,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.migrate.etcd.Migration;
 import io.quorate.migrate.etcd.MigrationException;
+import io.quorate.migrate.zookeeper.Ensemble;
 import io.quorate.migrate.zookeeper.TreeMigration;
 import io.quorate.net.tls.TlsFileException;
 import java.io.IOException;
@@ -150,17 +151,18 @@ public final class MigrateCommand extends Subcommand {
     if (source != null || target != null || withoutHistory) {
       throw usageError("--from-zookeeper cannot be combined with --from, --to or --no-history");
     }
-    List<Endpoint> from = requireValid(flags::source);
-    List<Endpoint> to = requireValid(flags::target);
+    Ensemble from = requireValid(flags::source);
+    Ensemble to = requireValid(flags::target);
     TreeMigration.Options options =
         new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
-    checkDifferent("--from-zookeeper", from, "--to-zookeeper", to);
+    checkDifferent("--from-zookeeper", from.servers(), "--to-zookeeper", to.servers());
     MigrationDisplay display = new MigrationDisplay(err(), progress());
     try (var _ = new InterruptOnExit();
         TreeMigration migration = new TreeMigration(from, to, options, display)) {
       boolean equal = runs(migration::run, display);
       migration.notCopied().forEach(display::note);
-      display.note("versions, zxids and times of nodes differ from those of the source");
+      display.note(
+          "versions, zxids and times of znodes differ from those of the source; 'quorate restore --from-zookeeper' keeps them");
       return equal ? DONE : INTERRUPTED;
     } finally {
       display.end();

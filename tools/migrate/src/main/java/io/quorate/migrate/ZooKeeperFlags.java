@@ -1,9 +1,16 @@
 package io.quorate.migrate;
 
+import io.quorate.cli.Access;
 import io.quorate.client.Endpoint;
 import io.quorate.migrate.zookeeper.AuthInfo;
+import io.quorate.migrate.zookeeper.Ensemble;
+import io.quorate.migrate.zookeeper.JaasLogin;
+import io.quorate.net.tls.TlsFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The flags for copying a ZooKeeper.
@@ -30,20 +37,87 @@ final class ZooKeeperFlags {
               + " administer all nodes. Can be repeated.")
   private List<String> authInfos = new ArrayList<>();
 
+  @Option(
+      names = "--from-zookeeper-cacert",
+      paramLabel = "FILE",
+      description =
+          "Trusted certificate authorities of the source, PEM. This and the following enable TLS.")
+  private @Nullable Path sourceAuthorities;
+
+  @Option(
+      names = "--from-zookeeper-cert",
+      paramLabel = "FILE",
+      description = "Client certificate for the source, PEM.")
+  private @Nullable Path sourceCertificate;
+
+  @Option(
+      names = "--from-zookeeper-key",
+      paramLabel = "FILE",
+      description = "Its private key, PEM.")
+  private @Nullable Path sourceKey;
+
+  @Option(
+      names = "--from-zookeeper-jaas",
+      paramLabel = "FILE",
+      description =
+          "JAAS file whose section Client logs in at the source with SASL: Kerberos, or DIGEST-MD5.")
+  private @Nullable Path sourceJaas;
+
+  @Option(
+      names = "--to-zookeeper-cacert",
+      paramLabel = "FILE",
+      description = "As --from-zookeeper-cacert, for the target.")
+  private @Nullable Path targetAuthorities;
+
+  @Option(
+      names = "--to-zookeeper-cert",
+      paramLabel = "FILE",
+      description = "As --from-zookeeper-cert, for the target.")
+  private @Nullable Path targetCertificate;
+
+  @Option(
+      names = "--to-zookeeper-key",
+      paramLabel = "FILE",
+      description = "As --from-zookeeper-key, for the target.")
+  private @Nullable Path targetKey;
+
+  @Option(
+      names = "--to-zookeeper-jaas",
+      paramLabel = "FILE",
+      description = "As --from-zookeeper-jaas, for the target.")
+  private @Nullable Path targetJaas;
+
   /// @throws IllegalArgumentException if an address is not valid
-  List<Endpoint> source() {
-    return parsed("--from-zookeeper", source);
+  Ensemble source() {
+    return ensemble(
+        "--from-zookeeper",
+        source,
+        tls(sourceAuthorities, sourceCertificate, sourceKey),
+        sourceJaas);
   }
 
   /// @throws IllegalArgumentException if an address is not valid
-  List<Endpoint> target() {
-    return parsed("--to-zookeeper", target);
+  Ensemble target() {
+    return ensemble(
+        "--to-zookeeper", target, tls(targetAuthorities, targetCertificate, targetKey), targetJaas);
   }
 
-  private static List<Endpoint> parsed(String option, String addresses) {
+  private static Access tls(
+      @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
+    return new Access(
+        Optional.empty(),
+        Optional.ofNullable(authorities),
+        Optional.ofNullable(certificate),
+        Optional.ofNullable(key),
+        false);
+  }
+
+  private static Ensemble ensemble(
+      String option, String addresses, Access tls, @Nullable Path jaas) {
     try {
-      return Endpoint.parseList(addresses);
-    } catch (IllegalArgumentException e) {
+      return new Ensemble(
+          tls.to(Endpoint.parseList(addresses)), Optional.ofNullable(jaas).map(JaasLogin::new));
+    } catch (TlsFileException | IllegalArgumentException e) {
       throw new IllegalArgumentException("%s: %s".formatted(option, e.getMessage()), e);
     }
   }

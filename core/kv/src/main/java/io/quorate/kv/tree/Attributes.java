@@ -29,6 +29,10 @@ record Attributes(long createdTime, Kind kind, long ttlMillis, int aclVersion, L
     WITH_TTL;
 
     private static final List<Kind> ALL = List.of(values());
+
+    static Kind of(TreeChange.Mode mode) {
+      return mode.hasTtl() ? WITH_TTL : mode == TreeChange.Mode.CONTAINER ? CONTAINER : NORMAL;
+    }
   }
 
   Attributes {
@@ -36,11 +40,8 @@ record Attributes(long createdTime, Kind kind, long ttlMillis, int aclVersion, L
   }
 
   static Attributes of(TreeChange.Create create, long time, List<Acl> acl) {
-    if (create.mode().hasTtl()) {
-      return new Attributes(time, Kind.WITH_TTL, create.ttlMillis(), 0, acl);
-    }
-    Kind kind = create.mode() == TreeChange.Mode.CONTAINER ? Kind.CONTAINER : Kind.NORMAL;
-    return new Attributes(time, kind, 0, 0, acl);
+    return new Attributes(
+        time, Kind.of(create.mode()), create.mode().hasTtl() ? create.ttlMillis() : 0, 0, acl);
   }
 
   Attributes withAcl(List<Acl> other) {

@@ -46,10 +46,18 @@ final class Quotas {
     if (path != null) {
       forget(path, store);
       if (haveEffect) {
-        QuotaLimits limits = QuotaLimits.parse(value.data().orElse(Bytes.EMPTY).toUtf8());
-        store.put(TreeKeys.quota(path, limits.encode()), Bytes.EMPTY, 0);
+        store.put(key(path, value.data()), Bytes.EMPTY, 0);
       }
     }
+  }
+
+  /// The key that notes the limits in a znode; empty if it is not such a znode.
+  static Optional<Bytes> keyOfLimits(String node, Optional<Bytes> data) {
+    return Optional.ofNullable(limited(node, LIMITS)).map(path -> key(path, data));
+  }
+
+  private static Bytes key(String path, Optional<Bytes> limits) {
+    return TreeKeys.quota(path, QuotaLimits.parse(limits.orElse(Bytes.EMPTY).toUtf8()).encode());
   }
 
   static void deleted(Bytes node, TreeStore store) {

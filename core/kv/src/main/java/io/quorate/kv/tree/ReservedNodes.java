@@ -6,7 +6,7 @@ import java.util.List;
 final class ReservedNodes {
   private static final String OWN = "/zookeeper";
   private static final String QUOTA = "/zookeeper/quota";
-  private static final String CONFIG = "/zookeeper/config";
+  static final String CONFIG = "/zookeeper/config";
 
   static final List<String> PATHS = List.of(TreePath.ROOT, OWN, QUOTA, CONFIG);
 

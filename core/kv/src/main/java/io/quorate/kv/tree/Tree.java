@@ -2,6 +2,7 @@ package io.quorate.kv.tree;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
@@ -51,6 +52,17 @@ public final class Tree {
           Command.DeleteUnusedNodes _ ->
           false;
     };
+  }
+
+  /// The version of the [#MARKER] in a tree that continues with a later revision than its backup
+  /// has. It spans the revisions that clients may have seen and the tree lacks.
+  ///
+  /// @param saved its version in the backup, which spans those of earlier restores
+  /// @param last the revision of the backup
+  /// @param next the revision with which the tree continues
+  public static KeyValue markerAfterRestore(KeyValue saved, long last, long next) {
+    long kept = saved.createRevision() < saved.modRevision() ? saved.createRevision() : last;
+    return new KeyValue(MARKER, Bytes.EMPTY, kept, next, 2, 0);
   }
 
   private void create() {

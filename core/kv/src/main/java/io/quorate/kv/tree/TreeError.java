@@ -18,8 +18,10 @@ public enum TreeError {
   NOT_EMPTY(-111),
   INVALID_ACL(-114),
   AUTH_FAILED(-115),
+  NOT_READ_ONLY(-119),
   NO_WATCHER(-121),
   RECONFIG_DISABLED(-123),
+  AUTH_REQUIRED(-124),
   QUOTA_EXCEEDED(-125);
 
   private static final List<TreeError> ALL = List.of(values());

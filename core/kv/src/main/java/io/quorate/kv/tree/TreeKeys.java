@@ -18,7 +18,7 @@ import java.util.Optional;
 /// | `\0unused/a` | the node may be deleted while it is unused |
 /// | `\0session/ID/...` | ends with the session's password; its revision is the current attachment |
 /// | `\0quota/a\0...` | ends with the encoded [QuotaLimits] for `/a` |
-/// | `\0tree` | the keyspace contains a tree |
+/// | `\0tree` | the keyspace contains a tree; its revisions tell of a restore ([Tree#markerAfterRestore]) |
 ///
 /// Keys and the numbers of their versions are always in memory, and values may be in files. So no
 /// request waits for a disk to be decided, and a damaged file has no effect on what it changes.
@@ -29,7 +29,7 @@ final class TreeKeys {
 
   static final Bytes UNUSED = Bytes.utf8("\0unused");
   private static final String SESSION = "\0session/";
-  private static final Bytes SESSIONS = Bytes.utf8(SESSION);
+  static final Bytes SESSIONS = Bytes.utf8(SESSION);
   private static final int ID_DIGITS = 16;
 
   private static final int SEPARATOR = 0;
@@ -113,6 +113,11 @@ final class TreeKeys {
     return key.at(at + 1) == ATTRIBUTES
         ? Optional.of(Attributes.decode(key.slice(at + 2, key.length() - at - 2)))
         : Optional.empty();
+  }
+
+  /// The path in a key that belongs to a node.
+  static String pathIn(Bytes key) {
+    return key.slice(1, endOfPath(key) - 1).toUtf8();
   }
 
   // ---- others

@@ -1,6 +1,7 @@
 package io.quorate.kv.tree;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +118,16 @@ public final class TreeReader {
     return store.size(root, TreeKeys.endOfChildren(TreePath.ROOT)).keys();
   }
 
+  /// Counts the sessions that clients can attach to.
+  public long countSessions() {
+    return store.size(TreeKeys.SESSIONS, TreeKeys.endOfPrefix(TreeKeys.SESSIONS)).keys();
+  }
+
+  /// Whether a session exists and has this password.
+  public boolean hasSession(long session, Bytes password) {
+    return store.find(TreeKeys.session(session, password)) != null;
+  }
+
   // ---- for watches
 
   /// When a node, its data and its children have changed; empty if it does not exist. This is
@@ -125,13 +136,16 @@ public final class TreeReader {
     return Optional.ofNullable(find(path)).map(Node::zxids);
   }
 
-  /// Whether a client may learn of an event.
-  public boolean isVisible(NodeEvent event, List<Identity> identities) {
-    if (event.type() == NodeEvent.Type.DELETED) {
-      return Permissions.allow(event.acl(), Acl.READ, identities);
-    }
-    Node node = find(event.path());
-    return node == null || Permissions.allow(node.attributes().acl(), Acl.READ, identities);
+  /// The ACL of a znode; empty if it does not exist, or if everybody may do everything.
+  List<Acl> aclOf(String path) {
+    Node node = find(path);
+    return node == null ? List.of() : node.attributes().acl();
+  }
+
+  /// Whether a restore may have dropped changes that a client with this zxid has seen.
+  public boolean isLost(long zxid) {
+    KeyValue marker = store.find(TreeKeys.TREE);
+    return marker != null && marker.createRevision() < zxid && zxid < marker.modRevision();
   }
 
   /// All quotas, in the order of their paths. Takes time proportional to their number.

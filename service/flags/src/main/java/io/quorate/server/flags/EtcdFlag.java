@@ -583,14 +583,80 @@ public enum EtcdFlag {
       OWN,
       integer(1 << 10, 32 << 20),
       "1048575",
-      "Largest size of a request or an answer of ZooKeeper's clients in bytes, up to 32 MiB. The"
-          + " clients have the same setting, jute.maxbuffer."),
+      "Largest size of a request of ZooKeeper's clients in bytes, up to 32 MiB. Java's client has the"
+          + " same limit for answers, jute.maxbuffer."),
   ZOOKEEPER_4LW_COMMANDS_WHITELIST(
       OWN,
       list(),
       "srvr",
       "The commands of four letters that ZooKeeper's port answers, such as ruok and mntr; * for"
-          + " all.");
+          + " all."),
+  ZOOKEEPER_CONFIG(
+      OWN,
+      text(),
+      "",
+      "A zoo.cfg whose settings for clients apply, unless their flags are given. The log names"
+          + " each setting that is ignored."),
+  ZOOKEEPER_MIN_SESSION_TIMEOUT(
+      OWN,
+      duration(),
+      "4s",
+      "Shortest timeout that a session of ZooKeeper's clients gets, at least 2s."),
+  ZOOKEEPER_MAX_SESSION_TIMEOUT(
+      OWN, duration(), "1m0s", "Longest timeout that a session of ZooKeeper's clients gets."),
+  ZOOKEEPER_MAX_CLIENT_CNXNS(
+      OWN,
+      integer(0, Integer.MAX_VALUE),
+      "0",
+      "Largest number of connections from one IP address to ZooKeeper's ports. With 0, only the"
+          + " limits for all clients apply."),
+  ZOOKEEPER_READ_ONLY_MODE(
+      OWN,
+      bool(),
+      "false",
+      "Lets a member without a majority serve reads to ZooKeeper's clients that accept a read-only"
+          + " server."),
+  ZOOKEEPER_REQUIRE_AUTH(
+      OWN,
+      list(),
+      "",
+      "ZooKeeper's clients must authenticate with one of these schemes: sasl, digest, x509. Off if"
+          + " empty."),
+  ZOOKEEPER_SKIP_ACL(
+      OWN,
+      bool(),
+      "false",
+      "Lets all of ZooKeeper's clients do everything, whatever the ACLs say."),
+  ZOOKEEPER_SASL_SUPERUSERS(
+      OWN, list(), "", "The SASL users who may do everything on ZooKeeper's ports."),
+  ZOOKEEPER_X509_SUPERUSER(
+      OWN,
+      text(),
+      "",
+      "The subject of the certificate whose client may do everything on ZooKeeper's TLS port."),
+  ZOOKEEPER_KERBEROS_KEYTAB(
+      OWN,
+      text(),
+      "",
+      "Keytab with the principals SERVICE/HOST of this server, for logins with Kerberos (GSSAPI) on"
+          + " ZooKeeper's ports. Off if empty."),
+  ZOOKEEPER_KERBEROS_SERVICE(
+      OWN, text(), "zookeeper", "The SERVICE in the principals of the keytab."),
+  ZOOKEEPER_KERBEROS_REMOVE_HOST(
+      OWN,
+      bool(),
+      "false",
+      "Leaves the host out of the names of clients from the default realm, as they are in ACLs."),
+  ZOOKEEPER_KERBEROS_REMOVE_REALM(
+      OWN,
+      bool(),
+      "false",
+      "Leaves the default realm out of the names of clients, as they are in ACLs."),
+  ZOOKEEPER_AUDIT_LOG(
+      OWN,
+      text(),
+      "",
+      "Where each change by ZooKeeper's clients is logged: a file, stderr or stdout. Off if empty.");
 
   private final FlagGroup group;
   private final FlagType type;

@@ -49,6 +49,7 @@ public final class FlagParser {
     } else {
       parser.readEnvironment(environment);
     }
+    parser.readZooCfg();
     parser.refuseOldWithNewName();
     parser.checkSupport();
     parser.replaceFormerNames();
@@ -148,6 +149,10 @@ public final class FlagParser {
 
   /// Replaces all flags by the settings in a file. Variables are not even parsed.
   private void readFile(Path file, Map<String, String> environment) {
+    if (file.endsWith("zoo.cfg")) {
+      throw new FlagException(
+          "%s is a configuration of ZooKeeper: use --zookeeper-config".formatted(file));
+    }
     List<String> ignored = new ArrayList<>(sources.values());
     ignored.remove(sources.get(EtcdFlag.CONFIG_FILE));
     variables(environment)
@@ -183,6 +188,32 @@ public final class FlagParser {
             accept(found.get(), environment.getOrDefault(variable, ""), variable);
           }
         });
+  }
+
+  /// Adds the settings of a `zoo.cfg` whose flags are not given.
+  private void readZooCfg() {
+    String name = text(EtcdFlag.ZOOKEEPER_CONFIG);
+    if (name.isEmpty()) {
+      return;
+    }
+    ZooCfg config = new ZooCfg(LogOptions.path(name, "--zookeeper-config"));
+    warnings.addAll(config.warnings());
+    config
+        .flags()
+        .forEach((flag, setting) -> {
+          if (given.containsKey(flag)) {
+            warnings.add(
+                "ignored %s, because --%s is given".formatted(setting.source(), flag.flagName()));
+          } else {
+            accept(flag, setting.value(), setting.source());
+          }
+        });
+    if (!given.containsKey(EtcdFlag.ZOOKEEPER_LISTEN)
+        && !given.containsKey(EtcdFlag.ZOOKEEPER_TLS_LISTEN)) {
+      throw new FlagException(
+          "%s names no port for the clients of this server: add --zookeeper-listen"
+              .formatted(name));
+    }
   }
 
   /// The names of etcd's variables that are not empty, in order, with their flags.

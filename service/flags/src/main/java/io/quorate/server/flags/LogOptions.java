@@ -4,11 +4,17 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// Settings for the server's log.
 ///
 /// @param outputs one or more destinations without duplicates
-public record LogOptions(Level level, Format format, List<LogOutput> outputs) {
+/// @param audit where the logger [#AUDIT] writes to, whatever the level is
+public record LogOptions(
+    Level level, Format format, List<LogOutput> outputs, Optional<LogOutput> audit) {
+  /// The name of the logger for the audit log.
+  public static final String AUDIT = "audit";
+
   /// The levels of etcd. A message at [#PANIC] or [#FATAL] is followed by the end of the process.
   public enum Level {
     DEBUG,
@@ -28,6 +34,11 @@ public record LogOptions(Level level, Format format, List<LogOutput> outputs) {
     outputs = List.copyOf(outputs);
   }
 
+  /// Without an audit log.
+  public LogOptions(Level level, Format format, List<LogOutput> outputs) {
+    this(level, format, outputs, Optional.empty());
+  }
+
   static LogOptions from(ServerFlags flags) {
     List<String> targets = flags.list(EtcdFlag.LOG_OUTPUTS);
     if (targets.isEmpty()) {
@@ -40,7 +51,10 @@ public record LogOptions(Level level, Format format, List<LogOutput> outputs) {
     return new LogOptions(
         Level.valueOf(flags.text(EtcdFlag.LOG_LEVEL).toUpperCase(Locale.ROOT)),
         Format.valueOf(flags.text(EtcdFlag.LOG_FORMAT).toUpperCase(Locale.ROOT)),
-        targets.stream().map(LogOptions::output).toList());
+        targets.stream().map(LogOptions::output).toList(),
+        Optional.of(flags.text(EtcdFlag.ZOOKEEPER_AUDIT_LOG))
+            .filter(target -> !target.isEmpty())
+            .map(LogOptions::output));
   }
 
   private static LogOutput output(String target) {

@@ -291,8 +291,11 @@ class ServerOptionsTest {
                 List.of(new HostPort("0.0.0.0", 2181)),
                 1_048_575,
                 List.of("srvr"),
-                SaslUsers.NONE,
-                Optional.empty()));
+                Duration.ofSeconds(4),
+                Duration.ofSeconds(60),
+                0,
+                false,
+                ZooKeeperOptions.defaults().access()));
   }
 
   @Test
@@ -300,7 +303,8 @@ class ServerOptionsTest {
       throws IOException {
     Path file = Files.writeString(folder.resolve("users"), "ann:a:b\n\nbob:c\n");
     String[] flags = {"--zookeeper-listen=0.0.0.0:2181", "--zookeeper-sasl-users-file=" + file};
-    SaslUsers users = CommandLine.of(flags).options().zooKeeper().orElseThrow().saslUsers();
+    SaslUsers users =
+        CommandLine.of(flags).options().zooKeeper().orElseThrow().access().saslUsers();
     assertThat(users.passwords()).isEqualTo(Map.of("ann", "a:b", "bob", "c"));
     assertThat(users.toString()).doesNotContain("a:b");
     Files.writeString(file, "secret\n");

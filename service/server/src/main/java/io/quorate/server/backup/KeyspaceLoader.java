@@ -2,7 +2,7 @@ package io.quorate.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.Backup;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.HistoryLoader;
@@ -15,6 +15,8 @@ import io.quorate.server.auth.AuthState;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvStateMachine;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -25,7 +27,7 @@ import java.util.zip.CRC32C;
 /// @param observer follows the progress
 /// @param checksum gets everything that is loaded
 record KeyspaceLoader(
-    EtcdBackup backup,
+    Backup backup,
     String keyspace,
     long addedRevisions,
     Restore.Observer observer,
@@ -74,10 +76,15 @@ record KeyspaceLoader(
       add(lease.toString());
     }
     long[] bytes = new long[1];
+    List<KeyValue> markers = new ArrayList<>();
     backup.changes((change, sub) -> {
       requireRightKeyspace(change);
       try {
-        loader.add(new HistoryEntry(change, sub));
+        if (addedRevisions > 0 && change.key().equals(Tree.MARKER)) {
+          markers.add(change);
+        } else {
+          loader.add(new HistoryEntry(change, sub));
+        }
       } catch (MalformedSnapshotException e) {
         throw new IOException("the backup is damaged: " + e.getMessage(), e);
       }
@@ -85,6 +92,12 @@ record KeyspaceLoader(
       bytes[0] += change.key().length() + change.value().length();
       observer.restored(bytes[0]);
     });
+    for (KeyValue saved : markers) {
+      KeyValue marker =
+          Tree.markerAfterRestore(saved, backup.revision(), backup.revision() + addedRevisions);
+      loader.add(new HistoryEntry(marker, 0));
+      add(marker, 0);
+    }
   }
 
   /// Elsewhere, ZooKeeper's clients would not find their nodes, and others could not write.

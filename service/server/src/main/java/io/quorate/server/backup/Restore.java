@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
 
-import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.Backup;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.kv.KvStore;
 import io.quorate.protocol.Configuration;
@@ -57,7 +57,7 @@ public final class Restore {
   private static final String LOST_AND_FOUND = "lost+found";
 
   /// By keyspace. The users are those of the first one.
-  private final SequencedMap<String, EtcdBackup> backups;
+  private final SequencedMap<String, Backup> backups;
 
   /// The settings that the backups have, by keyspace.
   private final Map<String, FurtherKeyspace> settings = new HashMap<>();
@@ -75,7 +75,7 @@ public final class Restore {
   /// @param addedRevisions by how much the revision is greater than in the backup. Clients may have
   ///   seen later revisions than it has, and must not see them again with another content. So the
   ///   history before the new revision counts as compacted. 0 keeps revision and history
-  public Restore(EtcdBackup backup, ServerOptions options, long addedRevisions, Observer observer) {
+  public Restore(Backup backup, ServerOptions options, long addedRevisions, Observer observer) {
     this(Optional.of(backup), Optional.empty(), Map.of(), options, addedRevisions, observer);
   }
 
@@ -86,9 +86,9 @@ public final class Restore {
   /// @param others the backups of other keyspaces, by name
   /// @throws FlagException if a name is not valid
   public Restore(
-      Optional<EtcdBackup> backup,
+      Optional<? extends Backup> backup,
       Optional<LaterChanges> later,
-      Map<String, EtcdBackup> others,
+      Map<String, ? extends Backup> others,
       ServerOptions options,
       long addedRevisions,
       Observer observer) {
@@ -237,8 +237,8 @@ public final class Restore {
 
   /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.
   private void addFurtherKeyspaces() throws IOException {
-    for (Map.Entry<String, EtcdBackup> given : List.copyOf(backups.sequencedEntrySet())) {
-      Map<FurtherKeyspace, EtcdBackup> further = given.getValue().furtherKeyspaces();
+    for (Map.Entry<String, Backup> given : List.copyOf(backups.sequencedEntrySet())) {
+      Map<FurtherKeyspace, ? extends Backup> further = given.getValue().furtherKeyspaces();
       if (!further.isEmpty() && !given.getKey().equals(Keyspaces.DEFAULT)) {
         throw new FlagException(
             "%s is a backup of a whole cluster: name it without --keyspace"
@@ -274,7 +274,7 @@ public final class Restore {
       int missingLeases) {}
 
   private KeyspaceLoader loader(String name) {
-    EtcdBackup backup = Objects.requireNonNull(backups.get(name));
+    Backup backup = Objects.requireNonNull(backups.get(name));
     return new KeyspaceLoader(backup, name, addedRevisions, observer, checksum);
   }
 

@@ -2,7 +2,7 @@ package io.quorate.server.extension;
 
 import io.netty.channel.Channel;
 import io.quorate.grpc.memory.ClientMemory;
-import io.quorate.protocol.EngineName;
+import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.HostedKeyspaces;
@@ -30,13 +30,14 @@ public interface ProtocolPort extends MetricSource {
 
   /// What a port gets from its server.
   ///
-  /// @param engine the consensus protocol of keyspaces that the port creates
+  /// @param leaderTimeout a member that has known no leader for so long counts as cut off
   /// @param readers executes reads of values that are not in memory
   /// @param memory accounts for the memory of the connections
   record Host(
+      ServerOptions options,
       ServerLimits bounds,
       HostedKeyspaces keyspaces,
-      EngineName engine,
+      Duration leaderTimeout,
       Scheduler scheduler,
       Executor readers,
       ClientMemory memory) {}

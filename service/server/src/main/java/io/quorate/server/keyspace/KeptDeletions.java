@@ -43,7 +43,7 @@ final class KeptDeletions {
         && compacted != followed
         && compacted != own) {
       followed = compacted;
-      submit(Cleanup.NEXT_REVISION, () -> followed = 0);
+      submit(Cleanup.nextRevision(store), () -> followed = 0);
     } else if (compacted == followed && store.revision() > compacted && own != compacted + 1) {
       own = compacted + 1;
       submit(new Command.Compact(own, false), () -> own = 0);

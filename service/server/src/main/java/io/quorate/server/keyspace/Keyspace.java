@@ -42,6 +42,8 @@ public final class Keyspace {
   private final KeyspaceLeases leases;
   private final KeyspaceHistory history;
   private final KeptDeletions deletions;
+
+  private final TreeHistory treeHistory;
   private final KeyspaceRequests requests;
   private @Nullable AutoCompactor compactor;
   private final LongSupplier now;
@@ -60,6 +62,7 @@ public final class Keyspace {
     this.clusterId = clusterId;
     this.keys = keys;
     this.deletions = new KeptDeletions(keys);
+    this.treeHistory = new TreeHistory(keys, local.memory());
     this.local = local;
     this.size = new KeyspaceSize(entry, keys, local.memory());
     ReadReservations reservations = new ReadReservations(keys, now);
@@ -194,6 +197,7 @@ public final class Keyspace {
     compactIfDue(compaction);
     if (status().engine().leads()) {
       deletions.free();
+      treeHistory.limit();
     }
   }
 

@@ -121,6 +121,10 @@ public record NodeRequest(Operation operation, Consumer<RecordWriter> record) {
         Operation.AUTH, out -> out.int32(0).string(scheme).buffer(Bytes.utf8(secret)));
   }
 
+  public static NodeRequest sasl(Bytes token) {
+    return new NodeRequest(Operation.SASL, out -> out.buffer(token));
+  }
+
   /// Keeps the session alive. Its number must be [NodeReply#PING].
   public static NodeRequest ping() {
     return new NodeRequest(Operation.PING, _ -> {});

@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import javax.security.sasl.SaslClient;
+import javax.security.sasl.SaslException;
 
 /// A session with a server that speaks ZooKeeper's protocol, over a connection of its own. It ends
 /// with the connection, or after some seconds without a request.
@@ -52,7 +54,9 @@ public final class ZooKeeperClient implements AutoCloseable {
       socket.connect(new InetSocketAddress(server.host(), server.port()), millis);
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(millis);
-      return socket;
+      return server.tls().isEmpty()
+          ? socket
+          : server.tls().get().sockets().createSocket(socket, server.host(), server.port(), true);
     } catch (IOException e) {
       socket.close();
       throw new IOException("%s: %s".formatted(server, e.getMessage()), e);
@@ -160,6 +164,34 @@ public final class ZooKeeperClient implements AutoCloseable {
       flush();
     } catch (IOException _) {
       // The session ends by itself.
+    }
+  }
+
+  /// Logs in with SASL, before any other request.
+  ///
+  /// @throws IOException if the server refuses that, or lets nobody log in
+  public void logIn(SaslClient login) throws IOException {
+    try {
+      byte[] token =
+          login.hasInitialResponse() ? login.evaluateChallenge(new byte[0]) : new byte[0];
+      while (token != null) {
+        NodeReply reply = call(NodeRequest.sasl(Bytes.wrap(token)));
+        if (reply.error() != 0) {
+          throw new SaslException("the server has refused it");
+        }
+        Optional<Bytes> challenge = reply.record().buffer();
+        token =
+            login.isComplete()
+                ? null
+                : login.evaluateChallenge(challenge.orElse(Bytes.EMPTY).toArray());
+        if (token != null && token.length == 0 && challenge.isEmpty()) {
+          throw new SaslException("the server does not offer it");
+        }
+      }
+    } catch (IOException e) {
+      socket.close();
+      throw new IOException(
+          "%s: the login with SASL has failed: %s".formatted(server, e.getMessage()), e);
     }
   }
 }

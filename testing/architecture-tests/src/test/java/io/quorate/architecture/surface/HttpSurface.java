@@ -23,7 +23,7 @@ final class HttpSurface {
     List<Page> pages = new ArrayList<>();
     pages.add(Page.constant("/version", ""));
     pages.add(new MetricsPage(List.of(), Runnable::run).page());
-    pages.addAll(new CommandPages(Map::of, Map::of).pages());
+    pages.addAll(new CommandPages(Map::of, Map::of, () -> "rw").pages());
     pages.add(new DebugPage(() -> Optional.<ReplicaStatus>empty().orElseThrow()).page());
     pages.addAll(
         new HealthPages(

@@ -50,12 +50,15 @@ final class TreeConnection implements AutoCloseable {
   /// @param seenZxid a server with an older state refuses the session
   /// @param authInfos what the client shows about itself
   /// @throws IOException if no server does
-  static TreeConnection open(List<Endpoint> servers, long seenZxid, List<AuthInfo> authInfos)
+  static TreeConnection open(Ensemble ensemble, long seenZxid, List<AuthInfo> authInfos)
       throws IOException {
     IOException failure = new IOException("no servers");
-    for (Endpoint each : servers) {
+    for (Endpoint each : ensemble.servers()) {
       try {
         ZooKeeperClient client = new ZooKeeperClient(each, TIMEOUT, seenZxid).awaitSession();
+        if (ensemble.login().isPresent()) {
+          ensemble.login().get().logIn(client, each.host());
+        }
         for (AuthInfo authInfo : authInfos) {
           client.authenticate(authInfo.scheme(), authInfo.secret());
         }

@@ -1,7 +1,6 @@
 package io.quorate.migrate.zookeeper;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.client.Endpoint;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreePath;
 import io.quorate.migrate.etcd.MigrationException;
@@ -50,8 +49,8 @@ public final class TreeMigration implements AutoCloseable {
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final List<Endpoint> sources;
-  private final List<Endpoint> targets;
+  private final Ensemble sources;
+  private final Ensemble targets;
   private final Options options;
   private final MigrationListener listener;
   private final NotCopied notCopied = new NotCopied();
@@ -73,10 +72,10 @@ public final class TreeMigration implements AutoCloseable {
   /// @throws MigrationException if the target is not suitable
   /// @throws IOException if one side does not answer
   public TreeMigration(
-      List<Endpoint> sources, List<Endpoint> targets, Options options, MigrationListener listener)
+      Ensemble sources, Ensemble targets, Options options, MigrationListener listener)
       throws IOException, InterruptedException {
-    this.sources = List.copyOf(sources);
-    this.targets = List.copyOf(targets);
+    this.sources = sources;
+    this.targets = targets;
     this.options = options;
     this.listener = listener;
     this.source = connect(sources, 0);
@@ -94,7 +93,7 @@ public final class TreeMigration implements AutoCloseable {
     }
   }
 
-  private TreeConnection connect(List<Endpoint> servers, long seenZxid)
+  private TreeConnection connect(Ensemble servers, long seenZxid)
       throws IOException, InterruptedException {
     TreeConnection connection = TreeConnection.open(servers, seenZxid, options.authInfos());
     if (connection.watchAll()) {

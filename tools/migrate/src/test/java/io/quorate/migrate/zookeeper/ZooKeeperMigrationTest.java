@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.Access;
 import io.quorate.client.Endpoint;
 import io.quorate.migrate.etcd.MigrationException;
 import io.quorate.migrate.etcd.MigrationListener;
@@ -12,14 +13,18 @@ import io.quorate.server.TestServer;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SystemTest;
 import io.quorate.zookeeper.RealZooKeeper;
+import io.quorate.zookeeper.TestKdc;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -34,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies from a real ZooKeeper to a server, both in this process.
 @SystemTest
@@ -202,21 +209,23 @@ class ZooKeeperMigrationTest {
 
   private TreeMigration migration(boolean overwrite, boolean untilEqual, AuthInfo... authInfos)
       throws IOException, InterruptedException {
-    MigrationListener listener =
-        new MigrationListener() {
-          @Override
-          public void progress(MigrationProgress each) {
-            progress.add(each);
-          }
-
-          @Override
-          public void note(String message) {}
-        };
     return new TreeMigration(
-        List.of(new Endpoint("127.0.0.1", zooKeeper.port())),
-        List.of(new Endpoint("127.0.0.1", port)),
+        ensemble(zooKeeper.port()),
+        ensemble(port),
         new TreeMigration.Options(List.of(authInfos), overwrite, untilEqual),
-        listener);
+        listener());
+  }
+
+  private MigrationListener listener() {
+    return new MigrationListener() {
+      @Override
+      public void progress(MigrationProgress each) {
+        progress.add(each);
+      }
+
+      @Override
+      public void note(String message) {}
+    };
   }
 
   /// Copies until both sides are equal, and returns what could not be copied.
@@ -275,5 +284,52 @@ class ZooKeeperMigrationTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(UTF_8);
+  }
+
+  private static Ensemble ensemble(int port) {
+    return new Ensemble(List.of(new Endpoint("127.0.0.1", port)), Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_side_can_require_tls_and_a_login(boolean usesKerberos) throws Exception {
+    int secure = FreePorts.find(1).getFirst();
+    create(source, "/app", "data");
+    try (TestKdc kdc = new TestKdc(folder);
+        TestServer server =
+            TestServer.alone(
+                folder.resolve("secure"),
+                TestServer.TIGHT,
+                "--zookeeper-tls-listen=127.0.0.1:" + secure,
+                "--auto-tls",
+                "--zookeeper-require-auth=sasl",
+                "--zookeeper-kerberos-keytab=" + kdc.serverKeytab(),
+                "--zookeeper-sasl-users-file="
+                    + Files.writeString(folder.resolve("users"), "ann:secret"))) {
+      String options =
+          usesKerberos
+              ? "com.sun.security.auth.module.Krb5LoginModule required "
+                  + kdc.clientLogin().entrySet().stream()
+                      .map(each -> "%s=\"%s\"".formatted(each.getKey(), each.getValue()))
+                      .collect(Collectors.joining(" "))
+              : "org.apache.zookeeper.server.auth.DigestLoginModule required username=ann password=secret";
+      JaasLogin login =
+          new JaasLogin(
+              Files.writeString(folder.resolve("jaas.conf"), "Client { %s; };".formatted(options)));
+      List<Endpoint> servers =
+          new Access(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true)
+              .to(List.of(new Endpoint("localhost", secure)));
+
+      try (TreeMigration migration =
+          new TreeMigration(
+              ensemble(zooKeeper.port()),
+              new Ensemble(servers, Optional.of(login)),
+              new TreeMigration.Options(List.of(), false, true),
+              listener())) {
+        migration.run();
+      }
+
+      server.await("the znode and the marker", () -> server.metric("zk_znode_count") == 6);
+    }
   }
 }

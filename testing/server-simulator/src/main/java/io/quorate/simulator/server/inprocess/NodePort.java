@@ -2,13 +2,10 @@ package io.quorate.simulator.server.inprocess;
 
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.ServerCore;
-import io.quorate.server.flags.SaslUsers;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.zookeeper.ZooKeeperPort;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /// Serves ZooKeeper's clients in the same process. All methods must be called on the thread of the
@@ -17,16 +14,13 @@ public final class NodePort {
   /// How often [#tick] has to be called.
   public static final Duration TICK = ZooKeeperPort.TICK;
 
-  private static final int FRAME_BYTES_MAX = 1 << 20;
-
   private final ZooKeeperPort port;
 
   /// @param readers executes reads that may need the disk
   public NodePort(ServerCore core, Executor readers) {
     this.port =
         new ZooKeeperPort(
-            new ZooKeeperOptions(
-                List.of(), FRAME_BYTES_MAX, List.of(), SaslUsers.NONE, Optional.empty()),
+            ZooKeeperOptions.defaults(),
             core.portHost(ServerLimits.ofProcess(), readers, new ClientMemory(Long.MAX_VALUE)));
   }
 

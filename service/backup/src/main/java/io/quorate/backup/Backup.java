@@ -1,0 +1,30 @@
+package io.quorate.backup;
+
+import io.quorate.kv.Lease;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SequencedMap;
+
+/// The saved content of a keyspace, from which it can be restored.
+public interface Backup extends Closeable {
+  /// The file or directory, for messages.
+  Path path();
+
+  /// The revision of the last change.
+  long revision();
+
+  /// The revision of the last compaction, -1 if there was none.
+  long compactRevision();
+
+  /// Visits all versions of keys in the order in which they were written.
+  void changes(ChangeVisitor visitor) throws IOException;
+
+  List<Lease> leases() throws IOException;
+
+  EtcdUsers users() throws IOException;
+
+  /// The other keyspaces, if this is the backup of a whole cluster.
+  SequencedMap<FurtherKeyspace, ? extends Backup> furtherKeyspaces() throws IOException;
+}

@@ -1,0 +1,67 @@
+package io.quorate.backup;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/// The data directory of a stopped ZooKeeper server.
+///
+/// ZooKeeper's own library reads it. That library is not on the class path of servers: it lies in a
+/// folder beside their jars, and is loaded only here.
+public final class ZooKeeperDirectory {
+  private static final String LIBRARIES = "zookeeper-import";
+
+  /// The folder in ZooKeeper's directories that has the files.
+  public static final String FILES = "version-2";
+
+  /// Reads snapshots and transaction logs; found with [ServiceLoader].
+  public interface Reader {
+    /// @param logs the directory of the transaction logs, if the user has named one
+    /// @throws IOException if files are missing or damaged
+    Content read(Path data, Optional<Path> logs) throws IOException;
+  }
+
+  /// @param tree the znodes and sessions; its revision is the last zxid
+  /// @param nextZxid the first one of an epoch that the ensemble has not begun
+  /// @param warnings what differs from the tree of ZooKeeper
+  public record Content(Backup tree, long nextZxid, int znodes, List<String> warnings) {}
+
+  private ZooKeeperDirectory() {}
+
+  /// Whether a directory looks like the `dataDir` or `dataLogDir` of ZooKeeper.
+  public static boolean contains(Path folder) {
+    return Files.isDirectory(folder.resolve(FILES)) || folder.endsWith(FILES);
+  }
+
+  /// See [Reader#read]. The directories stay as they are.
+  public static Content read(Path data, Optional<Path> logs) throws IOException {
+    // The classes are needed until the content is restored, so the loader stays open.
+    ClassLoader loader = new URLClassLoader(libraries(), ZooKeeperDirectory.class.getClassLoader());
+    return ServiceLoader.load(Reader.class, loader)
+        .findFirst()
+        .orElseThrow(() -> new IOException("this installation lacks the folder lib/" + LIBRARIES))
+        .read(data, logs);
+  }
+
+  private static URL[] libraries() throws IOException {
+    URL jar = ZooKeeperDirectory.class.getProtectionDomain().getCodeSource().getLocation();
+    Path folder = Path.of(URI.create(jar.toString())).resolveSibling(LIBRARIES);
+    List<URL> jars = new ArrayList<>();
+    if (Files.isDirectory(folder)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.jar")) {
+        for (Path file : files) {
+          jars.add(file.toUri().toURL());
+        }
+      }
+    }
+    return jars.toArray(URL[]::new);
+  }
+}

@@ -1,0 +1,109 @@
+package io.quorate.server.flags;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// How ZooKeeper's clients authenticate, and who may do everything.
+///
+/// @param saslUsers the users who can log in with DIGEST-MD5
+/// @param superDigest name and hash of a superuser, as in ACLs
+/// @param x509Superuser the subject of a certificate
+/// @param requiredSchemes a client needs an identity of one of them; empty if it needs none
+/// @param skipsAcls whether every client may do everything
+/// @param isAudited whether changes go to the audit log
+public record ZooKeeperAccess(
+    SaslUsers saslUsers,
+    Optional<Kerberos> kerberos,
+    Optional<String> superDigest,
+    List<String> saslSuperusers,
+    Optional<String> x509Superuser,
+    List<String> requiredSchemes,
+    boolean skipsAcls,
+    boolean isAudited) {
+  private static final int KEYTAB_FIRST_BYTE = 5;
+
+  /// Logins with GSSAPI.
+  ///
+  /// @param service the first part of this server's principals
+  /// @param removesHost whether names of the default realm lose their host
+  /// @param removesRealm whether they lose their realm
+  public record Kerberos(Path keytab, String service, boolean removesHost, boolean removesRealm) {}
+
+  public ZooKeeperAccess {
+    saslSuperusers = List.copyOf(saslSuperusers);
+    requiredSchemes = List.copyOf(requiredSchemes);
+  }
+
+  static ZooKeeperAccess from(ServerFlags flags) {
+    ZooKeeperAccess access =
+        new ZooKeeperAccess(
+            flags
+                .file(EtcdFlag.ZOOKEEPER_SASL_USERS_FILE)
+                .map(SaslUsers::read)
+                .orElse(SaslUsers.NONE),
+            flags.file(EtcdFlag.ZOOKEEPER_KERBEROS_KEYTAB).map(keytab -> kerberos(keytab, flags)),
+            given(flags, EtcdFlag.ZOOKEEPER_SUPER_DIGEST),
+            flags.list(EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS),
+            given(flags, EtcdFlag.ZOOKEEPER_X509_SUPERUSER),
+            flags.list(EtcdFlag.ZOOKEEPER_REQUIRE_AUTH),
+            flags.bool(EtcdFlag.ZOOKEEPER_SKIP_ACL),
+            given(flags, EtcdFlag.ZOOKEEPER_AUDIT_LOG).isPresent());
+    access.requiredSchemes.forEach(scheme -> access.requireUsable(scheme, flags));
+    return access;
+  }
+
+  private static Optional<String> given(ServerFlags flags, EtcdFlag flag) {
+    return Optional.of(flags.text(flag)).filter(text -> !text.isEmpty());
+  }
+
+  private static Kerberos kerberos(Path keytab, ServerFlags flags) {
+    try (InputStream in = Files.newInputStream(keytab)) {
+      if (in.read() != KEYTAB_FIRST_BYTE) {
+        throw new FlagException(
+            "cannot use --zookeeper-kerberos-keytab: %s is not a keytab".formatted(keytab));
+      }
+    } catch (IOException e) {
+      throw new FlagException("cannot use --zookeeper-kerberos-keytab: " + Reason.of(keytab, e));
+    }
+    return new Kerberos(
+        keytab,
+        flags.text(EtcdFlag.ZOOKEEPER_KERBEROS_SERVICE),
+        flags.bool(EtcdFlag.ZOOKEEPER_KERBEROS_REMOVE_HOST),
+        flags.bool(EtcdFlag.ZOOKEEPER_KERBEROS_REMOVE_REALM));
+  }
+
+  private void requireUsable(String scheme, ServerFlags flags) {
+    String problem =
+        switch (scheme) {
+          case "digest" -> "";
+          case "sasl" ->
+              hasSasl() ? "" : "needs --zookeeper-kerberos-keytab or --zookeeper-sasl-users-file";
+          case "x509" ->
+              flags.isGiven(EtcdFlag.ZOOKEEPER_TLS_LISTEN)
+                      && flags.isGiven(EtcdFlag.TRUSTED_CA_FILE)
+                  ? ""
+                  : "needs --zookeeper-tls-listen and --trusted-ca-file";
+          default -> "is unknown; use sasl, digest or x509";
+        };
+    if (!problem.isEmpty()) {
+      throw new FlagException(
+          "--zookeeper-require-auth: the scheme %s %s"
+              .formatted(FlagParser.quote(scheme), problem));
+    }
+  }
+
+  /// Whether anybody can log in with SASL.
+  public boolean hasSasl() {
+    return kerberos.isPresent() || !saslUsers.passwords().isEmpty();
+  }
+
+  /// Without secrets.
+  @Override
+  public String toString() {
+    return "%s, Kerberos %s, required schemes %s".formatted(saslUsers, kerberos, requiredSchemes);
+  }
+}

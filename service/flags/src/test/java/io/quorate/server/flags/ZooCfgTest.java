@@ -1,0 +1,79 @@
+package io.quorate.server.flags;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.net.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ZooCfgTest {
+  @TempDir private Path folder;
+
+  private Invocation.Serve parse(String text, String... more) throws IOException {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.add("--zookeeper-config=" + Files.writeString(folder.resolve("zoo.cfg"), text));
+    return (Invocation.Serve) FlagParser.parse(flags, Map.of());
+  }
+
+  private static ZooKeeperOptions options(Invocation.Serve serve) {
+    return ZooKeeperOptions.from(serve.flags()).orElseThrow();
+  }
+
+  @Test
+  void settings_for_clients_apply_and_all_others_are_named() throws IOException {
+    Invocation.Serve serve =
+        parse(
+            "\ufeff# saved on Windows\r\ntickTime = 3000 \r\nclientPort=2181\r\nmaxSessionTimeout=90000\r\nmaxClientCnxns=60\r\n"
+                + "4lw.commands.whitelist=ruok, mntr\r\nskipACL=yes\r\ninitLimit=10\r\nssl.keyStore.password=secret\r\n",
+            "--zookeeper-max-client-cnxns=5");
+
+    ZooKeeperOptions options = options(serve);
+    assertThat(options.listen()).containsExactly(new HostPort("0.0.0.0", 2181));
+    assertThat(options.sessionMillis(0)).isEqualTo(6000);
+    assertThat(options.sessionMillis(100_000)).isEqualTo(90_000);
+    assertThat(options.connectionsPerHostMax()).isEqualTo(5);
+    assertThat(options.statusCommands()).containsExactly("ruok", "mntr");
+    assertThat(options.access().skipsAcls()).isTrue();
+    assertThat(serve.warnings()).hasSize(3);
+    assertThat(String.join("\n", serve.warnings()))
+        .contains("initLimit", "ssl.keyStore.password", "--zookeeper-max-client-cnxns is given")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void the_port_may_be_in_the_line_of_this_server() throws IOException {
+    Files.writeString(folder.resolve("myid"), "2\n");
+
+    assertThat(
+            options(
+                    parse(
+                        "dataDir=%s\nserver.1=a:2888:3888;2181\nserver.2=b:2888:3888:participant;10.0.0.2:2182\n"
+                            .formatted(folder)))
+                .listen())
+        .containsExactly(new HostPort("10.0.0.2", 2182));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "tickTime=2000 | names no port",
+        "clientPort=two | for clientPort in",
+        "clientPort=2181,maxClientCnxns=-1 | for maxClientCnxns in",
+        "clientPort=2181,sessionRequireClientSASLAuth=true | needs --zookeeper-kerberos-keytab"
+      })
+  void a_file_that_cannot_work_is_refused(String lines, String message) {
+    assertThatThrownBy(() -> options(parse(lines.replace(',', '\n'))))
+        .isInstanceOf(FlagException.class)
+        .hasMessageContaining(message);
+  }
+}

@@ -1,0 +1,11 @@
+/// Reads the data directory of a ZooKeeper server. It runs on a class path of its own, with
+/// ZooKeeper's library, which no server loads.
+@org.jspecify.annotations.NullMarked
+module io.quorate.zookeeperimport {
+  requires static org.jspecify;
+  requires io.quorate.backup;
+  requires io.quorate.kv;
+
+  provides io.quorate.backup.ZooKeeperDirectory.Reader with
+      io.quorate.zookeeperimport.DirectoryReader;
+}
