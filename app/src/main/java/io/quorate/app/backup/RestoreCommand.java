@@ -11,7 +11,6 @@ import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -200,20 +199,13 @@ public final class RestoreCommand extends Subcommand {
     return 0;
   }
 
-  /// The zxids continue with a new epoch, as after an election in ZooKeeper.
   private void importZooKeeper(Path data, ServerOptions options) throws IOException {
     progress().printf("reading %s%n", data).flush();
     ZooKeeperDirectory.Content content =
         ZooKeeperDirectory.read(data, Optional.ofNullable(zooKeeperLogs));
     long last = content.tree().revision();
     Restore.Result result =
-        new Restore(
-                Optional.empty(),
-                Optional.empty(),
-                Map.of(Keyspaces.OF_TREES, content.tree()),
-                options,
-                content.nextZxid() - last,
-                new RestoreProgress(progress(), Optional.empty()))
+        Restore.ofZooKeeper(content, options, new RestoreProgress(progress(), Optional.empty()))
             .run();
     show(
         json,

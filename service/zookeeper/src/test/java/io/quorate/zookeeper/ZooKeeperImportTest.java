@@ -59,13 +59,7 @@ class ZooKeeperImportTest {
   private TestServer startWith(ZooKeeperDirectory.Content content) throws IOException {
     Path data = folder.resolve("quorate");
     var _ =
-        new Restore(
-                Optional.empty(),
-                Optional.empty(),
-                Map.of("zookeeper", content.tree()),
-                ServerOptions.parse(List.of("--data-dir=" + data)),
-                content.nextZxid() - content.tree().revision(),
-                _ -> {})
+        Restore.ofZooKeeper(content, ServerOptions.parse(List.of("--data-dir=" + data)), _ -> {})
             .run();
     return TestServer.alone(data, TestServer.TIGHT, "--zookeeper-listen=127.0.0.1:" + port);
   }

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toMap;
 
 import io.quorate.backup.Backup;
 import io.quorate.backup.FurtherKeyspace;
+import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.kv.KvStore;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
@@ -105,6 +106,18 @@ public final class Restore {
     this.addedRevisions = addedRevisions;
     this.observer = observer;
     this.later = later;
+  }
+
+  /// Imports znodes. Their zxids continue with a new epoch, as after an election in ZooKeeper.
+  public static Restore ofZooKeeper(
+      ZooKeeperDirectory.Content content, ServerOptions options, Observer observer) {
+    return new Restore(
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(Keyspaces.OF_TREES, content.tree()),
+        options,
+        content.nextZxid() - content.tree().revision(),
+        observer);
   }
 
   /// Follows the progress, and can end it with an exception.
