@@ -35,13 +35,13 @@ public final class Cleanup {
           Command.EndTreeSession _,
           Command.DeleteUnusedNodes _ ->
           true;
+      case Command.AttachTreeSession attach -> attach.isNew() && attach.password().equals(KEY);
       case Command.Txn txn -> putsNothing(txn) || txn.equals(NEXT_REVISION);
       case Command.Put _,
           Command.Commit _,
           Command.Prepare _,
           Command.Finish _,
           Command.GrantLease _,
-          Command.AttachTreeSession _,
           Command.ChangeTree _ ->
           false;
     };

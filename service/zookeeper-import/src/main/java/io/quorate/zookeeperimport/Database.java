@@ -2,6 +2,7 @@ package io.quorate.zookeeperimport;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +40,22 @@ final class Database {
   /// The zxid of the newest snapshot that could not be read.
   private long skipped;
 
+  /// The first zxid after which the tree has another digest than it had in ZooKeeper, or 0.
+  private long mismatch;
+
   private final List<String> warnings = new ArrayList<>();
 
   /// @param snapshots the folder with these files, as `logs` is
   Database(Path snapshots, Path logs) throws IOException {
     loadSnapshot(snapshots);
+    tree.addDigestWatcher(at -> mismatch = mismatch == 0 ? at : mismatch);
     replay(logs);
+    if (mismatch != 0) {
+      warnings.add(
+          "from zxid 0x%x on, the tree differs from the digest in ZooKeeper's log: transactions may be missing. Try the directory of another server"
+              .formatted(mismatch));
+    }
+    tree.addConfigNode(); // which ZooKeeper 3.4 lacks
   }
 
   DataTree tree() {
@@ -95,7 +106,17 @@ final class Database {
   }
 
   private void replay(Path folder) throws IOException {
-    try (TxnIterator log = new FileTxnLog(folder.toFile()).read(zxid + 1)) {
+    // ZooKeeper's reader deletes empty logs, so it gets links to the others.
+    Path links = Files.createTempDirectory("zookeeper-logs");
+    links.toFile().deleteOnExit();
+    for (File log : files(folder, FileTxnLog.LOG_FILE_PREFIX)) {
+      if (log.length() > 0) {
+        Files.createSymbolicLink(links.resolve(log.getName()), log.toPath().toAbsolutePath())
+            .toFile()
+            .deleteOnExit();
+      }
+    }
+    try (TxnIterator log = new FileTxnLog(links.toFile()).read(zxid + 1)) {
       for (boolean hasMore = log.getHeader() != null; hasMore; hasMore = log.next()) {
         apply(log);
       }
@@ -127,12 +148,15 @@ final class Database {
       sessions.remove(header.getClientId());
     }
     var _ = tree.processTxn(header, log.getTxn()); // may fail: a snapshot has some later changes
+    var _ = tree.compareDigest(header, log.getTxn(), log.getDigest());
     zxid = next;
   }
 
+  /// Nothing tells where an epoch has ended, but the logs must reach a snapshot that was skipped.
   private boolean follows(long next) {
     return next == zxid + 1
-        || (ZxidUtils.getEpochFromZxid(next) > ZxidUtils.getEpochFromZxid(zxid)
+        || ((zxid >= skipped || next <= skipped)
+            && ZxidUtils.getEpochFromZxid(next) > ZxidUtils.getEpochFromZxid(zxid)
             && ZxidUtils.getCounterFromZxid(next) <= 1);
   }
 }

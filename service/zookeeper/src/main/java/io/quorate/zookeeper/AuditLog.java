@@ -82,14 +82,16 @@ final class AuditLog {
 
   private static String text(List<Acl> acl) {
     return acl.stream()
-        .map(each -> {
-          Identity who =
-              ClientIdentities.shown(List.of(new Identity(each.scheme(), each.id()))).stream()
-                  .findFirst()
-                  .orElse(new Identity(each.scheme(), ""));
-          return "%s:%s:%s".formatted(who.scheme(), who.id(), letters(each.permissions()));
-        })
+        .map(each ->
+            "%s:%s:%s".formatted(each.scheme(), withoutSecret(each), letters(each.permissions())))
         .collect(Collectors.joining(","));
+  }
+
+  /// The name of a user is followed by a hash, and with the scheme `auth` often by the password.
+  private static String withoutSecret(Acl acl) {
+    return acl.scheme().equals("digest") || acl.scheme().equals("auth")
+        ? acl.id().split(":", 2)[0]
+        : acl.id();
   }
 
   /// In the order of ZooKeeper's command line.

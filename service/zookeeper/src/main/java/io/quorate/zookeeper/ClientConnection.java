@@ -222,6 +222,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void accept(Handshake handshake, TreeSession attached, TreeClients clients) {
+    if (!channel.isOpen()) {
+      return;
+    }
     requests = new TreeRequests(clients, this, attached, port);
     session = Optional.of(attached);
     outbox.begin(attached.zxid(), out -> handshake.accept(attached, out));

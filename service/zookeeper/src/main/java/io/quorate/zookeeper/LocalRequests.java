@@ -75,6 +75,9 @@ final class LocalRequests {
       answers.add(answer);
       bytes += answer.isPresent() ? answer.get().size() : expectedBytes(batch.get(i));
     }
+    if (!connection.isOpen()) { // its watches may have been removed while this waited
+      clients.watches().removeAll(connection);
+    }
     Optional<LongRead> read =
         answers.stream().allMatch(Optional::isPresent)
             ? Optional.empty()

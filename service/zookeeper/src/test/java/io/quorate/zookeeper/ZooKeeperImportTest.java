@@ -88,6 +88,7 @@ class ZooKeeperImportTest {
       SnapStream.setStreamMode(StreamMode.CHECKED);
     }
 
+    assertThat(read().warnings()).isEmpty();
     try (TestServer server = startWith(read())) {
       ZooKeeper client = client();
       assertThat(describe(client)).containsExactlyEntriesOf(before);
@@ -212,7 +213,9 @@ class ZooKeeperImportTest {
     for (String snapshot : List.of("snapshot.2", "snapshot.4")) {
       Files.write(folder.resolve("data/version-2").resolve(snapshot), new byte[50]);
     }
+    Path empty = Files.createFile(folder.resolve("logs/version-2/log.7"));
     ZooKeeperDirectory.Content content = read();
+    assertThat(empty).exists();
     assertThat(content.znodes()).isEqualTo(7);
     assertThat(content.warnings()).hasSize(2).allMatch(warning -> warning.contains("is damaged"));
 

@@ -141,7 +141,16 @@ class ZooKeeperSettingsTest {
       client.call(RawTreeClient.CREATE, new Record().text("/n-").text("").open().i32(3));
       client.call(
           RawTreeClient.SET_ACL,
-          new Record().text("/missing").i32(1).i32(5).text("digest").text("bob:hash").i32(-1));
+          new Record()
+              .text("/missing")
+              .i32(2)
+              .i32(5)
+              .text("digest")
+              .text("bob:hash")
+              .i32(1)
+              .text("auth")
+              .text("ann:secret")
+              .i32(-1));
       client.call(RawTreeClient.CLOSE, new Record());
       server.await("three lines", () -> lines.list.size() == 3);
     }
@@ -154,7 +163,7 @@ class ZooKeeperSettingsTest {
         .contains(
             "user=127.0.0.1,ann, ip=127.0.0.1, znode=/n-0000000000, operation=create, znode_type=ephemeral_sequential, result=success");
     assertThat(fields.get(1))
-        .contains("znode=/missing, operation=setAcl, acl=digest:bob:cr, result=failure");
+        .contains("znode=/missing, operation=setAcl, acl=digest:bob:cr,auth:ann:r, result=failure");
     assertThat(fields.get(2))
         .contains("znode=/n-0000000000, operation=ephemeralZNodeDeletionOnSessionCloseOrExpire");
   }

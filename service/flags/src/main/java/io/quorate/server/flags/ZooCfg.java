@@ -22,13 +22,13 @@ final class ZooCfg {
   private static final int MIN_TICKS = 2;
   private static final int MAX_TICKS = 20;
   private static final String EVERY_ADDRESS = "0.0.0.0";
+  private static final String WHITELIST = "4lw.commands.whitelist";
 
   /// Settings whose values are those of their flags.
   private static final Map<String, EtcdFlag> SAME =
       new TreeMap<>(
           Map.of(
               "maxClientCnxns", EtcdFlag.ZOOKEEPER_MAX_CLIENT_CNXNS,
-              "4lw.commands.whitelist", EtcdFlag.ZOOKEEPER_4LW_COMMANDS_WHITELIST,
               "jute.maxbuffer", EtcdFlag.ZOOKEEPER_JUTE_MAXBUFFER,
               "readonlymode.enabled", EtcdFlag.ZOOKEEPER_READ_ONLY_MODE,
               "superUser", EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS,
@@ -50,6 +50,10 @@ final class ZooCfg {
     this.file = file;
     this.unused = properties(file);
     SAME.forEach((key, flag) -> take(key).ifPresent(value -> set(flag, value, key)));
+    // ZooKeeper always answers srvr.
+    take(WHITELIST)
+        .ifPresent(
+            words -> set(EtcdFlag.ZOOKEEPER_4LW_COMMANDS_WHITELIST, words + ",srvr", WHITELIST));
     readAddresses();
     readTimeouts();
     readSecurity();
@@ -112,9 +116,7 @@ final class ZooCfg {
   }
 
   private boolean takeSwitch(String key) {
-    return take(key)
-        .filter(value -> value.equalsIgnoreCase("true") || value.equals("yes"))
-        .isPresent();
+    return take(key).filter(Boolean::parseBoolean).isPresent();
   }
 
   private void set(EtcdFlag flag, String value, String key) {
@@ -124,8 +126,9 @@ final class ZooCfg {
   // ---- addresses
 
   private void readAddresses() {
-    address("clientPort")
-        .or(this::addressOfOwnServer)
+    Optional<String> general = address("clientPort");
+    addressOfOwnServer()
+        .or(() -> general)
         .ifPresent(address -> set(EtcdFlag.ZOOKEEPER_LISTEN, address, "clientPort"));
     address("secureClientPort")
         .ifPresent(address -> set(EtcdFlag.ZOOKEEPER_TLS_LISTEN, address, "secureClientPort"));
@@ -200,7 +203,7 @@ final class ZooCfg {
   // ---- security
 
   private void readSecurity() {
-    if (takeSwitch("skipACL")) {
+    if (unused.remove("skipACL", "yes")) { // ZooKeeper ignores any other value
       set(EtcdFlag.ZOOKEEPER_SKIP_ACL, "true", "skipACL");
     }
     if (takeSwitch("audit.enable")) {

@@ -41,7 +41,7 @@ class ZooCfgTest {
     assertThat(options.sessionMillis(0)).isEqualTo(6000);
     assertThat(options.sessionMillis(100_000)).isEqualTo(90_000);
     assertThat(options.connectionsPerHostMax()).isEqualTo(5);
-    assertThat(options.statusCommands()).containsExactly("ruok", "mntr");
+    assertThat(options.statusCommands()).containsExactly("ruok", "mntr", "srvr");
     assertThat(options.access().skipsAcls()).isTrue();
     assertThat(serve.warnings()).hasSize(3);
     assertThat(String.join("\n", serve.warnings()))
@@ -56,7 +56,7 @@ class ZooCfgTest {
     assertThat(
             options(
                     parse(
-                        "dataDir=%s\nserver.1=a:2888:3888;2181\nserver.2=b:2888:3888:participant;10.0.0.2:2182\n"
+                        "clientPort=2182\ndataDir=%s\nserver.1=a:2888:3888;2181\nserver.2=b:2888:3888:participant;10.0.0.2:2182\n"
                             .formatted(folder)))
                 .listen())
         .containsExactly(new HostPort("10.0.0.2", 2182));
@@ -75,5 +75,13 @@ class ZooCfgTest {
     assertThatThrownBy(() -> options(parse(lines.replace(',', '\n'))))
         .isInstanceOf(FlagException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void acls_are_skipped_only_with_the_value_that_zookeeper_obeys() throws IOException {
+    Invocation.Serve serve = parse("clientPort=2181\nskipACL=true");
+
+    assertThat(options(serve).access().skipsAcls()).isFalse();
+    assertThat(serve.warnings()).singleElement().asString().contains("skipACL");
   }
 }
