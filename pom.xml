@@ -103,6 +103,10 @@
     <dropwizard.version>4.2.38</dropwizard.version>
     <snappy.version>1.1.10.8</snappy.version>
     <kerby.version>2.1.1</kerby.version>
+
+    <artemis.version>2.57.0</artemis.version>
+    <pooled-jms.version>3.2.6</pooled-jms.version>
+    <mysql.version>26.10.0</mysql.version>
     <!-- Services and clients. protoc-gen-grpc-java lags behind the library. -->
     <grpc.version>1.85.1</grpc.version>
     <grpc.protoc.version>1.83.1</grpc.protoc.version>
@@ -314,6 +318,21 @@
         <groupId>org.apache.kerby</groupId>
         <artifactId>kerb-simplekdc</artifactId>
         <version>${kerby.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.artemis</groupId>
+        <artifactId>artemis-jakarta-server</artifactId>
+        <version>${artemis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.messaginghub</groupId>
+        <artifactId>pooled-jms</artifactId>
+        <version>${pooled-jms.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

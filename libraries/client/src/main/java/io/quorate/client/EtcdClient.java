@@ -490,16 +490,20 @@ public final class EtcdClient implements AutoCloseable {
   /// @return 0 if the server does not tell: it is etcd, or a member is of an earlier release
   /// @throws EtcdException if no node answers, or one with an error
   public long history() {
+    return history(Bytes.wrap(new byte[1]));
+  }
+
+  /// As [#history()], for a user who may read only some keys.
+  ///
+  /// @param key any key that the user may read; it need not exist
+  public long history(Bytes key) {
     AtomicReference<Metadata> trailers = new AtomicReference<>(new Metadata());
     UnaryCalls asking =
         calls
             .with(Channels.askForHistory())
             .with(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
     RangeRequest nothing =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFrom(new byte[1]))
-            .setCountOnly(true)
-            .build();
+        RangeRequest.newBuilder().setKey(ProtoBytes.of(key)).setCountOnly(true).build();
     return UnaryCalls.await(
         asking.read(
             KVGrpc.getRangeMethod(), nothing, found -> Channels.keyspaceHistory(trailers.get())));

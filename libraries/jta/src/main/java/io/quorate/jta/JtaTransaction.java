@@ -6,6 +6,8 @@ import io.quorate.jta.commit.KeyChanges;
 import io.quorate.jta.commit.TransactionId;
 import io.quorate.jta.database.CurrentTransaction;
 import io.quorate.jta.database.Database;
+import io.quorate.jta.xa.EnlistedBranch;
+import io.quorate.jta.xa.RegisteredResource;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
@@ -14,7 +16,9 @@ import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// is called by another one.
 final class JtaTransaction implements Transaction {
   private final Coordinator coordinator;
+  private final RegisteredResources registered;
   private final Outcomes outcomes;
   private final TransactionId id;
   private final Synchronizations synchronizations = new Synchronizations();
@@ -33,10 +38,16 @@ final class JtaTransaction implements Transaction {
 
   // Guarded by this.
   private final Map<Database, Branch> branches = new LinkedHashMap<>();
+  private final Map<XAResource, EnlistedBranch> enlisted = new IdentityHashMap<>(0);
   private int status = Status.STATUS_ACTIVE;
   private @Nullable Throwable rollbackCause;
 
-  JtaTransaction(Coordinator coordinator, Outcomes outcomes, TransactionId id) {
+  JtaTransaction(
+      Coordinator coordinator,
+      RegisteredResources registered,
+      Outcomes outcomes,
+      TransactionId id) {
+    this.registered = registered;
     this.coordinator = coordinator;
     this.outcomes = outcomes;
     this.id = id;
@@ -117,16 +128,61 @@ final class JtaTransaction implements Transaction {
     }
   }
 
-  /// @throws SystemException always: recovery must know the resource, too
+  /// @throws SystemException if the resource is of no registered resource manager, or does not
+  ///   start a branch. The transaction can only be rolled back then
   @Override
-  public boolean enlistResource(XAResource resource) throws SystemException {
-    throw new SystemException(
-        "use the connections of QuorateTransactions.dataSource, whose databases recovery knows");
+  public boolean enlistResource(XAResource resource) throws RollbackException, SystemException {
+    enlist(resource, () -> registered.of(resource));
+    return true;
+  }
+
+  @FunctionalInterface
+  interface Owner {
+    RegisteredResource find() throws SQLException;
+  }
+
+  void enlist(XAResource resource, Owner owner) throws RollbackException, SystemException {
+    requireActive();
+    try {
+      EnlistedBranch known = enlisted(resource);
+      if (known != null) {
+        known.enlistAgain();
+        return;
+      }
+      EnlistedBranch begun = owner.find().begin(id, resource);
+      synchronized (this) {
+        enlisted.put(resource, begun);
+      }
+    } catch (SQLException e) {
+      throw failed(e);
+    }
+  }
+
+  private synchronized @Nullable EnlistedBranch enlisted(XAResource resource) {
+    return enlisted.get(resource);
+  }
+
+  private SystemException failed(SQLException cause) {
+    markForRollback(cause);
+    SystemException exception = new SystemException(cause.getMessage());
+    exception.initCause(cause);
+    return exception;
   }
 
   @Override
-  public boolean delistResource(XAResource resource, int flag) {
-    return false;
+  public boolean delistResource(XAResource resource, int flag) throws SystemException {
+    if (!isOpen()) {
+      throw new IllegalStateException("the transaction has ended");
+    }
+    EnlistedBranch branch = enlisted(resource);
+    if (flag == XAResource.TMFAIL) {
+      markForRollback(null);
+    }
+    try {
+      return branch != null && branch.delist(flag);
+    } catch (SQLException e) {
+      throw failed(e);
+    }
   }
 
   @Override
@@ -144,8 +200,9 @@ final class JtaTransaction implements Transaction {
     }
   }
 
-  /// Ends the work in the databases, so that they release its locks. The application learns of it
-  /// with its next call.
+  /// Ends the work in the databases, so that they release its locks. Enlisted resources keep their
+  /// branches: after a rollback, the application would work on them outside of any transaction. The
+  /// application learns of it with its next call.
   synchronized void expire(Exception cause) {
     if (isOpen()) {
       markForRollback(cause);
@@ -210,7 +267,9 @@ final class JtaTransaction implements Transaction {
   /// From here on nobody begins a branch, and the timeout has no effect.
   private synchronized List<Branch> complete(int next) {
     status = status == Status.STATUS_MARKED_ROLLBACK ? Status.STATUS_ROLLING_BACK : next;
-    return List.copyOf(branches.values());
+    List<Branch> all = new ArrayList<>(branches.values());
+    all.addAll(enlisted.values());
+    return all;
   }
 
   private void completed(int end) {

@@ -1,6 +1,5 @@
 package io.quorate.jta;
 
-import io.quorate.client.EtcdException;
 import io.quorate.jta.commit.Branch;
 import io.quorate.jta.commit.Coordinator;
 import io.quorate.jta.database.CurrentTransaction;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ThreadLocalUsage") // a program can have several transaction managers
 final class Manager implements TransactionManager, UserTransaction, CurrentTransaction {
   private final Coordinator coordinator;
+  private final RegisteredResources registered;
   private final Timeouts timeouts;
   private final Duration timeout;
   private final Outcomes outcomes = new Outcomes();
@@ -32,7 +32,12 @@ final class Manager implements TransactionManager, UserTransaction, CurrentTrans
   /// Of the thread's next transactions.
   private final ThreadLocal<@Nullable Duration> chosenTimeout = new ThreadLocal<>();
 
-  Manager(Coordinator coordinator, Timeouts timeouts, Duration timeout) {
+  Manager(
+      Coordinator coordinator,
+      RegisteredResources registered,
+      Timeouts timeouts,
+      Duration timeout) {
+    this.registered = registered;
     this.coordinator = coordinator;
     this.timeouts = timeouts;
     this.timeout = timeout;
@@ -60,20 +65,23 @@ final class Manager implements TransactionManager, UserTransaction, CurrentTrans
 
   @Override
   public void begin() throws NotSupportedException, SystemException {
-    if (current().filter(JtaTransaction::isOpen).isPresent()) {
+    if (exists()) {
       throw new NotSupportedException("this thread has a transaction already: suspend it before");
     }
-    try {
-      JtaTransaction transaction = new JtaTransaction(coordinator, outcomes, coordinator.begin());
-      Duration chosen = chosenTimeout.get();
-      timeouts.watch(transaction, chosen == null ? timeout : chosen);
-      current.set(transaction);
-    } catch (EtcdException e) {
-      SystemException exception =
-          new SystemException("the cluster does not answer: " + e.getMessage());
-      exception.initCause(e);
-      throw exception;
+    JtaTransaction transaction =
+        new JtaTransaction(coordinator, registered, outcomes, coordinator.begin());
+    Duration chosen = chosenTimeout.get();
+    if (!timeouts.watch(transaction, chosen == null ? timeout : chosen)) {
+      transaction.rollback();
+      throw new SystemException("the transaction manager is closed");
     }
+    current.set(transaction);
+  }
+
+  @Override
+  public boolean exists() {
+    JtaTransaction transaction = current.get();
+    return transaction != null && transaction.isOpen();
   }
 
   @Override
@@ -142,8 +150,12 @@ final class Manager implements TransactionManager, UserTransaction, CurrentTrans
 
   @Override
   public void resume(@Nullable Transaction transaction) throws InvalidTransactionException {
-    if (current.get() != null) {
+    if (exists()) {
       throw new IllegalStateException("this thread has a transaction already");
+    }
+    if (transaction == null) { // what suspend returns without a transaction
+      current.remove();
+      return;
     }
     if (!(transaction instanceof JtaTransaction ours)) {
       throw new InvalidTransactionException("it is of another transaction manager: " + transaction);

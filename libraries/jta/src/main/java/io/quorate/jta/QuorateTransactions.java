@@ -8,12 +8,14 @@ import io.quorate.client.Transactions;
 import io.quorate.jta.cluster.ClusterLog;
 import io.quorate.jta.cluster.LeaderFirst;
 import io.quorate.jta.commit.ActiveTransactions;
+import io.quorate.jta.commit.Application;
 import io.quorate.jta.commit.Coordinator;
 import io.quorate.jta.commit.Parallel;
 import io.quorate.jta.commit.Recovery;
 import io.quorate.jta.database.Database;
 import io.quorate.jta.database.PoolOptions;
 import io.quorate.jta.database.TransactionalDataSource;
+import io.quorate.jta.xa.RegisteredResource;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.NotSupportedException;
@@ -24,7 +26,11 @@ import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.UserTransaction;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -61,20 +67,35 @@ public final class QuorateTransactions implements AutoCloseable {
   private final RecoveryThread recoveryThread;
   private final Manager manager;
   private final List<Database> databases = new CopyOnWriteArrayList<>();
+  private final RegisteredResources registered = new RegisteredResources();
+  private final Set<String> names = ConcurrentHashMap.newKeySet();
+  private final Application application;
 
   private QuorateTransactions(TransactionSettings settings) {
     this.settings = settings;
     ThreadFactory daemons = QuorateTransactions::daemon;
     List<Endpoint> endpoints = LeaderFirst.order(settings.endpoints());
     this.client = EtcdClient.of(endpoints, REQUEST_TIMEOUT);
-    this.log =
-        ClusterLog.open(
-            client, Transactions.of(endpoints, settings.commitTimeout()), settings.takeover());
+    this.application = new Application(settings.application());
     this.threads = Executors.newCachedThreadPool(daemons);
+    Transactions keyspaces = Transactions.of(endpoints, settings.commitTimeout());
+    try {
+      this.log =
+          ClusterLog.open(
+              client,
+              keyspaces,
+              new ClusterLog.Options(
+                  application, settings.takeover(), settings.retention(), InstantSource.system()),
+              threads);
+    } catch (RuntimeException e) {
+      keyspaces.close();
+      client.close();
+      throw e;
+    }
     this.timeouts = new Timeouts(daemons);
     ActiveTransactions active = new ActiveTransactions();
-    this.recovery = new Recovery(log, active);
-    this.recoveryThread = new RecoveryThread(recovery);
+    this.recovery = new Recovery(log, active, application);
+    this.recoveryThread = new RecoveryThread(recovery, () -> databases.forEach(Database::maintain));
     this.manager =
         new Manager(
             new Coordinator(
@@ -83,6 +104,7 @@ public final class QuorateTransactions implements AutoCloseable {
                 active,
                 new Parallel(threads),
                 new Coordinator.Options(settings.commitTimeout(), settings.awaitsDatabases())),
+            registered,
             timeouts,
             settings.timeout());
     recoveryThread.start();
@@ -116,17 +138,64 @@ public final class QuorateTransactions implements AutoCloseable {
   /// @throws IllegalStateException if the database does not allow what transactions need. The
   ///   message names the statement that corrects it
   public DataSource dataSource(String name, XADataSource source) throws SQLException {
-    if (databases.stream().anyMatch(each -> each.name().equals(name))) {
-      throw new IllegalArgumentException("there is a data source %s already".formatted(name));
+    return dataSource(name, source, settings.connections());
+  }
+
+  /// As [#dataSource(String, XADataSource)], with a pool of another size than the settings say.
+  public DataSource dataSource(String name, XADataSource source, int connections)
+      throws SQLException {
+    PoolOptions options =
+        new PoolOptions(
+            settings.withConnections(connections).connections(),
+            settings.timeout(),
+            settings.commitTimeout());
+    String resource = claim(name);
+    Database database;
+    try {
+      database = Database.open(resource, source, options);
+    } catch (SQLException | RuntimeException e) {
+      names.remove(resource);
+      throw e;
     }
-    Database database =
-        Database.open(
-            name,
-            source,
-            new PoolOptions(settings.connections(), settings.timeout(), settings.commitTimeout()));
     databases.add(database);
     recovery.add(database);
     return new TransactionalDataSource(database, manager);
+  }
+
+  /// Adds a resource manager, such as a message broker. Then the application or its connection pool
+  /// can enlist the `XAResource`s of that manager, and recovery finishes their branches.
+  ///
+  /// ```java
+  /// transactions.register("broker", () -> {
+  ///   XAConnection connection = factory.createXAConnection();
+  ///   return new RecoveryConnection(connection.createXASession().getXAResource(), connection);
+  /// });
+  /// ```
+  ///
+  /// @param name as for a data source
+  /// @param connect opens a connection for recovery: soon, and again after each failure
+  public XaResourceManager register(String name, Callable<RecoveryConnection> connect) {
+    RegisteredResource resource =
+        new RegisteredResource(
+            claim(name),
+            () -> {
+              RecoveryConnection opened = connect.call();
+              return new RegisteredResource.Link(opened.resource(), opened.connection());
+            },
+            settings.commitTimeout(),
+            threads);
+    registered.add(resource);
+    recovery.add(resource);
+    return new XaResourceManager(manager, resource);
+  }
+
+  private String claim(String name) {
+    String resource = application.resource(name);
+    if (!names.add(resource)) {
+      throw new IllegalArgumentException(
+          "there is a data source or resource %s already".formatted(name));
+    }
+    return resource;
   }
 
   /// A keyspace of the cluster that takes part in transactions. Only Quorate has keyspaces, not
@@ -241,6 +310,7 @@ public final class QuorateTransactions implements AutoCloseable {
     recoveryThread.close();
     timeouts.close();
     databases.forEach(Database::close);
+    registered.close();
     threads.shutdown();
     log.close();
   }

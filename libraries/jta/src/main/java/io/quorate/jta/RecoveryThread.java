@@ -1,5 +1,6 @@
 package io.quorate.jta;
 
+import io.quorate.client.EtcdException;
 import io.quorate.jta.commit.Recovery;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -10,9 +11,12 @@ final class RecoveryThread implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Recovery recovery;
+  private final Runnable maintenance;
   private final Thread thread;
 
-  RecoveryThread(Recovery recovery) {
+  /// @param maintenance runs after each round
+  RecoveryThread(Recovery recovery, Runnable maintenance) {
+    this.maintenance = maintenance;
     this.recovery = recovery;
     this.thread = new Thread(this::run, "quorate-recovery");
     thread.setDaemon(true);
@@ -28,9 +32,12 @@ final class RecoveryThread implements AutoCloseable {
         recovery.awaitWork(INTERVAL);
         try {
           recovery.run();
+        } catch (EtcdException e) {
+          LOG.log(Level.WARNING, "cannot read the decision log; trying again: {0}", e.getMessage());
         } catch (RuntimeException | Error e) {
           LOG.log(Level.WARNING, "cannot finish transactions now; trying again", e);
         }
+        maintenance.run();
       }
     } catch (InterruptedException e) {
       // It is closed.

@@ -3,6 +3,7 @@ package io.quorate.jta;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What frameworks such as Hibernate attach to the transaction of the calling thread.
@@ -20,12 +21,12 @@ final class SynchronizationRegistry implements TransactionSynchronizationRegistr
 
   @Override
   public void putResource(Object key, @Nullable Object value) {
-    manager.required().resources().put(key, value);
+    manager.required().resources().put(Objects.requireNonNull(key), value);
   }
 
   @Override
   public @Nullable Object getResource(Object key) {
-    return manager.required().resources().get(key);
+    return manager.required().resources().get(Objects.requireNonNull(key));
   }
 
   @Override

@@ -34,12 +34,14 @@ final class Timeouts implements AutoCloseable {
     thread.start();
   }
 
-  void watch(JtaTransaction transaction, Duration length) {
+  /// @return false after [#close]
+  boolean watch(JtaTransaction transaction, Duration length) {
     Timeout timeout = new Timeout(length);
     watched.put(transaction, timeout);
     if (timeout.endNanos - awakeNanos < 0) {
       LockSupport.unpark(thread);
     }
+    return !isClosed;
   }
 
   void forget(JtaTransaction transaction) {
@@ -76,9 +78,14 @@ final class Timeouts implements AutoCloseable {
     }
   }
 
+  /// Ends all transactions that are not being committed.
   @Override
   public void close() {
     isClosed = true;
     LockSupport.unpark(thread);
+    watched
+        .keySet()
+        .forEach(
+            each -> each.expire(new IllegalStateException("the transaction manager is closed")));
   }
 }

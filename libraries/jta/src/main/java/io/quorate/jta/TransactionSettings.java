@@ -3,6 +3,7 @@ package io.quorate.jta;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.client.Endpoint;
+import io.quorate.jta.commit.Application;
 import java.time.Duration;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -18,6 +19,9 @@ import org.apiguardian.api.API;
 ///   connections until it ends
 /// @param awaitsDatabases whether a commit returns only when all databases show it. Otherwise it
 ///   returns when the decision is durable
+/// @param application the name that all instances with the same databases share; empty for none
+/// @param retention how long the log remembers that a finished transaction was committed. It must
+///   exceed the lag of each standby that may be promoted
 @API(status = STABLE)
 public record TransactionSettings(
     List<Endpoint> endpoints,
@@ -25,12 +29,38 @@ public record TransactionSettings(
     Duration commitTimeout,
     Duration takeover,
     int connections,
-    boolean awaitsDatabases) {
+    boolean awaitsDatabases,
+    String application,
+    Duration retention) {
   public TransactionSettings {
+    var unused = new Application(application);
+    if (retention.compareTo(Duration.ofSeconds(1)) < 0) {
+      throw new IllegalArgumentException(
+          "the retention must be at least a second, not " + retention);
+    }
     endpoints = List.copyOf(endpoints);
     if (connections < 1) {
       throw new IllegalArgumentException("a data source needs a connection, not " + connections);
     }
+  }
+
+  /// Without the name of an application, and with a retention of an hour.
+  public TransactionSettings(
+      List<Endpoint> endpoints,
+      Duration timeout,
+      Duration commitTimeout,
+      Duration takeover,
+      int connections,
+      boolean awaitsDatabases) {
+    this(
+        endpoints,
+        timeout,
+        commitTimeout,
+        takeover,
+        connections,
+        awaitsDatabases,
+        "",
+        Duration.ofHours(1));
   }
 
   /// The default settings.
@@ -48,26 +78,68 @@ public record TransactionSettings(
 
   public TransactionSettings withTimeout(Duration other) {
     return new TransactionSettings(
-        endpoints, other, commitTimeout, takeover, connections, awaitsDatabases);
+        endpoints,
+        other,
+        commitTimeout,
+        takeover,
+        connections,
+        awaitsDatabases,
+        application,
+        retention);
   }
 
   public TransactionSettings withCommitTimeout(Duration other) {
     return new TransactionSettings(
-        endpoints, timeout, other, takeover, connections, awaitsDatabases);
+        endpoints, timeout, other, takeover, connections, awaitsDatabases, application, retention);
   }
 
   public TransactionSettings withTakeover(Duration other) {
     return new TransactionSettings(
-        endpoints, timeout, commitTimeout, other, connections, awaitsDatabases);
+        endpoints,
+        timeout,
+        commitTimeout,
+        other,
+        connections,
+        awaitsDatabases,
+        application,
+        retention);
   }
 
   public TransactionSettings withConnections(int other) {
     return new TransactionSettings(
-        endpoints, timeout, commitTimeout, takeover, other, awaitsDatabases);
+        endpoints,
+        timeout,
+        commitTimeout,
+        takeover,
+        other,
+        awaitsDatabases,
+        application,
+        retention);
   }
 
   /// A commit returns when the decision is durable. Databases may show it a moment later.
   public TransactionSettings withoutAwaitingDatabases() {
-    return new TransactionSettings(endpoints, timeout, commitTimeout, takeover, connections, false);
+    return new TransactionSettings(
+        endpoints, timeout, commitTimeout, takeover, connections, false, application, retention);
+  }
+
+  /// Keeps the names of this application's data sources apart from those of others in the cluster.
+  ///
+  /// @param name up to 40 letters, digits, `_`, `.` and `-`
+  public TransactionSettings withApplication(String name) {
+    return new TransactionSettings(
+        endpoints, timeout, commitTimeout, takeover, connections, awaitsDatabases, name, retention);
+  }
+
+  public TransactionSettings withRetention(Duration other) {
+    return new TransactionSettings(
+        endpoints,
+        timeout,
+        commitTimeout,
+        takeover,
+        connections,
+        awaitsDatabases,
+        application,
+        other);
   }
 }

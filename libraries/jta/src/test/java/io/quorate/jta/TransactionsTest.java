@@ -12,14 +12,18 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.ReadLevel;
 import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
+import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.SystemTest;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
+import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.postgresql.PGConnection;
 
 /// Transactions over PostgreSQL and MariaDB, without faults.
 @SystemTest
@@ -272,5 +277,138 @@ class TransactionsTest {
     return CLUSTER.client().get(key, ReadLevel.LINEARIZABLE).keyValues().stream()
         .map(KeyValue::value)
         .findFirst();
+  }
+
+  @Test
+  void connections_and_statements_do_not_work_outside_of_their_transaction() throws Exception {
+    try (Connection early = accounts.getConnection();
+        Statement statement = early.createStatement()) {
+      assertThrows(
+          SQLException.class,
+          () -> transactions.run(() -> statement.execute("update accounts set amount = 1")));
+    }
+    PreparedStatement stale =
+        transactions.call(
+            () -> accounts.getConnection().prepareStatement("update accounts set amount = 2"));
+
+    assertThrows(SQLException.class, stale::executeUpdate);
+    assertTrue(stale.isClosed());
+    assertEquals("100 and 100", amounts());
+  }
+
+  @Test
+  void a_notification_is_sent_only_if_the_transaction_is_committed() throws SQLException {
+    postgres.execute("create table once (number int unique deferrable initially deferred)");
+    DataSource other = transactions.dataSource("notifications", postgres.dataSource(), 1);
+    try (Connection listener = postgres.connect();
+        Statement listening = listener.createStatement()) {
+      listening.execute("listen orders");
+
+      assertThrows(
+          TransactionFailedException.class,
+          () ->
+              transactions.run(() -> {
+                execute(other, "notify orders, 'refused'");
+                execute(accounts, "insert into once values (1), (1)");
+              }));
+      transactions.run(() -> {
+        execute(other, "notify orders, 'paid'");
+        transfer();
+      });
+
+      assertEquals(
+          "paid", listener.unwrap(PGConnection.class).getNotifications(30_000)[0].getParameter());
+    }
+  }
+
+  @Test
+  void mariadb_uses_the_isolation_level_and_the_database_that_a_transaction_chooses()
+      throws SQLException {
+    mariaDb.execute("create database elsewhere");
+    mariaDb.execute("create table elsewhere.orders (id int)");
+
+    transactions.run(() -> {
+      try (Connection connection = stock.getConnection()) {
+        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        connection.setCatalog("elsewhere");
+        execute(stock, "insert into orders values (1)");
+        assertTrue(
+            mariaDb
+                .execute("select trx_isolation_level from information_schema.innodb_trx")
+                .contains("SERIALIZABLE"));
+        assertThrows(
+            SQLException.class,
+            () -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED));
+      }
+    });
+
+    assertEquals(List.of("1"), mariaDb.execute("select id from elsewhere.orders"));
+  }
+
+  @Test
+  void a_branch_of_mariadb_that_has_only_read_is_not_prepared() throws SQLException {
+    String prepares =
+        "select variable_value from information_schema.global_status where variable_name = 'COM_XA_PREPARE'";
+    List<String> before = mariaDb.execute(prepares);
+
+    transactions.run(() -> {
+      execute(stock, "select sum(amount) from stock");
+      execute(accounts, "update accounts set amount = 1");
+    });
+
+    assertEquals(before, mariaDb.execute(prepares));
+    assertEquals("1 and 100", amounts());
+  }
+
+  @Test
+  void a_transaction_ends_with_its_manager() throws Exception {
+    QuorateTransactions closing = QuorateTransactions.connect(CLUSTER.endpoint().toString());
+    TransactionManager manager = closing.transactionManager();
+    manager.resume(manager.suspend());
+    manager.begin();
+    execute(
+        closing.dataSource("accounts", postgres.dataSource()), "update accounts set amount = 1");
+
+    closing.close();
+
+    assertThrows(RollbackException.class, manager::commit);
+    assertThrows(SystemException.class, manager::begin);
+    assertEquals("100 and 100", amounts());
+  }
+
+  @Test
+  void a_timeout_ends_a_statement_that_waits_for_a_lock() throws Exception {
+    try (Connection holder = postgres.connect();
+        Statement locking = holder.createStatement()) {
+      locking.execute("begin; update accounts set amount = 1");
+      transactions.userTransaction().setTransactionTimeout(1);
+      assertThrows(SQLException.class, () -> transactions.run(TransactionsTest::transfer));
+      transactions.userTransaction().setTransactionTimeout(0);
+
+      var _ =
+          LocalCluster.await(
+              "the end of the statement",
+              () ->
+                  Optional.of(postgres.execute("select pid from pg_locks where not granted"))
+                      .filter(List::isEmpty));
+    }
+  }
+
+  @Test
+  void one_database_needs_no_cluster() throws Exception {
+    try (QuorateServer own = QuorateServer.start();
+        QuorateTransactions alone =
+            QuorateTransactions.connect(
+                TransactionSettings.of(own.endpoints()).withTakeover(Duration.ofSeconds(2)))) {
+      DataSource source = alone.dataSource("accounts", postgres.dataSource());
+      own.nodes().getFirst().stop();
+
+      for (int second = 0; second < 4; second++) { // longer than its lease lives
+        alone.run(() -> execute(source, "update accounts set amount = amount + 1"));
+        Thread.sleep(1000);
+      }
+      own.nodes().getFirst().start();
+    }
+    assertEquals("104 and 100", amounts());
   }
 }

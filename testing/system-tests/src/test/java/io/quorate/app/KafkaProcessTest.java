@@ -78,11 +78,11 @@ class KafkaProcessTest {
       throws IOException, InterruptedException {
     List<String> command = Quorate.java(Main.class.getName());
     command.addAll(List.of("restore", "--from-zookeeper=" + data));
-    server.flags().stream()
-        .filter(flag ->
-            flag.matches(
-                "--(name|data-dir|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*"))
-        .forEach(command::add);
+    List<String> flags = server.flags();
+    for (String flag :
+        List.of("--name", "--data-dir", "--initial-cluster", "--initial-advertise-peer-urls")) {
+      command.addAll(List.of(flag, flags.get(flags.indexOf(flag) + 1)));
+    }
     Path output = folder.resolve("import.out");
     assertThat(
             new ProcessBuilder(command)

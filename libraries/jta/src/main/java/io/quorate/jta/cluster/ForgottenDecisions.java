@@ -16,17 +16,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Decisions whose branches are all committed. They are deleted together with a later batch of
-/// decisions, so that no transaction needs a second write, or by [#flush]. Thread-safe.
+/// Decisions whose branches are all committed. Many of them are replaced by [Note]s in one txn, so
+/// that no transaction needs a second write. Thread-safe.
 ///
-/// Successive transactions need only one operation. So it is worth while to wait for some more.
-///
-/// If a deletion is lost, recovery finds the decision again.
+/// If that txn is lost, recovery finds the decisions again.
 final class ForgottenDecisions {
-  private static final int TXN_MAX = 100;
+  /// Less than the 128 operations that etcd allows.
+  private static final int OPERATIONS_MAX = 120;
+
+  private static final int TAKEN_MAX = 1000;
 
   /// If an instance crashes, others look up each transaction that is not deleted yet.
-  private static final int WORTH_WHILE = 30;
+  private static final int WORTH_WHILE = 64;
 
   private final Queue<TransactionId> waiting = new ConcurrentLinkedQueue<>();
 
@@ -44,9 +45,8 @@ final class ForgottenDecisions {
     return Set.copyOf(undeleted);
   }
 
-  /// As [#take], or none if only a few wait.
-  List<TransactionId> takeMany(int atMost) {
-    return undeleted.size() < WORTH_WHILE ? List.of() : take(atMost);
+  boolean areMany() {
+    return undeleted.size() >= WORTH_WHILE;
   }
 
   /// The keys of decisions: one range for each series of successive transactions. It contains no
@@ -93,16 +93,23 @@ final class ForgottenDecisions {
   }
 
   /// Deletes all of them now.
-  void flush(EtcdClient client) {
-    List<TransactionId> next = take(TXN_MAX);
-    while (!next.isEmpty()) {
-      Op[] deletions = keys(next).stream().map(Op::delete).toArray(Op[]::new);
-      if (!(client.txn(Txn.when().then(deletions)) instanceof Outcome.Done)) {
+  void flush(EtcdClient client, Notes notes) {
+    int atMost = TAKEN_MAX;
+    for (int left = undeleted.size(); left > 0; ) { // not those that come meanwhile
+      List<TransactionId> next = take(Math.min(left, atMost));
+      List<Op> operations = new ArrayList<>(notes.about(next));
+      keys(next).forEach(each -> operations.add(Op.delete(each)));
+      if (operations.size() > OPERATIONS_MAX) {
+        retry(next);
+        atMost = next.size() / 2;
+      } else if (!next.isEmpty()
+          && client.txn(Txn.when().then(operations.toArray(Op[]::new))) instanceof Outcome.Done) {
+        deleted(next);
+        left -= next.size();
+      } else {
         retry(next);
         return;
       }
-      deleted(next);
-      next = take(TXN_MAX);
     }
   }
 }

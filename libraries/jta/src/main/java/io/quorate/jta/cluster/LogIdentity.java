@@ -27,7 +27,7 @@ record LogIdentity(long id, long history) {
           Repeated.untilAnswered(() -> client.txnAsync(Txn.when().then(Op.get(LogKeys.LOG))))
               .first();
       // Not before: what was read may be a backup's.
-      long history = client.history();
+      long history = client.history(LogKeys.LOG);
       Optional<LogIdentity> identity = stored.map(LogIdentity::decode);
       if (identity.filter(found -> found.isOf(history)).isPresent()) {
         return identity.get();

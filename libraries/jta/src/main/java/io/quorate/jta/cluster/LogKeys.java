@@ -1,6 +1,7 @@
 package io.quorate.jta.cluster;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.client.KeyRange;
 import io.quorate.client.decision.StoredDecision;
 import io.quorate.jta.commit.TransactionId;
 
@@ -9,6 +10,11 @@ final class LogKeys {
   static final Bytes LOG = Bytes.utf8(StoredDecision.KEYS + "log");
   static final Bytes OWNERS = Bytes.utf8(StoredDecision.OWNERS);
   static final Bytes DECISIONS = Bytes.utf8(StoredDecision.DECISIONS);
+
+  private static final String NOTES = StoredDecision.KEYS + "finished/";
+
+  /// A note is about transactions whose numbers differ only in so many bits.
+  private static final int BLOCK_BITS = 12;
 
   private LogKeys() {}
 
@@ -37,5 +43,33 @@ final class LogKeys {
             + StoredDecision.hex(transaction.owner())
             + "/"
             + StoredDecision.hex(transaction.number()));
+  }
+
+  static KeyRange notes() {
+    return KeyRange.prefix(Bytes.utf8(NOTES));
+  }
+
+  /// The notes about an owner's transactions, oldest first.
+  static KeyRange notes(long owner) {
+    return KeyRange.prefix(Bytes.utf8(NOTES + StoredDecision.hex(owner) + "/"));
+  }
+
+  /// The owner that a key of [#notes()] names.
+  static long ownerOfNote(Bytes key) {
+    return Long.parseUnsignedLong(key.toUtf8().substring(NOTES.length()).split("/", 2)[0], 16);
+  }
+
+  /// Begins the keys of all notes that can be about a transaction.
+  static String block(TransactionId transaction) {
+    return NOTES
+        + StoredDecision.hex(transaction.owner())
+        + "/"
+        + StoredDecision.hex(transaction.number() >>> BLOCK_BITS)
+        + "/";
+  }
+
+  /// Has the highest number in an owner's notes that were dropped.
+  static Bytes dropped(long owner) {
+    return Bytes.utf8(StoredDecision.KEYS + "dropped/" + StoredDecision.hex(owner));
   }
 }

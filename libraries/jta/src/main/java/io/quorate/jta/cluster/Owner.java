@@ -3,9 +3,11 @@ package io.quorate.jta.cluster;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.Failure;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
 import io.quorate.client.Op;
+import io.quorate.client.Outcome;
 import io.quorate.client.Transactions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
@@ -33,8 +35,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The count outlives the lease. From it a fenced owner learns whether its last batch was executed,
 /// also if others have finished and deleted the decisions in the meantime. Thread-safe.
 final class Owner {
-  /// With as many deletions and the count, less than the 128 operations that etcd allows.
-  private static final int DECISIONS_MAX = 60;
+  private static final System.Logger LOG = System.getLogger(Owner.class.getName());
+
+  /// With the count, less than the 128 operations that etcd allows.
+  private static final int DECISIONS_MAX = 120;
 
   /// For so long after its end an owner can learn what became of its last batch.
   private static final Duration COUNT_TTL = Duration.ofDays(1);
@@ -43,11 +47,11 @@ final class Owner {
 
   private record Pending(Decision decision, CompletableFuture<Boolean> decided) {}
 
-  private record Batch(List<Pending> decisions, List<TransactionId> forgotten) {}
+  private record Batch(List<Pending> decisions) {}
 
   private final EtcdClient client;
   private final Transactions transactions;
-  private final ForgottenDecisions forgotten;
+
   private final Lease lease;
   private final Lease countLease;
   private final LogIdentity log;
@@ -59,6 +63,7 @@ final class Owner {
   private final Queue<Pending> waiting = new ArrayDeque<>();
   private boolean isWriting;
   private boolean hasEnded;
+  private boolean isRefused;
 
   /// The version of the key that counts batches.
   private long batches = 1;
@@ -66,14 +71,13 @@ final class Owner {
   private Owner(
       EtcdClient client,
       Transactions transactions,
-      ForgottenDecisions forgotten,
       Lease lease,
       Lease countLease,
       LogIdentity log,
       long id) {
     this.client = client;
     this.transactions = transactions;
-    this.forgotten = forgotten;
+
     this.lease = lease;
     this.countLease = countLease;
     this.log = log;
@@ -81,22 +85,30 @@ final class Owner {
   }
 
   /// @param ttl after this time others finish the transactions of an instance that has crashed
-  static Owner open(
-      EtcdClient client,
-      Transactions transactions,
-      ForgottenDecisions forgotten,
-      Duration ttl,
-      LogIdentity log) {
+  static Owner open(EtcdClient client, Transactions transactions, Duration ttl, LogIdentity log) {
+
     Lease lease = client.lease(ttl);
-    Lease countLease = client.lease(COUNT_TTL);
+    Lease countLease;
+    try {
+      countLease = client.lease(COUNT_TTL);
+    } catch (RuntimeException e) {
+      lease.close();
+      throw e;
+    }
     long id = RANDOM.nextLong();
     Txn txn =
         Txn.when(Compare.missing(LogKeys.owner(id)))
             .then(
                 Op.put(LogKeys.owner(id), Bytes.EMPTY, lease),
                 Op.put(LogKeys.batches(id), Bytes.EMPTY, countLease));
-    var unused = Repeated.untilAnswered(() -> client.txnAsync(txn));
-    Owner owner = new Owner(client, transactions, forgotten, lease, countLease, log, id);
+    try {
+      var unused = Repeated.untilAnswered(() -> client.txnAsync(txn));
+    } catch (RuntimeException e) {
+      lease.close();
+      countLease.close();
+      throw e;
+    }
+    Owner owner = new Owner(client, transactions, lease, countLease, log, id);
     var unusedToo = lease.lost().thenRun(owner::end);
     return owner;
   }
@@ -149,7 +161,7 @@ final class Owner {
       while (decisions.size() < DECISIONS_MAX && !waiting.isEmpty()) {
         decisions.add(waiting.remove());
       }
-      batch = new Batch(decisions, forgotten.takeMany(DECISIONS_MAX));
+      batch = new Batch(decisions);
       number = batches;
     }
     write(batch, number);
@@ -159,14 +171,51 @@ final class Owner {
     Txn txn = txn(batch, number);
     var unused =
         repeated
-            .untilDone(() -> client.txnAsync(txn, Runnable::run))
+            .untilDoneOrRefused(() -> client.txnAsync(txn, Runnable::run))
+            .whenComplete((outcome, closed) -> {
+              if (outcome instanceof Outcome.Done<TxnResult> done) {
+                answered(batch, number, done.value());
+              } else if (outcome instanceof Outcome.Failed<TxnResult> failed) {
+                refused(batch, failed.failure());
+              } else if (outcome instanceof Outcome.Unknown<TxnResult> full) {
+                lookUp(batch, number, full.failure());
+              } else {
+                fail(batch, closed);
+              }
+            });
+  }
+
+  /// Finds out whether a batch was written although the cluster is full.
+  private void lookUp(Batch batch, long number, Failure full) {
+    var unused =
+        repeated
+            .untilDone(() -> client.txnAsync(Txn.when().then(Op.get(LogKeys.batches(id)))))
             .whenComplete((result, closed) -> {
               if (result == null) {
                 fail(batch, closed);
+              } else if (result.first().filter(count -> count.version() == number).isPresent()) {
+                refused(batch, full);
               } else {
-                answered(batch, number, result);
+                counted(batch, number, result);
               }
             });
+  }
+
+  private void refused(Batch batch, Failure reason) {
+    boolean wasRefused;
+    synchronized (this) {
+      wasRefused = isRefused;
+      isRefused = true;
+      isWriting = false;
+    }
+    if (!wasRefused) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the cluster refuses decisions, so transactions over several resources are rolled back: {0}",
+          reason);
+    }
+    batch.decisions.forEach(each -> each.decided.complete(false));
+    writeNext();
   }
 
   private Txn txn(Batch batch, long number) {
@@ -176,7 +225,7 @@ final class Owner {
       StoredDecision stored = DecisionFormat.encode(each.decision);
       operations.add(Op.put(stored.key(), stored.value()));
     }
-    ForgottenDecisions.keys(batch.forgotten).forEach(each -> operations.add(Op.delete(each)));
+
     return Txn.when(
             Compare.exists(LogKeys.owner(id)),
             Compare.version(LogKeys.batches(id), Compare.Relation.EQUAL, number))
@@ -187,8 +236,13 @@ final class Owner {
   private void answered(Batch batch, long number, TxnResult result) {
     if (result.succeeded()) {
       written(batch, number);
-      return;
+    } else {
+      counted(batch, number, result);
     }
+  }
+
+  /// @param result has the key that counts batches
+  private void counted(Batch batch, long number, TxnResult result) {
     Optional<Long> version = result.first().map(KeyValue::version);
     if (version.isEmpty() || version.get() < number) {
       end();
@@ -197,23 +251,24 @@ final class Owner {
       written(batch, number); // by an earlier attempt, whose answer was lost
     } else {
       end();
-      forgotten.retry(batch.forgotten);
+
       batch.decisions.forEach(each -> each.decided.complete(false));
     }
   }
 
   /// Nobody will ever know whether the batch was written.
   private void fail(Batch batch, Throwable reason) {
-    forgotten.retry(batch.forgotten);
+
     batch.decisions.forEach(each -> each.decided.completeExceptionally(reason));
   }
 
   private void written(Batch batch, long number) {
     synchronized (this) {
       batches = number + 1;
+      isRefused = false;
       isWriting = false;
     }
-    forgotten.deleted(batch.forgotten);
+
     batch.decisions.forEach(each -> each.decided.complete(true));
     writeNext();
   }

@@ -1,10 +1,12 @@
 package io.quorate.jta.cluster;
 
+import io.quorate.client.Failure;
 import io.quorate.client.Outcome;
 import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -16,6 +18,9 @@ final class Repeated {
 
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
+  private static final Set<String> REFUSALS =
+      Set.of("PERMISSION_DENIED", "UNAUTHENTICATED", "INVALID_ARGUMENT");
+
   private volatile boolean isClosed;
 
   /// The result of a request, which is repeated until this object is closed. Then the future fails.
@@ -25,9 +30,48 @@ final class Repeated {
           if (outcome instanceof Outcome.Done<A> done) {
             return done.value();
           }
-          throw new IllegalStateException(
-              "closed before the cluster has answered whether it has written the decision");
+          throw closed();
         });
+  }
+
+  /// As [#untilDone], but also ends with a refusal that a repetition would not change, unless an
+  /// earlier attempt may still be executed. A refusal that is [Outcome.Unknown] was executed
+  /// already or never will be: etcd may do that with the write that finds it full.
+  <A> CompletableFuture<Outcome<A>> untilDoneOrRefused(
+      Supplier<CompletableFuture<Outcome<A>>> request) {
+    AtomicBoolean mayBeUnderWay = new AtomicBoolean();
+    Predicate<Outcome<A>> isFinal =
+        outcome -> outcome instanceof Outcome.Done || (isRefusal(outcome) && !mayBeUnderWay.get());
+    return repeat(
+            request,
+            outcome -> {
+              if (isFinal.test(outcome)) {
+                return false;
+              }
+              mayBeUnderWay.compareAndSet(false, outcome instanceof Outcome.Unknown);
+              return !isClosed;
+            })
+        .thenApply(outcome -> {
+          if (!isFinal.test(outcome)) {
+            throw closed();
+          }
+          return outcome;
+        });
+  }
+
+  private static boolean isRefusal(Outcome<?> outcome) {
+    return outcome instanceof Outcome.Failed<?> failed
+        ? REFUSALS.contains(failed.failure().code()) || isFull(failed.failure())
+        : outcome instanceof Outcome.Unknown<?> unknown && isFull(unknown.failure());
+  }
+
+  private static boolean isFull(Failure failure) {
+    return failure.message().contains("database space exceeded");
+  }
+
+  private static IllegalStateException closed() {
+    return new IllegalStateException(
+        "closed before the cluster has answered whether it has written the decision");
   }
 
   /// The result of a request that an application needs for its start.

@@ -14,6 +14,15 @@ public interface Branch {
   /// with one request less.
   boolean hasWritten();
 
+  /// Whether nothing suggests a change. Without evidence and without this, a branch may have
+  /// effects that its database does not count as writes, such as notifications.
+  boolean hasOnlyRead();
+
+  /// Whether the application gets the connection back when its commit returns.
+  default boolean isBorrowed() {
+    return false;
+  }
+
   /// Ends the application's work.
   ///
   /// @return evidence for [Resource#state]; empty if the branch has written nothing

@@ -5,6 +5,7 @@ import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What it cannot finish itself it leaves to [Recovery]. Thread-safe.
 public final class Coordinator {
+  private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
+
   private final DecisionLog log;
   private final Recovery recovery;
   private final ActiveTransactions active;
@@ -75,15 +78,48 @@ public final class Coordinator {
     boolean needsDecision =
         !changes.isEmpty() || branches.stream().filter(Branch::hasWritten).count() > 1;
     List<Writer> writers = endWork(id, branches, needsDecision);
-    if (needsDecision) {
-      commitPrepared(id, branches, writers, changes);
-    } else if (writers.size() > 1) {
-      prepare(id, branches, writers);
-      commitPrepared(id, branches, writers, changes);
-    } else if (writers.isEmpty()) {
-      end(id, branches);
-    } else {
-      commitOnePhase(id, branches, writers.get(0));
+    List<Branch> written = writers.stream().map(Writer::branch).toList();
+    List<Branch> readers = branches.stream().filter(each -> !written.contains(each)).toList();
+    try {
+      if (needsDecision) {
+        commitPrepared(id, written, writers, changes);
+      } else if (writers.size() > 1) {
+        prepare(id, written, writers);
+        commitPrepared(id, written, writers, changes);
+      } else if (writers.isEmpty()) {
+        end(id, written);
+      } else {
+        commitOnePhase(id, written, writers.get(0));
+      }
+      commitReaders(id, readers, needsDecision || !writers.isEmpty());
+    } finally {
+      var unused = rollback(readers); // those that have not ended
+      readers.forEach(Branch::close);
+    }
+  }
+
+  /// Branches without evidence end after the outcome, because they may have effects all the same.
+  ///
+  /// @param hasChanged whether something else is committed
+  private void commitReaders(TransactionId id, List<Branch> readers, boolean hasChanged)
+      throws HeuristicMixedException, OutcomeUnknownException {
+    SQLException failure = null;
+    for (Branch reader : readers) {
+      try {
+        reader.commitOnePhase();
+      } catch (SQLException e) {
+        LOG.log(Level.DEBUG, () -> "cannot end branch " + reader.id(), e);
+        failure = reader.hasOnlyRead() ? failure : e;
+      }
+    }
+    if (failure != null) {
+      String message =
+          "a branch of transaction %s without writes could not be committed, so its notifications and changes of foreign tables may be lost: %s"
+              .formatted(id, failure.getMessage());
+      if (hasChanged) {
+        throw new HeuristicMixedException(message);
+      }
+      throw unknown(message, failure);
     }
   }
 
@@ -108,17 +144,13 @@ public final class Coordinator {
     }
   }
 
-  /// A branch that has only read is committed at once. This can fail, as a serializable transaction
-  /// may, so it precedes the decision.
   private static Optional<Writer> endWork(Branch branch, boolean needsDecision)
       throws SQLException {
     if (needsDecision && branch.hasWritten()) {
       return Optional.of(new Writer(branch, branch.endAndPrepare()));
     }
     Optional<String> evidence = branch.end();
-    if (evidence.isEmpty()) {
-      branch.commitOnePhase();
-    } else if (needsDecision) {
+    if (evidence.isPresent() && needsDecision) {
       branch.prepare();
     }
     return evidence.map(written -> new Writer(branch, written));
@@ -161,11 +193,10 @@ public final class Coordinator {
     if (!isCommitted(decision, branches, changes)) {
       rollback(id, branches);
       throw rolledBack(
-          "the cluster has refused the decision, because a key has changed, or because the lease of"
-              + " this instance has ended",
+          "the cluster has refused the decision: a key has changed, the lease of this instance has ended, or the log has warned of another reason",
           null);
     }
-    if (options.awaitsDatabases) {
+    if (options.awaitsDatabases || branches.stream().anyMatch(Branch::isBorrowed)) {
       commitBranches(decision, branches, writers);
     } else {
       parallel.start(() -> {
@@ -199,6 +230,7 @@ public final class Coordinator {
       }
       // A session that holds a prepared branch may keep others from finishing it.
       branches.forEach(Branch::close);
+      recovery.reportUntil(decided, decision);
       var unused =
           decided.whenComplete(
               (committed, failure) -> leaveToRecovery(decision.transaction(), List.of()));

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /// log has no decision for one of its transactions, there will never be one. This depends on no
 /// clock.
 public interface DecisionLog {
-  /// The id of a new transaction, of the current owner.
+  /// The id of a new transaction, of the current owner. Works without the cluster.
   TransactionId begin();
 
   /// Writes a decision, and in the same moment the changes of keyspaces.
@@ -20,8 +20,28 @@ public interface DecisionLog {
   ///   be. The future does not end while neither is known, and fails if that will never be known
   CompletableFuture<Boolean> decide(Decision decision, KeyChanges changes);
 
-  /// Deletes a decision some time later. All of its branches were seen to be committed.
+  /// Replaces a decision by a short note, some time later. All of its branches were seen to be
+  /// committed, but a failover of a database can make one prepared again.
   void forget(TransactionId transaction);
+
+  /// What the log remembers of a transaction.
+  enum Memory {
+    COMMITTED,
+
+    /// It has no decision, and has never had one.
+    UNDECIDED,
+
+    /// The log has dropped notes about transactions of that time.
+    TOO_OLD
+  }
+
+  Memory recall(TransactionId transaction);
+
+  /// Drops the notes of [#forget] that are older than the retention. To be called regularly.
+  ///
+  /// @param allAnswer whether all databases of this instance have just listed their branches. Notes
+  ///   stay longer while one of them may have a branch that needs its note
+  void dropOldNotes(boolean allAnswer);
 
   /// Those that this instance has forgotten, as long as [#read] may still find their decisions.
   Set<TransactionId> forgotten();

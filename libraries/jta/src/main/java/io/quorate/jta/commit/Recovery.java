@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -27,14 +29,20 @@ public final class Recovery {
 
   private final DecisionLog log;
   private final ActiveTransactions active;
-  private final Map<String, Resource> resources = new ConcurrentHashMap<>();
+  private final Application application;
+  private final Map<String, Resource> resources = new ConcurrentSkipListMap<>();
+
+  /// Decisions of this instance that the cluster has not answered in time.
+  private final Set<Decision> unanswered = ConcurrentHashMap.newKeySet();
+
   private final Semaphore wakeUps = new Semaphore(0);
   private volatile List<InDoubt> inDoubt = List.of();
 
   /// The branches in doubt that were logged.
   private final Set<BranchId> logged = new HashSet<>();
 
-  public Recovery(DecisionLog log, ActiveTransactions active) {
+  public Recovery(DecisionLog log, ActiveTransactions active, Application application) {
+    this.application = application;
     this.log = log;
     this.active = active;
   }
@@ -52,7 +60,25 @@ public final class Recovery {
 
   /// The branches that the last round could not finish.
   public List<InDoubt> inDoubt() {
-    return inDoubt;
+    List<InDoubt> all = new ArrayList<>(inDoubt);
+    for (Decision decision : unanswered) {
+      decision
+          .branches()
+          .forEach(each ->
+              all.add(
+                  new InDoubt(
+                      each.id(),
+                      each.resource(),
+                      decision.at(),
+                      "the cluster has not answered whether it is committed")));
+    }
+    return all;
+  }
+
+  /// Counts the branches of a decision as in doubt until the cluster has answered.
+  void reportUntil(CompletableFuture<?> answer, Decision decision) {
+    unanswered.add(decision);
+    var unused = answer.whenComplete((result, failure) -> unanswered.remove(decision));
   }
 
   /// Has [#awaitWork] return.
@@ -78,29 +104,56 @@ public final class Recovery {
     List<InDoubt> unfinished = new ArrayList<>();
     active.observe();
     Set<Resource> silent = new HashSet<>();
-    Map<BranchId, Resource> prepared = scan(silent);
+    Map<BranchId, List<Resource>> prepared = scan(silent);
     Set<TransactionId> leftAlone = new HashSet<>(log.forgotten());
-    DecisionLog.Content content = log.read();
+    DecisionLog.Content content = read(prepared);
     leftAlone.addAll(active.observed());
     Set<TransactionId> decided = new HashSet<>();
     for (Decision decision : lockingFirst(content.decisions(), prepared.keySet())) {
       decided.add(decision.transaction());
-      if (isAbandoned(decision.transaction(), leftAlone, content)) {
+      if (concernsUs(decision, prepared.keySet())
+          && isAbandoned(decision.transaction(), leftAlone, content)) {
         unfinished.addAll(commit(decision, prepared, silent));
       }
     }
-    prepared.forEach((branch, resource) -> {
+    prepared.forEach((branch, found) -> {
       TransactionId transaction = branch.transaction();
-      if (decided.contains(transaction)) {
-        return;
-      }
-      if (transaction.log() != content.log()) {
-        unfinished.add(undecided(branch, resource, "only its own decision log knows its outcome"));
-      } else if (isAbandoned(transaction, leftAlone, content)) {
-        rollback(branch, resource).ifPresent(unfinished::add);
+      boolean isOfThisLog = transaction.log() == content.log();
+      if (!decided.contains(transaction)
+          && (!isOfThisLog || isAbandoned(transaction, leftAlone, content))) {
+        finish(branch, found, isOfThisLog)
+            .ifPresent(reason -> unfinished.add(undecided(branch, found.get(0), reason)));
       }
     });
     report(unfinished);
+    log.dropOldNotes(silent.isEmpty() && !resources.isEmpty());
+  }
+
+  /// Without the log nothing can be finished, but what is prepared is reported.
+  private DecisionLog.Content read(Map<BranchId, List<Resource>> prepared) {
+    try {
+      return log.read();
+    } catch (RuntimeException e) {
+      Set<TransactionId> running = active.observed();
+      List<InDoubt> unfinished = new ArrayList<>(inDoubt);
+      unfinished.removeIf(each -> prepared.containsKey(each.branch));
+      prepared.forEach((branch, found) -> {
+        if (!running.contains(branch.transaction())) {
+          unfinished.add(
+              undecided(
+                  branch, found.get(0), "the decision log cannot be read: " + e.getMessage()));
+        }
+      });
+      report(unfinished);
+      throw e;
+    }
+  }
+
+  /// Another application has other databases, whatever their names are.
+  private boolean concernsUs(Decision decision, Set<BranchId> prepared) {
+    return decision.branches().isEmpty()
+        || decision.branches().stream()
+            .anyMatch(each -> application.owns(each.resource()) || prepared.contains(each.id()));
   }
 
   /// Most decisions that a crashed instance leaves need only to be looked up. Those with prepared
@@ -114,11 +167,15 @@ public final class Recovery {
   }
 
   /// @param silent gets those that do not answer
-  private Map<BranchId, Resource> scan(Set<Resource> silent) {
-    Map<BranchId, Resource> found = new LinkedHashMap<>();
+  /// @return for each branch all resources that list it: those of one server may
+  private Map<BranchId, List<Resource>> scan(Set<Resource> silent) {
+    Map<BranchId, List<Resource>> found = new LinkedHashMap<>();
     for (Resource resource : resources.values()) {
       try {
-        resource.prepared().forEach(branch -> found.put(branch, resource));
+        resource
+            .prepared()
+            .forEach(
+                branch -> found.computeIfAbsent(branch, first -> new ArrayList<>()).add(resource));
       } catch (SQLException e) {
         silent.add(resource);
         LOG.log(
@@ -155,16 +212,42 @@ public final class Recovery {
     inDoubt = List.copyOf(unfinished);
   }
 
-  /// If this fails, the next round tries again, unless the branch is gone.
-  private Optional<InDoubt> rollback(BranchId branch, Resource resource) {
-    try {
-      resource.rollback(branch);
-      LOG.log(Level.INFO, "rolled back branch {0} in {1}", branch, resource.name());
-      return Optional.empty();
-    } catch (SQLException e) {
+  /// Finishes a prepared branch without a decision. It is rolled back only if the log is certain
+  /// that there was none. If this fails, the next round tries again, unless the branch is gone.
+  ///
+  /// @param found the resources that list it. They have different users, of which perhaps only one
+  ///   may finish it
+  /// @return why it is not finished
+  private Optional<String> finish(BranchId branch, List<Resource> found, boolean isOfThisLog) {
+    DecisionLog.Memory memory = log.recall(branch.transaction());
+    boolean isCommitted = memory == DecisionLog.Memory.COMMITTED;
+    if (!isCommitted && !isOfThisLog) {
+      return Optional.of("only its own decision log knows its outcome");
+    } else if (memory == DecisionLog.Memory.TOO_OLD) {
       return Optional.of(
-          undecided(branch, resource, "it is not rolled back yet: " + e.getMessage()));
+          "it is older than what the decision log remembers, and may be committed in the other databases");
     }
+    String failure = "";
+    for (Resource resource : found) {
+      try {
+        if (isCommitted) {
+          resource.commit(branch);
+          LOG.log(
+              Level.WARNING,
+              "committed branch {0} in {1} again: a failover or a restore had undone its commit",
+              branch,
+              resource.name());
+        } else {
+          resource.rollback(branch);
+          LOG.log(Level.INFO, "rolled back branch {0} in {1}", branch, resource.name());
+        }
+        return Optional.empty();
+      } catch (SQLException e) {
+        failure = String.valueOf(e.getMessage());
+      }
+    }
+    return Optional.of(
+        "it is not %s yet: %s".formatted(isCommitted ? "committed" : "rolled back", failure));
   }
 
   private InDoubt undecided(BranchId branch, Resource resource, String reason) {
@@ -180,20 +263,21 @@ public final class Recovery {
   /// Commits all branches of a decision that this instance has databases for. If a data source was
   /// renamed, its branches are found in the database.
   private List<InDoubt> commit(
-      Decision decision, Map<BranchId, Resource> prepared, Set<Resource> silent) {
+      Decision decision, Map<BranchId, List<Resource>> prepared, Set<Resource> silent) {
     List<InDoubt> unfinished = new ArrayList<>();
     boolean complete = true;
     for (PreparedBranch branch : decision.branches()) {
-      Resource found = prepared.get(branch.id());
-      Resource resource = found == null ? resources.get(branch.resource()) : found;
-      BranchState state =
-          resource == null || silent.contains(resource)
-              ? BranchState.OPEN
-              : commit(resource, branch);
+      List<Resource> candidates = candidates(branch, prepared);
+      BranchState state = BranchState.OPEN;
+      for (Resource resource : candidates) {
+        if (state == BranchState.OPEN && !silent.contains(resource)) {
+          state = commit(resource, branch);
+        }
+      }
       if (state != BranchState.COMMITTED) {
         complete = false;
         String reason =
-            resource == null
+            candidates.isEmpty()
                 ? "only an instance with a data source of this name can finish it"
                 : reason(branch, state);
         unfinished.add(new InDoubt(branch.id(), branch.resource(), decision.at(), reason));
@@ -203,6 +287,15 @@ public final class Recovery {
       log.forget(decision.transaction());
     }
     return unfinished;
+  }
+
+  /// The resources that list a branch, or else the one that the decision names. That one comes
+  /// first, because it knows the evidence.
+  private List<Resource> candidates(PreparedBranch branch, Map<BranchId, List<Resource>> prepared) {
+    Resource named = resources.get(branch.resource());
+    return prepared.getOrDefault(branch.id(), named == null ? List.of() : List.of(named)).stream()
+        .sorted(Comparator.comparing(each -> !each.name().equals(branch.resource())))
+        .toList();
   }
 
   private static String reason(PreparedBranch branch, BranchState state) {

@@ -3,10 +3,10 @@ package io.quorate.jta.commit;
 import java.sql.SQLException;
 import java.util.List;
 
-/// A database, as recovery sees it. Each call works on a connection of its own choice, not on that
-/// of the branch, which may be broken.
+/// A database or another XA resource, as recovery sees it. Each call works on a connection of its
+/// own choice, not on that of the branch, which may be broken.
 public interface Resource {
-  /// Identifies the database in decisions.
+  /// Identifies the database in decisions: see [Application#resource].
   String name();
 
   /// All prepared branches with ids of ours, also of other decision logs.

@@ -7,11 +7,9 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/// How one kind of database executes branches of transactions.
-///
-/// The methods with a [Session] are for the connection that the application has used, in the order
-/// `begin`, `end`, and then either `commitOnePhase` or `prepare`. Those with a [Connection] work on
-/// any connection, which commits automatically.
+/// How one kind of database executes branches of transactions. The session that the application has
+/// used gets `begin`, `end`, and then either `commitOnePhase` or `prepare`. Any session that
+/// commits automatically can list and finish prepared branches.
 interface Branches {
   /// Verifies that the database allows what branches need, and creates it if necessary.
   ///
@@ -26,16 +24,21 @@ interface Branches {
 
   void begin(Session session, BranchId branch) throws SQLException;
 
-  /// Whether [#end] finds evidence in every branch.
-  boolean alwaysWrites();
+  /// Whether the database tells if a branch has written. Otherwise its statements decide that.
+  boolean detectsWrites();
 
   /// See [io.quorate.jta.commit.Branch#end].
-  Optional<String> end(Session session, BranchId branch) throws SQLException;
+  ///
+  /// @param hasOnlyRead whether its statements were queries
+  Optional<String> end(Session session, BranchId branch, boolean hasOnlyRead) throws SQLException;
 
-  void prepare(Session session, BranchId branch) throws SQLException;
+  /// @return false if the branch has only read, and has ended with this
+  boolean prepare(Session session, BranchId branch) throws SQLException;
 
   /// See [io.quorate.jta.commit.Branch#endAndPrepare].
-  String endAndPrepare(Session session, BranchId branch) throws SQLException;
+  ///
+  /// @return empty if the branch has only read, and has ended with this
+  Optional<String> endAndPrepare(Session session, BranchId branch) throws SQLException;
 
   void commitOnePhase(Session session, BranchId branch) throws SQLException;
 
@@ -43,13 +46,13 @@ interface Branches {
   void rollbackWork(Session session, BranchId branch) throws SQLException;
 
   /// Commits a prepared branch.
-  void commit(Connection connection, BranchId branch) throws SQLException;
+  void commit(Session session, BranchId branch) throws SQLException;
 
   /// Rolls a prepared branch back.
-  void rollback(Connection connection, BranchId branch) throws SQLException;
+  void rollback(Session session, BranchId branch) throws SQLException;
 
   /// See [io.quorate.jta.commit.Resource#prepared].
-  List<BranchId> prepared(Connection connection) throws SQLException;
+  List<BranchId> prepared(Session session) throws SQLException;
 
   /// Ends a session from another connection.
   ///
@@ -63,6 +66,6 @@ interface Branches {
   boolean endSessionOf(Connection connection, BranchId branch) throws SQLException;
 
   /// See [io.quorate.jta.commit.Resource#state].
-  BranchState state(Connection connection, BranchId branch, String evidence, boolean wasPrepared)
+  BranchState state(Session session, BranchId branch, String evidence, boolean wasPrepared)
       throws SQLException;
 }

@@ -6,22 +6,42 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /// An application's view of a pooled connection, until it closes the view.
 abstract class ConnectionHandle implements InvocationHandler {
+  static final String ANY_WORK = "";
+
   private final Session session;
-  private boolean isClosed;
+  private volatile boolean isClosed;
+  private final Connection proxy;
 
   ConnectionHandle(Session session) {
     this.session = session;
+    this.proxy =
+        (Connection)
+            Proxy.newProxyInstance(
+                ConnectionHandle.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
   }
 
   final Connection proxy() {
-    return (Connection)
-        Proxy.newProxyInstance(
-            ConnectionHandle.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
+    return proxy;
   }
+
+  final Session session() {
+    return session;
+  }
+
+  final boolean isOpen() {
+    return !isClosed && isUsable();
+  }
+
+  /// Called before the application executes a statement, or gets an object of the driver with which
+  /// it could.
+  ///
+  /// @param statement its text, or [#ANY_WORK]
+  abstract void beforeWork(String statement) throws SQLException;
 
   /// Whether the connection still belongs to this view.
   abstract boolean isUsable();
@@ -32,8 +52,19 @@ abstract class ConnectionHandle implements InvocationHandler {
   /// Carries a call out.
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     session.settings().note(method);
+    if (method.getName().equals("unwrap") || method.getName().equals("setSavepoint")) {
+      beforeWork(method.getName().equals("unwrap") ? ANY_WORK : "select 1");
+    }
+    Object result = forward(session.connection(), method, arguments);
+    return result instanceof Statement statement
+        ? StatementHandle.of(this, statement, method, arguments)
+        : result;
+  }
+
+  static @Nullable Object forward(Object target, Method method, @Nullable Object[] arguments)
+      throws Throwable {
     try {
-      return method.invoke(session.connection(), arguments);
+      return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause() == null ? e : e.getCause();
     }
@@ -42,21 +73,27 @@ abstract class ConnectionHandle implements InvocationHandler {
   @Override
   @SuppressWarnings("ReferenceEquality") // two views of a connection are closed separately
   public final @Nullable Object invoke(
-      Object proxy, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+      Object view, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
     @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
     switch (method.getName()) {
       case "close" -> {
         if (!isClosed) {
           isClosed = true;
-          closed();
+          try {
+            if (isUsable()) {
+              session.closeStatements(this::equals);
+            }
+          } finally {
+            closed();
+          }
         }
         return null;
       }
       case "isClosed" -> {
-        return isClosed || !isUsable();
+        return !isOpen();
       }
       case "equals" -> {
-        return proxy == given[0];
+        return view == given[0];
       }
       case "hashCode" -> {
         return System.identityHashCode(proxy);
@@ -65,7 +102,7 @@ abstract class ConnectionHandle implements InvocationHandler {
         return "view of " + session.connection();
       }
       default -> {
-        if (isClosed || !isUsable()) {
+        if (!isOpen()) {
           throw new SQLException("the connection is closed", "08003");
         }
         return call(method, given);

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,13 +15,17 @@ import javax.sql.XADataSource;
 
 /// A bounded pool of connections to one database. Thread-safe.
 final class ConnectionPool implements AutoCloseable {
-  /// A connection that was idle for longer is tested before it is used.
-  private static final Duration TRUSTED = Duration.ofMillis(500);
+  private static final System.Logger LOG = System.getLogger(ConnectionPool.class.getName());
 
-  private static final int TEST_SECONDS = 5;
+  /// Older connections are replaced, so that they follow changes of addresses and credentials.
+  private static final Duration LIFETIME = Duration.ofMinutes(30);
+
+  /// Firewalls and databases drop connections that are idle for some minutes.
+  private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
 
   private final String name;
   private final Connector connector;
+  private final ReservedConnection reserved;
   private final Branches branches;
   private final PoolOptions options;
   private final Semaphore free;
@@ -37,6 +42,7 @@ final class ConnectionPool implements AutoCloseable {
     this.options = options;
     this.free = new Semaphore(options.connections());
     this.connector = new Connector(name, source, options);
+    this.reserved = new ReservedConnection(connector, options.answerTimeout());
   }
 
   PoolOptions options() {
@@ -47,12 +53,9 @@ final class ConnectionPool implements AutoCloseable {
   Session take() throws SQLException {
     awaitFree();
     try {
-      Session session;
-      while ((session = idle.pollFirst()) != null) {
-        if (isUsable(session)) {
-          return session;
-        }
-        session.abort();
+      Session session = idle.pollFirst();
+      if (session != null && isUsable(session)) {
+        return session;
       }
       return connector.connect(branches::describe, options.longestWait());
     } catch (SQLException | RuntimeException e) {
@@ -76,13 +79,33 @@ final class ConnectionPool implements AutoCloseable {
                 .formatted(options.connections(), name));
   }
 
-  private static boolean isUsable(Session session) throws SQLException {
-    return session.idleNanos() < TRUSTED.toNanos() || session.connection().isValid(TEST_SECONDS);
+  /// What has ended one idle connection has probably ended all, and each test may take seconds.
+  private boolean isUsable(Session session) {
+    if (session.isUsable()) {
+      return true;
+    }
+    for (Session next = session; next != null; next = idle.pollLast()) {
+      connector.abort(next);
+    }
+    return false;
   }
 
-  /// A new connection that does not belong to the pool, and has no branches. Close it afterwards.
-  Session open() throws SQLException {
-    return connector.connect(connection -> "", options.answerTimeout());
+  /// Tests the connections that have been idle for long, and closes old ones.
+  void maintain() {
+    for (Session each : List.copyOf(idle)) {
+      if (each.idleNanos() > KEEP_ALIVE.toNanos() && free.tryAcquire()) {
+        if (idle.remove(each) && isUsable(each)) {
+          release(each);
+        } else {
+          free.release();
+        }
+      }
+    }
+  }
+
+  /// Works on a connection that does not belong to the pool, and has no branches.
+  <A> A call(ReservedConnection.Call<A> call) throws SQLException {
+    return reserved.call(call);
   }
 
   /// Ends sessions whose connections are lost, so that their work is rolled back and its locks are
@@ -96,6 +119,11 @@ final class ConnectionPool implements AutoCloseable {
   }
 
   void release(Session session) {
+    if (session.isOlderThan(LIFETIME)) {
+      connector.inBackground(session::close);
+      free.release();
+      return;
+    }
     try {
       session.becomeIdle();
     } catch (SQLException e) {
@@ -109,17 +137,31 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /// For a connection that may be broken, or that has a branch nobody waits for.
+  /// For a connection that may be broken, or that has a branch nobody waits for. The database is
+  /// told to end the session, because a statement that waits for a lock would keep it alive.
   void discard(Session session) {
-    session.abort();
     abandoned.add(session);
+    connector.abort(session);
     free.release();
+    connector.inBackground(() -> {
+      try {
+        var unused =
+            abandoned.isEmpty()
+                || call(own -> {
+                  endAbandoned(own.connection());
+                  return true;
+                });
+      } catch (SQLException e) {
+        LOG.log(System.Logger.Level.DEBUG, "recovery will end the session", e);
+      }
+    });
   }
 
   @Override
   public void close() {
     isClosed = true;
     closeIdle();
+    reserved.close();
   }
 
   private void closeIdle() {

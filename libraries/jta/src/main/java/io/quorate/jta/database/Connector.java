@@ -36,9 +36,7 @@ final class Connector {
       throw noAnswer();
     }
     CompletableFuture<Session> opened = new CompletableFuture<>();
-    Thread thread = new Thread(() -> open(description, opened), "quorate-connect-" + name);
-    thread.setDaemon(true);
-    thread.start();
+    inBackground(() -> open(description, opened));
     try {
       return opened.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
@@ -80,7 +78,18 @@ final class Connector {
     unanswered = isOpen ? 0 : Math.max(0, unanswered - 1);
   }
 
-  private SQLException noAnswer() {
+  /// Some drivers open another connection to abort one.
+  void abort(Session session) {
+    inBackground(session::abort);
+  }
+
+  void inBackground(Runnable task) {
+    Thread thread = new Thread(task, "quorate-connect-" + name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  SQLException noAnswer() {
     return new SQLTimeoutException("database %s does not answer".formatted(name));
   }
 }

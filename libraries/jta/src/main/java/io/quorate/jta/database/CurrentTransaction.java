@@ -13,6 +13,9 @@ public interface CurrentTransaction {
   /// @throws SQLException if the transaction takes no more work
   Optional<Branch> branch(Database database, Begin first) throws SQLException;
 
+  /// Whether this thread works in a transaction.
+  boolean exists();
+
   /// Begins a branch.
   @FunctionalInterface
   interface Begin {

@@ -1,5 +1,6 @@
 package io.quorate.jta.database;
 
+import io.quorate.jta.commit.Application;
 import io.quorate.jta.commit.BranchId;
 import io.quorate.jta.commit.BranchState;
 import io.quorate.jta.commit.Resource;
@@ -7,13 +8,11 @@ import io.quorate.jta.commit.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.regex.Pattern;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 
 /// A database that takes part in transactions. Thread-safe.
 public final class Database implements Resource, AutoCloseable {
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,40}");
 
   private final String name;
   private final Branches branches;
@@ -27,18 +26,14 @@ public final class Database implements Resource, AutoCloseable {
 
   /// Connects, and verifies the settings of the database.
   ///
-  /// @throws IllegalArgumentException if the name is malformed
+  /// @param name see [Application#resource]
   /// @throws IllegalStateException if the database does not allow prepared transactions. The
   ///   message names the statement that corrects it
   public static Database open(String name, XADataSource source, PoolOptions options)
       throws SQLException {
-    if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException(
-          "a data source cannot be named \"%s\": use up to 40 letters, digits, '_', '.' and '-'"
-              .formatted(name));
-    }
     Branches branches = branchesOf(source);
     ConnectionPool pool = new ConnectionPool(name, source, branches, options);
+    var unused = pool.call(session -> true); // while the database has a connection to spare
     return new Database(name, branches, pool);
   }
 
@@ -46,7 +41,8 @@ public final class Database implements Resource, AutoCloseable {
     XAConnection xa = source.getXAConnection();
     try {
       Connection connection = xa.getConnection();
-      Branches branches = branchesOf(connection.getMetaData().getDatabaseProductName());
+      connection.setAutoCommit(true);
+      Branches branches = branchesOf(connection);
       branches.verify(connection);
       return branches;
     } finally {
@@ -54,11 +50,11 @@ public final class Database implements Resource, AutoCloseable {
     }
   }
 
-  private static Branches branchesOf(String product) {
-    return switch (product) {
+  private static Branches branchesOf(Connection connection) throws SQLException {
+    return switch (connection.getMetaData().getDatabaseProductName()) {
       case "PostgreSQL" -> new PostgresBranches();
-      case "MariaDB" -> new MariaDbBranches();
-      default -> throw new IllegalArgumentException("%s is not supported".formatted(product));
+      case "MariaDB" -> new MariaDbBranches(Sql.value(connection, "select database()").orElse(""));
+      default -> new XaBranches();
     };
   }
 
@@ -73,14 +69,15 @@ public final class Database implements Resource, AutoCloseable {
   /// Begins a branch on a connection of its own.
   DatabaseBranch begin(TransactionId transaction) throws SQLException {
     Session session = pool.take();
-    try {
-      BranchId id = new BranchId(transaction, branches.qualifier(session, name));
-      branches.begin(session, id);
-      return new DatabaseBranch(this, session, id);
-    } catch (SQLException | RuntimeException e) {
-      pool.discard(session);
-      throw e;
-    }
+    return new DatabaseBranch(
+        this,
+        session,
+        new BranchId(transaction, branches.qualifier(session, Application.local(name))));
+  }
+
+  /// Keeps idle connections alive. To be called regularly.
+  public void maintain() {
+    pool.maintain();
   }
 
   @Override
@@ -90,32 +87,39 @@ public final class Database implements Resource, AutoCloseable {
 
   @Override
   public List<BranchId> prepared() throws SQLException {
-    return call(connection -> {
-      pool.endAbandoned(connection);
-      return branches.prepared(connection);
+    return pool.call(session -> {
+      pool.endAbandoned(session.connection());
+      return branches.prepared(session);
     });
   }
 
   @Override
   public void commit(BranchId branch) throws SQLException {
-    var unused =
-        call(connection -> {
-          branches.commit(connection, branch);
-          return true;
-        });
+    finish(branch, branches::commit);
   }
 
   @Override
   public void rollback(BranchId branch) throws SQLException {
+    finish(branch, branches::rollback);
+  }
+
+  @FunctionalInterface
+  private interface End {
+    void execute(Session session, BranchId branch) throws SQLException;
+  }
+
+  private void finish(BranchId branch, End end) throws SQLException {
     var unused =
-        call(connection -> {
+        pool.call(session -> {
           try {
-            branches.rollback(connection, branch);
+            end.execute(session, branch);
           } catch (SQLException e) {
-            if (!branches.endSessionOf(connection, branch)) {
+            // The session of a branch that has ended may be working on another one.
+            if (!branches.prepared(session).contains(branch)
+                || !branches.endSessionOf(session.connection(), branch)) {
               throw e;
             }
-            branches.rollback(connection, branch);
+            end.execute(session, branch);
           }
           return true;
         });
@@ -124,23 +128,7 @@ public final class Database implements Resource, AutoCloseable {
   @Override
   public BranchState state(BranchId branch, String evidence, boolean wasPrepared)
       throws SQLException {
-    return call(connection -> branches.state(connection, branch, evidence, wasPrepared));
-  }
-
-  @FunctionalInterface
-  private interface Call<A> {
-    A on(Connection connection) throws SQLException;
-  }
-
-  /// On a new connection, so that neither a full pool nor a broken connection matters.
-  private <A> A call(Call<A> call) throws SQLException {
-    Session session = pool.open();
-    try {
-      session.limitAnswers(pool.options().answerTimeout());
-      return call.on(session.connection());
-    } finally {
-      session.close();
-    }
+    return pool.call(session -> branches.state(session, branch, evidence, wasPrepared));
   }
 
   @Override

@@ -3,14 +3,19 @@ package io.quorate.jta.database;
 import io.quorate.jta.commit.BranchId;
 import io.quorate.jta.commit.BranchState;
 import io.quorate.jta.commit.TransactionId;
+import io.quorate.jta.xa.XaCalls;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// MariaDB. A prepared branch belongs to the session that has prepared it, until that session ends:
 /// to all others the server answers that the branch does not exist, although it lists it.
@@ -21,8 +26,12 @@ import java.util.Optional;
 final class MariaDbBranches implements Branches {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /// Any number: ids with it are ours.
-  private static final int FORMAT = 0x5152;
+  private static final int FORMAT = XaCalls.FORMAT;
+
+  /// Before 10.5.2, the end of a session rolls its prepared branch back.
+  private static final int[] VERSION_MIN = {10, 5, 2};
+
+  private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
   private static final String TABLE =
       "create table if not exists quorate_sessions (name char(16) primary key, branch bigint not"
@@ -45,21 +54,43 @@ final class MariaDbBranches implements Branches {
 
   private static final int NO_SUCH_SESSION = 1094;
 
+  /// With its database, because the application may select another one.
+  private final String table;
+
+  /// @param database that of new connections
+  MariaDbBranches(String database) {
+    this.table = "`%s`.quorate_sessions".formatted(database.replace("`", "``"));
+  }
+
+  static boolean keepsPreparedBranches(String version) {
+    Matcher numbers = VERSION.matcher(version);
+    return numbers.lookingAt()
+        && Arrays.compare(
+                IntStream.rangeClosed(1, 3).map(i -> Integer.parseInt(numbers.group(i))).toArray(),
+                VERSION_MIN)
+            >= 0;
+  }
+
   @Override
   public void verify(Connection connection) throws SQLException {
+    String version = Sql.value(connection, "select version()").orElseThrow();
+    if (!keepsPreparedBranches(version)) {
+      throw new IllegalStateException(
+          "MariaDB %s at %s loses prepared transactions when a connection ends: use 10.5.2 or newer"
+              .formatted(version, Sql.address(connection)));
+    }
     Optional<String> correction = Sql.value(connection, CORRECTIONS);
     if (correction.isPresent()) {
       throw new IllegalStateException(
           "MariaDB at %s can lose prepared transactions when its machine fails. Execute this, and change its configuration file, too: %s"
-              .formatted(connection.getMetaData().getURL(), correction.get()));
+              .formatted(Sql.address(connection), correction.get()));
     }
     try {
       Sql.execute(connection, TABLE);
     } catch (SQLException e) {
       throw new IllegalStateException(
           "%s needs the table quorate_sessions. Execute this as a user who may, and grant SELECT, INSERT, UPDATE and DELETE on it to %s: %s"
-              .formatted(
-                  connection.getMetaData().getURL(), connection.getMetaData().getUserName(), TABLE),
+              .formatted(Sql.address(connection), connection.getMetaData().getUserName(), TABLE),
           e);
     }
     deleteOld(connection);
@@ -84,7 +115,7 @@ final class MariaDbBranches implements Branches {
     String name = "%016x".formatted(RANDOM.nextLong());
     Sql.execute(connection, "do get_lock('quorate-%s', 0)".formatted(name));
     Sql.execute(
-        connection, "insert into quorate_sessions (name, branch) values ('%s', 0)".formatted(name));
+        connection, "insert into %s (name, branch) values ('%s', 0)".formatted(table, name));
     return name;
   }
 
@@ -98,7 +129,7 @@ final class MariaDbBranches implements Branches {
   }
 
   private static String xid(BranchId branch) {
-    return "'%s','%s',%d".formatted(branch.transaction(), branch.qualifier(), FORMAT);
+    return "'" + branch.transaction() + "','" + branch.qualifier() + "'," + FORMAT;
   }
 
   @Override
@@ -107,32 +138,58 @@ final class MariaDbBranches implements Branches {
     Sql.execute(session.connection(), "XA START " + xid(branch));
   }
 
-  /// The server does not tell whether the application has written something.
   @Override
-  public boolean alwaysWrites() {
+  public boolean detectsWrites() {
+    return false;
+  }
+
+  @Override
+  public Optional<String> end(Session session, BranchId branch, boolean hasOnlyRead)
+      throws SQLException {
+    if (hasOnlyRead) {
+      Sql.execute(session.connection(), "XA END " + xid(branch));
+      return Optional.empty();
+    }
+    return writeEvidence(session, "XA END " + xid(branch));
+  }
+
+  @Override
+  public boolean prepare(Session session, BranchId branch) throws SQLException {
+    Sql.execute(session.connection(), "XA PREPARE " + xid(branch));
     return true;
   }
 
   @Override
-  public Optional<String> end(Session session, BranchId branch) throws SQLException {
-    Sql.execute(
-        session.connection(),
-        "update quorate_sessions set branch = %d where name = '%s'"
-            .formatted(session.branch(), session.description()));
-    Sql.execute(session.connection(), "XA END " + xid(branch));
+  public Optional<String> endAndPrepare(Session session, BranchId branch) throws SQLException {
+    return writeEvidence(session, "XA END " + xid(branch), "XA PREPARE " + xid(branch));
+  }
+
+  /// A driver with a URL for failover replaces a lost connection without a word. So the branch
+  /// takes the lock of its session again.
+  ///
+  /// @param then statements that the driver sends without waiting for the answer
+  private Optional<String> writeEvidence(Session session, String... then) throws SQLException {
+    String name = session.description();
+    try (Statement batch = session.connection().createStatement()) {
+      batch.addBatch(
+          "update "
+              + table
+              + " set branch = "
+              + session.branch()
+              + " where name = '"
+              + name
+              + "' and get_lock('quorate-"
+              + name
+              + "', 0)");
+      for (String statement : then) {
+        batch.addBatch(statement);
+      }
+      if (batch.executeBatch()[0] != 1) {
+        throw new SQLException(
+            "the driver has replaced the connection, or its row in quorate_sessions is gone");
+      }
+    }
     return Optional.of(String.valueOf(session.branch()));
-  }
-
-  @Override
-  public void prepare(Session session, BranchId branch) throws SQLException {
-    Sql.execute(session.connection(), "XA PREPARE " + xid(branch));
-  }
-
-  @Override
-  public String endAndPrepare(Session session, BranchId branch) throws SQLException {
-    String evidence = end(session, branch).orElseThrow();
-    prepare(session, branch);
-    return evidence;
   }
 
   @Override
@@ -147,23 +204,23 @@ final class MariaDbBranches implements Branches {
     } catch (SQLException e) {
       // It has ended already, or the server has rolled it back because of a deadlock.
     }
-    rollback(session.connection(), branch);
+    rollback(session, branch);
   }
 
   @Override
-  public void commit(Connection connection, BranchId branch) throws SQLException {
-    Sql.execute(connection, "XA COMMIT " + xid(branch));
+  public void commit(Session session, BranchId branch) throws SQLException {
+    Sql.execute(session.connection(), "XA COMMIT " + xid(branch));
   }
 
   @Override
-  public void rollback(Connection connection, BranchId branch) throws SQLException {
-    Sql.execute(connection, "XA ROLLBACK " + xid(branch));
+  public void rollback(Session session, BranchId branch) throws SQLException {
+    Sql.execute(session.connection(), "XA ROLLBACK " + xid(branch));
   }
 
   @Override
-  public List<BranchId> prepared(Connection connection) throws SQLException {
+  public List<BranchId> prepared(Session session) throws SQLException {
     List<BranchId> found = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
+    try (Statement statement = session.connection().createStatement();
         ResultSet rows = statement.executeQuery("XA RECOVER")) {
       while (rows.next()) {
         if (rows.getInt("formatID") == FORMAT) {
@@ -179,21 +236,21 @@ final class MariaDbBranches implements Branches {
 
   /// The row is read again at the end, because the branch may have been committed in between.
   @Override
-  public BranchState state(
-      Connection connection, BranchId branch, String evidence, boolean wasPrepared)
+  public BranchState state(Session session, BranchId branch, String evidence, boolean wasPrepared)
       throws SQLException {
+    Connection connection = session.connection();
     BranchState state = stateInTable(connection, branch, evidence);
     boolean isOpen =
         state != BranchState.COMMITTED
-            && (endSessionOf(connection, branch) || prepared(connection).contains(branch));
+            && (endSessionOf(connection, branch) || prepared(session).contains(branch));
     return isOpen ? BranchState.OPEN : stateInTable(connection, branch, evidence);
   }
 
-  private static BranchState stateInTable(Connection connection, BranchId branch, String evidence)
+  private BranchState stateInTable(Connection connection, BranchId branch, String evidence)
       throws SQLException {
     return Sql.value(
             connection,
-            "select branch from quorate_sessions where name = '%s'".formatted(sessionOf(branch)))
+            "select branch from %s where name = '%s'".formatted(table, sessionOf(branch)))
         .map(committed ->
             Long.parseLong(committed) >= Long.parseLong(evidence)
                 ? BranchState.COMMITTED

@@ -9,21 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// PostgreSQL. A branch is an ordinary transaction until it is prepared, and then belongs to no
-/// session.
-///
-/// Its evidence is its transaction id in the database, for which the database knows the outcome.
-/// The id means something only in the same history: after a failover that has lost transactions,
-/// their ids are used again. So the evidence also names the database's system identifier and
-/// timeline.
-///
-/// After a crash, the ids of transactions are used again that had neither ended nor were prepared.
-/// So the evidence also has the time of the last crash.
+/// session. Its evidence is its transaction id in the database, for which the database knows the
+/// outcome, as long as it is the same transaction: see [PostgresEvidence].
 final class PostgresBranches implements Branches {
-  /// A crash resets the statistics.
-  private static final String HISTORY =
-      "select system_identifier || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8)"
-          + " || '/' || extract(epoch from stats_reset)"
-          + " from pg_control_system(), pg_stat_bgwriter";
+  private static final int VERSION_MIN = 10;
+
+  /// The position is after the writes of the branch, and before its end.
+  private static final String POSITION = " || ' ' || (pg_current_wal_insert_lsn() - '0/0')";
 
   /// Numbers of processes are used again, so the time belongs to them.
   private static final String PROCESS =
@@ -34,27 +26,30 @@ final class PostgresBranches implements Branches {
   /// for the disk.
   @Override
   public void verify(Connection connection) throws SQLException {
+    if (connection.getMetaData().getDatabaseMajorVersion() < VERSION_MIN) {
+      throw new IllegalStateException(
+          "PostgreSQL at %s is too old: use %d or newer"
+              .formatted(Sql.address(connection), VERSION_MIN));
+    }
     if (Sql.value(connection, "show max_prepared_transactions").equals(Optional.of("0"))) {
       throw new IllegalStateException(
           "PostgreSQL at %s allows no prepared transactions. Execute this and restart it: ALTER SYSTEM SET max_prepared_transactions = 100"
-              .formatted(connection.getMetaData().getURL()));
+              .formatted(Sql.address(connection)));
     }
     for (String setting : List.of("fsync", "full_page_writes")) {
       if (Sql.value(connection, "show " + setting).equals(Optional.of("off"))) {
         throw new IllegalStateException(
             "PostgreSQL at %s can lose prepared transactions when its machine fails. Execute this: ALTER SYSTEM SET %s = on; SELECT pg_reload_conf()"
-                .formatted(connection.getMetaData().getURL(), setting));
+                .formatted(Sql.address(connection), setting));
       }
     }
   }
 
   @Override
   public String describe(Connection connection) throws SQLException {
-    return history(connection) + " " + Sql.value(connection, PROCESS).orElseThrow();
-  }
-
-  private static String history(Connection connection) throws SQLException {
-    return Sql.value(connection, HISTORY).orElseThrow();
+    return PostgresEvidence.Server.of(connection)
+        + " "
+        + Sql.value(connection, PROCESS).orElseThrow();
   }
 
   @Override
@@ -68,25 +63,32 @@ final class PostgresBranches implements Branches {
   }
 
   @Override
-  public boolean alwaysWrites() {
-    return false;
+  public boolean detectsWrites() {
+    return true;
   }
 
   /// Only a transaction that has written or locked something has an id.
   @Override
-  public Optional<String> end(Session session, BranchId branch) throws SQLException {
-    return Sql.value(session.connection(), "select txid_current_if_assigned()")
+  public Optional<String> end(Session session, BranchId branch, boolean hasOnlyRead)
+      throws SQLException {
+    return Sql.value(session.connection(), "select txid_current_if_assigned()" + POSITION)
         .map(id -> evidence(session, id));
   }
 
-  private static String evidence(Session session, String id) {
-    return id + "/" + session.description().split(" ", 2)[0];
+  private static String evidence(Session session, String idAndPosition) {
+    String[] parts = idAndPosition.split(" ", 2);
+    return new PostgresEvidence(
+            Long.parseLong(parts[0]),
+            PostgresEvidence.Server.parse(session.description().split(" ", 2)[0]),
+            Long.parseLong(parts[1]))
+        .toString();
   }
 
   @Override
-  public void prepare(Session session, BranchId branch) throws SQLException {
+  public boolean prepare(Session session, BranchId branch) throws SQLException {
     Sql.execute(session.connection(), preparation(branch));
     session.connection().setAutoCommit(true);
+    return true;
   }
 
   private static String preparation(BranchId branch) {
@@ -96,12 +98,14 @@ final class PostgresBranches implements Branches {
   /// The driver sends both statements together. The first one fails if the transaction has failed,
   /// which the second would only roll back.
   @Override
-  public String endAndPrepare(Session session, BranchId branch) throws SQLException {
+  public Optional<String> endAndPrepare(Session session, BranchId branch) throws SQLException {
     String id =
-        Sql.value(session.connection(), "select txid_current(); " + preparation(branch))
+        Sql.value(
+                session.connection(),
+                "select txid_current()" + POSITION + "; " + preparation(branch))
             .orElseThrow();
     session.connection().setAutoCommit(true);
-    return evidence(session, id);
+    return Optional.of(evidence(session, id));
   }
 
   @Override
@@ -117,19 +121,19 @@ final class PostgresBranches implements Branches {
   }
 
   @Override
-  public void commit(Connection connection, BranchId branch) throws SQLException {
-    Sql.execute(connection, "COMMIT PREPARED '" + branch + "'");
+  public void commit(Session session, BranchId branch) throws SQLException {
+    Sql.execute(session.connection(), "COMMIT PREPARED '" + branch + "'");
   }
 
   @Override
-  public void rollback(Connection connection, BranchId branch) throws SQLException {
-    Sql.execute(connection, "ROLLBACK PREPARED '" + branch + "'");
+  public void rollback(Session session, BranchId branch) throws SQLException {
+    Sql.execute(session.connection(), "ROLLBACK PREPARED '" + branch + "'");
   }
 
   @Override
-  public List<BranchId> prepared(Connection connection) throws SQLException {
+  public List<BranchId> prepared(Session session) throws SQLException {
     return Sql.column(
-            connection,
+            session.connection(),
             "select gid from pg_prepared_xacts where database = current_database()",
             "gid")
         .stream()
@@ -146,19 +150,17 @@ final class PostgresBranches implements Branches {
   }
 
   @Override
-  public BranchState state(
-      Connection connection, BranchId branch, String evidence, boolean wasPrepared)
+  public BranchState state(Session session, BranchId branch, String evidence, boolean wasPrepared)
       throws SQLException {
-    if (prepared(connection).contains(branch)) {
+    if (prepared(session).contains(branch)) {
       return BranchState.OPEN;
     }
-    int slash = evidence.indexOf('/');
-    String before = evidence.substring(slash + 1);
-    String now = history(connection);
-    if (wasPrepared ? !timeline(before).equals(timeline(now)) : !before.equals(now)) {
+    Connection connection = session.connection();
+    PostgresEvidence parsed = PostgresEvidence.parse(evidence);
+    if (!parsed.isValidAt(connection, wasPrepared)) {
       return BranchState.UNKNOWN;
     }
-    long id = Long.parseLong(evidence.substring(0, slash));
+    long id = parsed.id();
     Optional<String> status = Sql.value(connection, "select txid_status(" + id + ")");
     if (status.isEmpty()) {
       return BranchState.UNKNOWN;
@@ -171,10 +173,6 @@ final class PostgresBranches implements Branches {
         yield BranchState.OPEN;
       }
     };
-  }
-
-  private static String timeline(String history) {
-    return history.substring(0, history.lastIndexOf('/'));
   }
 
   /// A prepared branch belongs to no session.

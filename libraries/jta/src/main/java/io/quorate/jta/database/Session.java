@@ -2,31 +2,49 @@ package io.quorate.jta.database;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
+import javax.transaction.xa.XAResource;
 
 /// A pooled connection to a database. Used by one thread at a time.
 final class Session {
+  /// A connection that was idle for longer is tested before it is used.
+  private static final Duration TRUSTED = Duration.ofMillis(500);
+
+  private static final int TEST_SECONDS = 3;
   private final XAConnection xa;
   private final Connection connection;
 
   /// Read from the database when the connection was opened; see [Branches#describe].
   private final String description;
 
-  /// What the application's data source says; 0 for none.
+  /// What the application's data source says; 0 for none, and -1 if the driver has no timeouts.
   private final int usualTimeoutMillis;
 
   private final ChangedSettings settings;
 
-  private long idleSinceNanos = System.nanoTime();
+  /// The statements that the application has not closed, with the view that has made each.
+  private final Map<Statement, ConnectionHandle> statements =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
+  private final long openedNanos = System.nanoTime();
+  private long idleSinceNanos = openedNanos;
   private long branches;
 
   private Session(XAConnection xa, Connection connection, String description) throws SQLException {
     this.xa = xa;
     this.connection = connection;
     this.description = description;
-    this.usualTimeoutMillis = connection.getNetworkTimeout();
+    this.usualTimeoutMillis = networkTimeout(connection);
     this.settings = new ChangedSettings(connection);
   }
 
@@ -40,6 +58,7 @@ final class Session {
     XAConnection xa = source.getXAConnection();
     try {
       Connection connection = xa.getConnection();
+      connection.setAutoCommit(true); // whatever the URL says
       return new Session(xa, connection, description.of(connection));
     } catch (SQLException | RuntimeException e) {
       xa.close();
@@ -49,6 +68,41 @@ final class Session {
 
   Connection connection() {
     return connection;
+  }
+
+  XAResource xa() throws SQLException {
+    return xa.getXAResource();
+  }
+
+  private static int networkTimeout(Connection connection) throws SQLException {
+    try {
+      return connection.getNetworkTimeout();
+    } catch (SQLFeatureNotSupportedException e) {
+      return -1;
+    }
+  }
+
+  void opened(Statement statement, ConnectionHandle by) {
+    statements.put(statement, by);
+  }
+
+  void close(Statement statement) throws SQLException {
+    statements.remove(statement);
+    statement.close();
+  }
+
+  void closeStatements(Predicate<ConnectionHandle> isOf) throws SQLException {
+    for (Map.Entry<Statement, ConnectionHandle> each : snapshotOfStatements()) {
+      if (isOf.test(each.getValue())) {
+        close(each.getKey());
+      }
+    }
+  }
+
+  private List<Map.Entry<Statement, ConnectionHandle>> snapshotOfStatements() {
+    List<Map.Entry<Statement, ConnectionHandle>> all = new ArrayList<>();
+    statements.forEach((statement, by) -> all.add(Map.entry(statement, by)));
+    return all;
   }
 
   ChangedSettings settings() {
@@ -72,17 +126,42 @@ final class Session {
   /// Limits how long each answer may take. Otherwise a connection whose packets are lost would keep
   /// its thread for a quarter of an hour.
   void limitAnswers(Duration atMost) throws SQLException {
-    connection.setNetworkTimeout(Runnable::run, (int) atMost.toMillis());
+    setTimeout((int) atMost.toMillis());
+  }
+
+  private void setTimeout(int millis) throws SQLException {
+    if (usualTimeoutMillis >= 0) {
+      connection.setNetworkTimeout(Runnable::run, millis);
+    }
   }
 
   void becomeIdle() throws SQLException {
     idleSinceNanos = System.nanoTime();
+    closeStatements(any -> true);
     settings.restore();
-    connection.setNetworkTimeout(Runnable::run, usualTimeoutMillis);
+    setTimeout(usualTimeoutMillis);
   }
 
   long idleNanos() {
     return System.nanoTime() - idleSinceNanos;
+  }
+
+  boolean isOlderThan(Duration age) {
+    return System.nanoTime() - openedNanos > age.toNanos();
+  }
+
+  /// Asks the database, unless the session was used a moment ago.
+  boolean isUsable() {
+    try {
+      return idleNanos() < TRUSTED.toNanos() || connection.isValid(TEST_SECONDS);
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  /// Has the next [#isUsable] ask the database.
+  void distrust() {
+    idleSinceNanos = System.nanoTime() - TRUSTED.toNanos();
   }
 
   /// Closes the connection without waiting for the database.

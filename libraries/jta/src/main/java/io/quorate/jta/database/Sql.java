@@ -6,13 +6,26 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Statements on a connection.
 final class Sql {
   private static final Pattern WRITING =
       Pattern.compile("\\s*(insert|update|delete|merge)\\s", Pattern.CASE_INSENSITIVE);
+
+  private static final Pattern READING =
+      Pattern.compile("\\s*(select|show)\\s[^;]*;?\\s*", Pattern.CASE_INSENSITIVE);
+  private static final Pattern CALL = Pattern.compile("(?<![\\w.])([\\w.]++)[`\"]?\\s*+\\(");
+
+  /// Keywords that precede a parenthesis, and built-in functions that write nothing.
+  private static final Set<String> HARMLESS =
+      Set.of(
+          ("select from join on using where and or not in exists any all by having union as when then else over between"
+                  + " count sum min max avg coalesce nullif cast lower upper length abs round concat now")
+              .split(" ", -1));
 
   private Sql() {}
 
@@ -38,6 +51,14 @@ final class Sql {
     return WRITING.matcher(statement).lookingAt();
   }
 
+  /// Whether a statement is a query that calls no function which could write.
+  static boolean onlyReads(String statement) {
+    return READING.matcher(statement).matches()
+        && CALL.matcher(statement)
+            .results()
+            .allMatch(call -> HARMLESS.contains(call.group(1).toLowerCase(Locale.ROOT)));
+  }
+
   /// A column of all rows, without `NULL`.
   static List<String> column(Connection connection, String query, String column)
       throws SQLException {
@@ -49,5 +70,10 @@ final class Sql {
       }
     }
     return values;
+  }
+
+  /// The URL of a connection without its parameters, which may have a password.
+  static String address(Connection connection) throws SQLException {
+    return String.valueOf(connection.getMetaData().getURL()).split("[?;]", 2)[0];
   }
 }

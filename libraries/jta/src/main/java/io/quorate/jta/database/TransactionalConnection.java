@@ -3,6 +3,7 @@ package io.quorate.jta.database;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A connection inside a transaction. Closing it does not end the branch.
@@ -26,20 +27,33 @@ final class TransactionalConnection extends ConnectionHandle {
   @Override
   void closed() {}
 
+  @Override
+  void beforeWork(String statement) throws SQLException {
+    branch.begin();
+    branch.note(statement);
+  }
+
   /// Savepoints are the application's. Everything else that would end the transaction is refused.
   @Override
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     return switch (method.getName()) {
-      case "prepareStatement" -> {
-        branch.note(String.valueOf(arguments[0]));
-        yield super.call(method, arguments);
-      }
+      case "setTransactionIsolation" ->
+          branch.hasBegun() ? keepIsolation(arguments[0]) : super.call(method, arguments);
       case "getAutoCommit" -> false;
       case "setAutoCommit" -> Boolean.TRUE.equals(arguments[0]) ? refuse(method) : null;
       case "rollback" -> arguments.length == 0 ? refuse(method) : super.call(method, arguments);
       case "commit", "abort" -> refuse(method);
       default -> super.call(method, arguments);
     };
+  }
+
+  /// Some databases would accept another level, and use it only for the next transaction.
+  private @Nullable Object keepIsolation(@Nullable Object level) throws SQLException {
+    if (!Objects.equals(level, session().connection().getTransactionIsolation())) {
+      throw new SQLException(
+          "the isolation level must be set before the first statement of a transaction", "25001");
+    }
+    return null;
   }
 
   private static Object refuse(Method method) throws SQLException {

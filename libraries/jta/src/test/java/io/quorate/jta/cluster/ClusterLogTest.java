@@ -14,6 +14,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Transactions;
+import io.quorate.jta.commit.Application;
 import io.quorate.jta.commit.BranchId;
 import io.quorate.jta.commit.Decision;
 import io.quorate.jta.commit.DecisionLog;
@@ -21,8 +22,10 @@ import io.quorate.jta.commit.KeyChanges;
 import io.quorate.jta.commit.PreparedBranch;
 import io.quorate.jta.commit.TransactionId;
 import io.quorate.testkit.QuorateServer;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -44,10 +48,17 @@ class ClusterLogTest {
   }
 
   private static ClusterLog open(String keyspace) {
+    return open(
+        EtcdClient.of(CLUSTER.endpoints(), TIMEOUT).inKeyspace(keyspace), InstantSource.system());
+  }
+
+  private static ClusterLog open(EtcdClient client, InstantSource clock) {
     return ClusterLog.open(
-        EtcdClient.of(CLUSTER.endpoints(), TIMEOUT).inKeyspace(keyspace),
+        client,
         Transactions.of(CLUSTER.endpoints(), TIMEOUT),
-        Duration.ofSeconds(10));
+        new ClusterLog.Options(
+            Application.UNNAMED, Duration.ofSeconds(10), Duration.ofHours(1), clock),
+        task -> Thread.ofVirtual().start(task));
   }
 
   private static Decision decision(TransactionId id) {
@@ -92,6 +103,7 @@ class ClusterLogTest {
 
       assertEquals(500, log.read().decisions().size());
       ids.forEach(log::forget);
+      awaitDeleted(log);
       assertEquals(List.of(), log.read().decisions());
     }
   }
@@ -124,7 +136,7 @@ class ClusterLogTest {
         ClusterLog other = open()) {
       TransactionId finished = log.begin();
       assertTrue(decide(log, finished));
-      log.forget(finished); // to be deleted by the batch that is refused
+      log.forget(finished);
       TransactionId late = log.begin();
       Bytes key = LogKeys.owner(late.owner());
       long lease = CLUSTER.client().get(key, ReadLevel.LINEARIZABLE).keyValues().get(0).lease();
@@ -137,6 +149,7 @@ class ClusterLogTest {
 
       assertFalse(decide(log, late));
 
+      var _ = log.read(); // waits for the successor, however long it takes
       TransactionId next = log.begin();
       assertNotEquals(late.owner(), next.owner());
       assertTrue(decide(log, next));
@@ -166,10 +179,7 @@ class ClusterLogTest {
   @Test
   void a_decision_without_an_answer_ends_when_the_log_is_closed() {
     ClusterLog log =
-        ClusterLog.open(
-            EtcdClient.of(CLUSTER.endpoints(), Duration.ofSeconds(1)),
-            Transactions.of(CLUSTER.endpoints(), Duration.ofSeconds(1)),
-            Duration.ofSeconds(10));
+        open(EtcdClient.of(CLUSTER.endpoints(), Duration.ofSeconds(1)), InstantSource.system());
     TransactionId id = log.begin();
     CLUSTER.nodes().get(0).stop();
     try {
@@ -204,6 +214,58 @@ class ClusterLogTest {
         assertEquals(List.of(decision(id)), content.decisions());
         log.forget(id);
         assertEquals(List.of(), log.read().decisions());
+      }
+    }
+  }
+
+  private static void awaitDeleted(ClusterLog log) {
+    while (!log.forgotten().isEmpty()) {
+      var _ = log.read();
+    }
+  }
+
+  @Test
+  void a_finished_transaction_is_remembered_until_all_databases_have_answered_for_the_retention() {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+    try (ClusterLog log = open(EtcdClient.of(CLUSTER.endpoints(), TIMEOUT), now::get)) {
+      TransactionId aborted = log.begin();
+      TransactionId committed = log.begin();
+      TransactionId later = log.begin();
+      assertTrue(decide(log, committed));
+      log.forget(committed);
+      awaitDeleted(log);
+
+      for (boolean allAnswer : List.of(true, false, true)) {
+        now.set(now.get().plus(Duration.ofHours(2)));
+        log.dropOldNotes(allAnswer);
+        assertEquals(DecisionLog.Memory.COMMITTED, log.recall(committed));
+        assertEquals(DecisionLog.Memory.UNDECIDED, log.recall(aborted));
+      }
+      now.set(now.get().plus(Duration.ofHours(2)));
+      log.dropOldNotes(true);
+
+      assertEquals(DecisionLog.Memory.TOO_OLD, log.recall(committed));
+      assertEquals(DecisionLog.Memory.UNDECIDED, log.recall(later));
+    }
+  }
+
+  @Test
+  @SlowTest
+  void the_log_cleans_up_its_history_and_a_full_cluster_refuses_decisions() throws Exception {
+    try (QuorateServer small = QuorateServer.start(1, "--quota-backend-bytes=400000");
+        ClusterLog log = open(EtcdClient.of(small.endpoints(), TIMEOUT), InstantSource.system())) {
+      for (int i = 0; i < 5000; i++) {
+        TransactionId id = log.begin();
+        assertTrue(decide(log, id));
+        log.forget(id);
+        if (i % 50 == 0) {
+          awaitDeleted(log);
+          Thread.sleep(30); // the server compacts ten times a second at most
+        }
+      }
+
+      while (log.decide(decision(log.begin()), new KeyChanges()).get(30, TimeUnit.SECONDS)) {
+        // Decisions that nobody finishes fill the quota.
       }
     }
   }

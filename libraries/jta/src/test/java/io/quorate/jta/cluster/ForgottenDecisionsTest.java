@@ -49,18 +49,6 @@ class ForgottenDecisionsTest {
   }
 
   @Test
-  void a_batch_deletes_decisions_only_if_there_are_many() {
-    for (int i = 1; i < 30; i++) {
-      forgotten.add(transaction(i));
-    }
-    assertEquals(List.of(), forgotten.takeMany(60));
-
-    forgotten.add(transaction(30));
-
-    assertEquals(30, forgotten.takeMany(60).size());
-  }
-
-  @Test
   void a_deletion_that_has_failed_is_repeated_once() {
     forgotten.add(FIRST);
     List<TransactionId> taken = forgotten.take(1);

@@ -60,4 +60,20 @@ final class RepeatedTest {
             () -> Repeated.untilAnswered(() -> CompletableFuture.completedFuture(answers.next())))
         .isInstanceOf(EtcdException.class);
   }
+
+  @Test
+  void a_refusal_is_final_only_if_no_earlier_attempt_may_be_executed() {
+    Outcome<Integer> refused = new Outcome.Failed<>(REFUSED);
+
+    assertThat(last(List.of(new Outcome.Failed<>(LATE), refused))).isEqualTo(refused);
+    assertThat(last(List.of(new Outcome.Unknown<>(LATE), refused, new Outcome.Done<>(3))))
+        .isEqualTo(new Outcome.Done<>(3));
+  }
+
+  private static Outcome<Integer> last(List<Outcome<Integer>> answers) {
+    Iterator<Outcome<Integer>> next = answers.iterator();
+    return new Repeated()
+        .untilDoneOrRefused(() -> CompletableFuture.completedFuture(next.next()))
+        .join();
+  }
 }

@@ -51,6 +51,14 @@ class ConcurrentRecoveryTest {
     }
 
     @Override
+    public Memory recall(TransactionId transaction) {
+      return log.recall(transaction);
+    }
+
+    @Override
+    public void dropOldNotes(boolean allAnswer) {}
+
+    @Override
     public Content read() {
       beforeRead.run();
       Content content = log.read();
@@ -85,7 +93,7 @@ class ConcurrentRecoveryTest {
     SimulatedDatabase first = new SimulatedDatabase("first", faults, false, false);
     SimulatedDatabase second = new SimulatedDatabase("second", faults, false, false);
     ActiveTransactions active = new ActiveTransactions();
-    Recovery recovery = new Recovery(log, active);
+    Recovery recovery = new Recovery(log, active, Application.UNNAMED);
     recovery.add(first);
     recovery.add(second);
     Coordinator coordinator =
@@ -138,7 +146,10 @@ class ConcurrentRecoveryTest {
           decide.run();
         };
     Recovery recovery =
-        new Recovery(new ObservedLog(decisions, () -> {}, beforeRead, () -> {}), active);
+        new Recovery(
+            new ObservedLog(decisions, () -> {}, beforeRead, () -> {}),
+            active,
+            Application.UNNAMED);
     recovery.add(database);
     decide.run();
     active.remove(new TransactionId(7, 1, 1));

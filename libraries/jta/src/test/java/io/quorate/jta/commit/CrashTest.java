@@ -68,6 +68,23 @@ class CrashTest {
     two_faults_leave_no_transaction_half_done(3, knowsWriters);
   }
 
+  /// Such as a notification, or a change of a foreign table.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void an_effect_that_does_not_count_as_a_write_never_survives_a_rollback_nor_is_lost_in_silence(
+      int databases) {
+    int steps = new World(databases, true, true, new TreeMap<>()).faults().steps().size();
+    for (int step = 0; step < steps; step++) {
+      for (Fault fault : FAULTS) {
+        World world = new World(databases, true, true, new TreeMap<>(Map.of(step, fault)));
+        boolean hasEffect = world.states().getFirst() == SimulatedDatabase.State.COMMITTED;
+        assertTrue(
+            world.told() != (hasEffect ? World.Told.ROLLED_BACK : World.Told.COMMITTED),
+            world::toString);
+      }
+    }
+  }
+
   /// Each fault at each step from `first` on, and then further faults after it.
   private void enumerate(
       int databases, boolean knowsWriters, TreeMap<Integer, Fault> faults, int first, int more) {

@@ -18,6 +18,9 @@ final class Faults {
     /// The request is lost, and the database fails over to a replica that does not have the branch
     /// unless it is committed.
     FAILOVER,
+
+    /// A standby takes over that has each prepare, but not the commits and rollbacks after it.
+    LAGGING_FAILOVER,
     /// The instance that makes the request ends before it.
     CRASH_BEFORE,
     /// The instance that makes the request ends when it is executed.
@@ -106,7 +109,8 @@ final class Faults {
   ///
   /// @param disconnect what the end of the connection does in the server
   /// @param failOver what a failover does
-  <A> A request(String step, Request<A> request, Runnable disconnect, Runnable failOver)
+  <A> A request(
+      String step, Request<A> request, Runnable disconnect, Runnable failOver, Runnable lag)
       throws SQLException {
     Fault fault = next(step);
     switch (fault) {
@@ -119,6 +123,10 @@ final class Faults {
         throw new SQLException("lost");
       }
       case HALF_OPEN -> throw new SQLException("half open");
+      case LAGGING_FAILOVER -> {
+        lag.run();
+        throw new SQLException("failed over");
+      }
       case FAILOVER -> {
         failOver.run();
         throw new SQLException("failed over");

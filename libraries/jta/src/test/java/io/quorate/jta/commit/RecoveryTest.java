@@ -8,7 +8,9 @@ import io.quorate.jta.commit.SimulatedDatabase.State;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// What recovery finds after changes of the cluster or of the application's data sources.
@@ -19,7 +21,8 @@ class RecoveryTest {
   private final SimulatedLog log = new SimulatedLog(faults);
   private final SimulatedDatabase database = new SimulatedDatabase("stock", faults, false, true);
   private final SimulatedLog.View crashed = log.open(CRASHED);
-  private final Recovery recovery = new Recovery(log.open(2), new ActiveTransactions());
+  private final Recovery recovery =
+      new Recovery(log.open(2), new ActiveTransactions(), Application.UNNAMED);
 
   private BranchId prepare(TransactionId transaction) throws SQLException {
     Branch branch = database.begin(transaction);
@@ -126,5 +129,54 @@ class RecoveryTest {
 
     assertEquals(State.PREPARED, database.stateOf(transaction));
     assertEquals(List.of("stock"), inDoubt());
+  }
+
+  @Test
+  void a_commit_that_a_failover_has_undone_is_repeated_or_reported_but_never_rolled_back()
+      throws SQLException {
+    TransactionId transaction = commitAndCrash("stock");
+    recovery.add(database);
+    recovery.run();
+    recovery.run();
+    assertEquals(Set.of(), log.decisions());
+
+    database.lag();
+    recovery.run();
+    assertEquals(State.COMMITTED, database.stateOf(transaction));
+
+    log.dropNotes();
+    database.lag();
+    recovery.run();
+    assertEquals(State.PREPARED, database.stateOf(transaction));
+    assertEquals(List.of("stock"), inDoubt());
+  }
+
+  @Test
+  void the_decisions_of_another_application_are_left_alone() throws SQLException {
+    TransactionId transaction = commitAndCrash("shop/stock");
+    recovery.add(new SimulatedDatabase("stock", faults, false, true));
+
+    recovery.run();
+    recovery.run();
+
+    assertEquals(Set.of(transaction), log.decisions());
+    assertEquals(List.of(), inDoubt());
+  }
+
+  @Test
+  void branches_are_in_doubt_while_their_decision_has_no_answer() throws SQLException {
+    TransactionId transaction = crashed.begin();
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+
+    recovery.reportUntil(
+        answer,
+        new Decision(
+            transaction,
+            Instant.EPOCH,
+            List.of(new PreparedBranch("stock", prepare(transaction), ""))));
+    assertEquals(List.of("stock"), inDoubt());
+
+    answer.complete(false);
+    assertEquals(List.of(), inDoubt());
   }
 }

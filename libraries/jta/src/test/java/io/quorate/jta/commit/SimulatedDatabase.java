@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// A database with prepared transactions. Its branches write one thing each.
 final class SimulatedDatabase implements Resource {
@@ -33,7 +34,13 @@ final class SimulatedDatabase implements Resource {
   /// Whose sessions are open.
   private final Set<TransactionId> sessions = new HashSet<>();
 
+  /// Those that were prepared at some time.
+  private final Set<TransactionId> prepared = new TreeSet<>();
+
   private boolean hasFailedOver;
+
+  /// Whether its branches have effects that it does not count as writes.
+  private boolean hidesWrites;
 
   SimulatedDatabase(String name, Faults faults, boolean keepsSessions, boolean knowsWriters) {
     this.name = name;
@@ -57,6 +64,16 @@ final class SimulatedDatabase implements Resource {
     states.values().removeIf(state -> state != State.COMMITTED);
   }
 
+  /// See [Faults.Fault#LAGGING_FAILOVER].
+  void lag() {
+    List.copyOf(sessions).forEach(this::endSession);
+    prepared.forEach(each -> states.replace(each, State.PREPARED));
+  }
+
+  void hideWrites() {
+    hidesWrites = true;
+  }
+
   Branch begin(TransactionId transaction) {
     states.put(transaction, State.WORKING);
     sessions.add(transaction);
@@ -73,6 +90,9 @@ final class SimulatedDatabase implements Resource {
     if (!states.replace(transaction, from, to)) {
       throw new SQLException("%s is %s in %s".formatted(transaction, stateOf(transaction), name));
     }
+    if (to == State.PREPARED) {
+      prepared.add(transaction);
+    }
   }
 
   @Override
@@ -81,7 +101,7 @@ final class SimulatedDatabase implements Resource {
   }
 
   private <A> A request(String step, Faults.Request<A> request) throws SQLException {
-    return faults.request(step + " " + name, request, () -> {}, this::failOver);
+    return faults.request(step + " " + name, request, () -> {}, this::failOver, this::lag);
   }
 
   @Override
@@ -163,7 +183,8 @@ final class SimulatedDatabase implements Resource {
                 return to;
               },
               () -> endSession(id.transaction()),
-              SimulatedDatabase.this::failOver);
+              SimulatedDatabase.this::failOver,
+              SimulatedDatabase.this::lag);
       isBroken = false;
     }
 
@@ -179,13 +200,18 @@ final class SimulatedDatabase implements Resource {
 
     @Override
     public boolean hasWritten() {
-      return knowsWriters;
+      return knowsWriters && !hidesWrites;
+    }
+
+    @Override
+    public boolean hasOnlyRead() {
+      return false;
     }
 
     @Override
     public Optional<String> end() throws SQLException {
       request("end", State.WORKING, State.WORKING);
-      return Optional.of(EVIDENCE);
+      return hidesWrites ? Optional.empty() : Optional.of(EVIDENCE);
     }
 
     @Override
@@ -212,7 +238,7 @@ final class SimulatedDatabase implements Resource {
     @Override
     public void rollback() throws SQLException {
       State state = stateOf(id.transaction());
-      if (state != State.ROLLED_BACK) {
+      if (state == State.WORKING || state == State.PREPARED) {
         request("rollback", state, State.ROLLED_BACK);
       }
     }

@@ -16,6 +16,11 @@ final class SimulatedLog {
   private final Set<Long> owners = new TreeSet<>();
   private final Map<TransactionId, Decision> decisions = new TreeMap<>();
 
+  /// Transactions whose decisions were replaced by notes.
+  private final Set<TransactionId> notes = new TreeSet<>();
+
+  private boolean hasDroppedNotes;
+
   /// Requests that are under way, and answers.
   private final List<Runnable> messages = new ArrayList<>();
 
@@ -37,6 +42,12 @@ final class SimulatedLog {
     List<Runnable> delayed = List.copyOf(messages);
     messages.clear();
     delayed.forEach(Runnable::run);
+  }
+
+  /// The retention has passed.
+  void dropNotes() {
+    hasDroppedNotes = !notes.isEmpty();
+    notes.clear();
   }
 
   Set<TransactionId> decisions() {
@@ -84,7 +95,8 @@ final class SimulatedLog {
           answer.complete(write(decision));
           faults.takeOver();
         }
-        case NONE, RECOVERY, TAKEOVER_BEFORE -> answer.complete(write(decision));
+        case FAILOVER -> answer.complete(false); // a refusal
+        case NONE, RECOVERY, TAKEOVER_BEFORE, LAGGING_FAILOVER -> answer.complete(write(decision));
       }
       return answer;
     }
@@ -108,8 +120,21 @@ final class SimulatedLog {
     @Override
     public Content read() {
       Content content = new Content(ID, owners, List.copyOf(decisions.values()));
+      notes.addAll(forgotten);
       decisions.keySet().removeAll(forgotten);
+      forgotten.clear();
       return content;
     }
+
+    @Override
+    public Memory recall(TransactionId transaction) {
+      if (decisions.containsKey(transaction) || notes.contains(transaction)) {
+        return Memory.COMMITTED;
+      }
+      return hasDroppedNotes ? Memory.TOO_OLD : Memory.UNDECIDED;
+    }
+
+    @Override
+    public void dropOldNotes(boolean allAnswer) {}
   }
 }

@@ -41,12 +41,24 @@ final class World {
 
   /// @param knowsWriters whether a commit knows at its begin that it needs a decision
   World(int size, boolean knowsWriters, SortedMap<Integer, Faults.Fault> planned) {
+    this(size, knowsWriters, false, planned);
+  }
+
+  /// @param hidesWrites whether the first database seems only to read
+  World(
+      int size,
+      boolean knowsWriters,
+      boolean hidesWrites,
+      SortedMap<Integer, Faults.Fault> planned) {
     faults = new Faults(planned, this::recover, this::takeOver);
     log = new SimulatedLog(faults);
     databases =
         java.util.stream.IntStream.range(0, size)
             .mapToObj(i -> new SimulatedDatabase("db" + i, faults, i % 2 == 1, knowsWriters))
             .toList();
+    if (hidesWrites) {
+      databases.get(0).hideWrites();
+    }
     ActiveTransactions active = new ActiveTransactions();
     DecisionLog view = log.open(++instances);
     ownRecovery = recovery(view, active);
@@ -68,13 +80,13 @@ final class World {
     log.deliver();
     takeOverAll();
     databases.forEach(each -> each.endSession(transaction));
-    for (int i = 0; i < ROUNDS; i++) {
-      takeOverAll();
-    }
+    for (int i = 0; i < ROUNDS; i++) { takeOverAll(); }
+    // A fault in the last rounds can make a branch prepared again.
+ while (!planned.isEmpty() && planned.lastKey() >= faults.steps().size() - 3 * size) { takeOverAll(); }
   }
 
   private Recovery recovery(DecisionLog view, ActiveTransactions active) {
-    Recovery recovery = new Recovery(view, active);
+    Recovery recovery = new Recovery(view, active, Application.UNNAMED);
     databases.forEach(recovery::add);
     return recovery;
   }

@@ -1,5 +1,7 @@
 package io.quorate.jta.database;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.XAConnection;
@@ -22,6 +25,7 @@ class ConnectionPoolTest {
 
   private final CountDownLatch end = new CountDownLatch(1);
   private final AtomicInteger attempts = new AtomicInteger();
+  private final AtomicInteger tests = new AtomicInteger();
   private volatile boolean hangs = true;
 
   /// Drivers wait without a limit for a database that accepts a connection and does not answer.
@@ -36,11 +40,19 @@ class ConnectionPoolTest {
             return connection();
           });
 
-  private static XAConnection connection() {
+  private boolean isValid() {
+    tests.incrementAndGet();
+    return false;
+  }
+
+  private XAConnection connection() {
     Connection connection =
         fake(
             Connection.class,
-            (proxy, method, arguments) -> method.getReturnType() == int.class ? 0 : null);
+            (proxy, method, arguments) ->
+                method.getReturnType() == int.class
+                    ? (Object) 0
+                    : method.getReturnType() == boolean.class ? isValid() : null);
     return fake(XAConnection.class, (proxy, method, arguments) -> connection);
   }
 
@@ -52,10 +64,7 @@ class ConnectionPoolTest {
 
   private ConnectionPool pool(int connections, Duration answerTimeout) {
     return new ConnectionPool(
-        "stock",
-        source,
-        new PostgresBranches(),
-        new PoolOptions(connections, SHORT, answerTimeout));
+        "stock", source, new XaBranches(), new PoolOptions(connections, SHORT, answerTimeout));
   }
 
   @AfterEach
@@ -67,7 +76,7 @@ class ConnectionPoolTest {
   void nobody_waits_for_ever_for_a_connection() {
     try (ConnectionPool pool = pool(2, SHORT)) {
       for (int i = 0; i < 10; i++) { // also when many connections are being opened
-        assertThrows(SQLTimeoutException.class, pool::open);
+        assertThrows(SQLTimeoutException.class, () -> pool.call(_ -> true));
         assertThrows(SQLTimeoutException.class, pool::take);
       }
     }
@@ -88,12 +97,28 @@ class ConnectionPoolTest {
   void a_database_is_used_again_although_earlier_connections_hang() throws Exception {
     try (ConnectionPool pool = pool(1, Duration.ofSeconds(1))) {
       while (attempts.get() < 2) {
-        assertThrows(SQLTimeoutException.class, pool::open);
+        assertThrows(SQLTimeoutException.class, () -> pool.call(_ -> true));
       }
       hangs = false;
       for (int i = 0; i < 5; i++) {
-        pool.open().close();
+        assertTrue(pool.<Boolean>call(_ -> true));
       }
+    }
+  }
+
+  @Test
+  void one_stale_connection_ends_all_idle_ones() throws Exception {
+    hangs = false;
+    try (ConnectionPool pool =
+        new ConnectionPool(
+            "stock", source, new XaBranches(), new PoolOptions(6, Duration.ofSeconds(10), SHORT))) {
+      List<Session> sessions = List.of(pool.take(), pool.take(), pool.take());
+      sessions.forEach(pool::release);
+      sessions.forEach(Session::distrust);
+
+      assertFalse(sessions.contains(pool.take()));
+      assertFalse(sessions.contains(pool.take()));
+      assertEquals(1, tests.get());
     }
   }
 }

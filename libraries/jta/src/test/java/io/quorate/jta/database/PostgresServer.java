@@ -46,6 +46,31 @@ public final class PostgresServer extends DatabaseServer {
     return server;
   }
 
+  /// Starts a copy of this server.
+  ///
+  /// @param isStandby whether it replicates from this one
+  public PostgresServer copy(boolean isStandby) {
+    PostgresServer copy = new PostgresServer(programs, settings);
+    if (isRoot()) {
+      run("chown", USER, copy.folder().toString());
+    }
+    List<String> command =
+        asUser(
+            "pg_basebackup",
+            "--no-sync",
+            "--checkpoint=fast",
+            "--host=127.0.0.1",
+            "--port=" + port(),
+            "--username=postgres",
+            "--pgdata=" + copy.data());
+    if (isStandby) {
+      command.add("--write-recovery-conf");
+    }
+    run(command.toArray(String[]::new));
+    copy.start();
+    return copy;
+  }
+
   private static Optional<Path> programs() {
     if (!Files.isDirectory(INSTALLED)) {
       return Optional.empty();

@@ -43,7 +43,7 @@ public final class Keyspace {
   private final KeyspaceHistory history;
   private final KeptDeletions deletions;
 
-  private final TreeHistory treeHistory;
+  private final OwnHistory ownHistory;
   private final KeyspaceRequests requests;
   private @Nullable AutoCompactor compactor;
   private final LongSupplier now;
@@ -62,7 +62,7 @@ public final class Keyspace {
     this.clusterId = clusterId;
     this.keys = keys;
     this.deletions = new KeptDeletions(keys);
-    this.treeHistory = new TreeHistory(keys, local.memory());
+    this.ownHistory = new OwnHistory(keys, entry.quota(), local.memory());
     this.local = local;
     this.size = new KeyspaceSize(entry, keys, local.memory());
     ReadReservations reservations = new ReadReservations(keys, now);
@@ -197,7 +197,7 @@ public final class Keyspace {
     compactIfDue(compaction);
     if (status().engine().leads()) {
       deletions.free();
-      treeHistory.limit();
+      ownHistory.limit();
     }
   }
 

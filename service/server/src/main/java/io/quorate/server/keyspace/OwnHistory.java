@@ -1,0 +1,98 @@
+package io.quorate.server.keyspace;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.DatabaseTransaction;
+import io.quorate.kv.Command;
+import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResponse;
+import io.quorate.kv.KvStore;
+import io.quorate.server.cluster.Quota;
+import io.quorate.store.KvGroup;
+
+/// Compacts history that Quorate's own features write, and that their users do not know of.
+///
+/// - ZooKeeper's clients cannot read the history of a tree. The store itself drops it only after
+///   many revisions, and one revision may have thousands of changes.
+/// - Transactions over databases write and delete a key each. They share their keyspace with other
+///   clients, so its history stays until half of the space is used, and the newest part even then.
+///
+/// Used on the node's thread.
+final class OwnHistory {
+  /// The history may take this part of the memory for keys.
+  private static final int MEMORY_PART = 16;
+
+  /// This part of the revisions stays in a keyspace that has other clients.
+  private static final int KEPT_PART = 4;
+
+  /// What it may take with its values, which are in files.
+  private static final long BYTES_MAX = 128 << 20;
+
+  private static final KvOperation.Range DECISION_LOG =
+      new KvOperation.Range(Bytes.utf8(DatabaseTransaction.KEYS + "log"), Bytes.EMPTY);
+
+  private final KvGroup keys;
+  private final Quota quota;
+  private final StoreMemory memory;
+
+  /// The smallest sizes of the store since the last compaction. What it has grown since may be
+  /// history.
+  private long leastMemory = Long.MAX_VALUE;
+
+  private long leastBytes = Long.MAX_VALUE;
+  private boolean isCompacting;
+
+  OwnHistory(KvGroup keys, Quota quota, StoreMemory memory) {
+    this.quota = quota;
+    this.keys = keys;
+    this.memory = memory;
+  }
+
+  /// To be called regularly while this node leads.
+  void limit() {
+    KvStore store = keys.replica().store();
+    leastMemory = Math.min(leastMemory, store.memoryInUse());
+    leastBytes = Math.min(leastBytes, store.bytesInUse());
+    boolean isPossible =
+        !isCompacting && store.isCompactionDone() && store.revision() > store.compactRevision();
+    if (!isPossible) {
+      return;
+    }
+    if (store.hasTree() && isDue(store)) {
+      compact(store, store.revision());
+    } else if (!store.hasTree() && isHalfFull(store) && hasDecisionLog(store)) {
+      compact(
+          store,
+          store.revision() - (store.revision() - Math.max(0, store.compactRevision())) / KEPT_PART);
+    }
+  }
+
+  private void compact(KvStore store, long revision) {
+    isCompacting = true;
+    leastMemory = store.memoryInUse();
+    leastBytes = store.bytesInUse();
+    keys.submit(new Command.Compact(revision, false), _ -> isCompacting = false);
+  }
+
+  /// Whether a limit is half used, and the store has grown enough for a compaction to be worth
+  /// while.
+  private boolean isHalfFull(KvStore store) {
+    long memoryMax = memory.limit().bytes();
+    return (store.bytesInUse() > quota.bytes() / 2
+            && store.bytesInUse() - leastBytes > quota.bytes() / MEMORY_PART)
+        || (memory.inUse() > memoryMax / 2
+            && store.memoryInUse() - leastMemory > memoryMax / MEMORY_PART);
+  }
+
+  private static boolean hasDecisionLog(KvStore store) {
+    return store.range(DECISION_LOG) instanceof KvResponse.Range found && !found.kvs().isEmpty();
+  }
+
+  /// Near the limit every deletion has to free its memory.
+  private boolean isDue(KvStore store) {
+    long memoryMax =
+        memory.limit().equals(Quota.NONE) ? BYTES_MAX : memory.limit().bytes() / MEMORY_PART;
+    return store.memoryInUse() - leastMemory > memoryMax
+        || store.bytesInUse() - leastBytes > BYTES_MAX
+        || !memory.allows(memoryMax);
+  }
+}
