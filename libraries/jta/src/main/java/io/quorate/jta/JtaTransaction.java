@@ -41,6 +41,7 @@ final class JtaTransaction implements Transaction {
   private final Map<XAResource, EnlistedBranch> enlisted = new IdentityHashMap<>(0);
   private int status = Status.STATUS_ACTIVE;
   private @Nullable Throwable rollbackCause;
+  private @Nullable Thread endedBy;
 
   JtaTransaction(
       Coordinator coordinator,
@@ -81,6 +82,11 @@ final class JtaTransaction implements Transaction {
   /// Whether the application may still work in this transaction.
   synchronized boolean isOpen() {
     return status == Status.STATUS_ACTIVE || status == Status.STATUS_MARKED_ROLLBACK;
+  }
+
+  /// Whether another thread has ended it, so that this one may believe that it still works in it.
+  synchronized boolean hasEndedElsewhere() {
+    return endedBy != null && !endedBy.equals(Thread.currentThread());
   }
 
   /// Does not keep [#expire] waiting while it waits for a connection.
@@ -266,6 +272,10 @@ final class JtaTransaction implements Transaction {
 
   /// From here on nobody begins a branch, and the timeout has no effect.
   private synchronized List<Branch> complete(int next) {
+    if (!isOpen()) {
+      throw new IllegalStateException("the transaction has ended");
+    }
+    endedBy = Thread.currentThread();
     status = status == Status.STATUS_MARKED_ROLLBACK ? Status.STATUS_ROLLING_BACK : next;
     List<Branch> all = new ArrayList<>(branches.values());
     all.addAll(enlisted.values());

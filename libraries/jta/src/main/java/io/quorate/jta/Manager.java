@@ -58,6 +58,9 @@ final class Manager implements TransactionManager, UserTransaction, CurrentTrans
   @Override
   public Optional<Branch> branch(Database database, Begin first) throws SQLException {
     JtaTransaction transaction = current.get();
+    if (transaction != null && transaction.hasEndedElsewhere()) {
+      throw new SQLException("another thread has ended the transaction of this one", "25000");
+    }
     return transaction == null || !transaction.isOpen()
         ? Optional.empty()
         : Optional.of(transaction.branch(database, first));

@@ -28,7 +28,9 @@ class EnlistedResourcesTest {
   @RegisterExtension static final QuorateServer CLUSTER = QuorateServer.start();
 
   private final QuorateTransactions transactions =
-      QuorateTransactions.connect(TransactionSettings.of(CLUSTER.endpoints()).withApplication(UUID.randomUUID().toString()));
+      QuorateTransactions.connect(
+          TransactionSettings.of(CLUSTER.endpoints())
+              .withApplication(UUID.randomUUID().toString()));
   private final TransactionManager manager = transactions.transactionManager();
   private final Broker first = new Broker("first");
   private final Broker second = new Broker("second");
@@ -42,6 +44,7 @@ class EnlistedResourcesTest {
     final Map<String, Integer> errors = new ConcurrentHashMap<>();
 
     int vote = XA_OK;
+    boolean losesBranches;
 
     Broker(String name) {
       var _ = transactions.register(name, () -> new RecoveryConnection(this, () -> {}));
@@ -49,7 +52,11 @@ class EnlistedResourcesTest {
 
     private void call(String name) throws XAException {
       calls.add(name);
-      Integer error = errors.get(name); if (error != null) { if (error != XAException.XA_HEURRB) { errors.remove(name); }
+      Integer error = errors.get(name);
+      if (error != null) {
+        if (error != XAException.XA_HEURRB) {
+          errors.remove(name);
+        }
         throw new XAException(error);
       }
     }
@@ -67,7 +74,7 @@ class EnlistedResourcesTest {
     @Override
     public int prepare(Xid xid) throws XAException {
       call("prepare");
-      if (vote == XA_OK) {
+      if (vote == XA_OK && !losesBranches) {
         prepared.add(xid);
       }
       return vote;
@@ -76,7 +83,9 @@ class EnlistedResourcesTest {
     @Override
     public void commit(Xid xid, boolean onePhase) throws XAException {
       call(onePhase ? "one phase" : "commit");
-      prepared.remove(xid);
+      if (!prepared.remove(xid) && !onePhase) {
+        throw new XAException(XAException.XAER_NOTA);
+      }
     }
 
     @Override
@@ -174,6 +183,24 @@ class EnlistedResourcesTest {
     manager.commit();
 
     assertThat(second.prepared).isEmpty();
+  }
+
+  @Test
+  void a_prepared_branch_that_its_resource_has_lost_is_reported() throws Exception {
+    second.errors.put("commit", XAException.XAER_NOTA);
+    second.losesBranches = true;
+    begin(first, second);
+
+    assertThatThrownBy(manager::commit).isInstanceOf(HeuristicMixedException.class);
+  }
+
+  @Test
+  void a_heuristic_commit_is_not_reported_as_a_rollback() throws Exception {
+    first.errors.put("rollback", XAException.XA_HEURCOM);
+    second.errors.put("prepare", XAException.XA_RBINTEGRITY);
+    begin(first, second);
+
+    assertThatThrownBy(manager::commit).isInstanceOf(HeuristicMixedException.class);
   }
 
   @Test

@@ -18,7 +18,9 @@ import io.quorate.testsupport.SystemTest;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.io.ByteArrayInputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -410,5 +412,32 @@ class TransactionsTest {
       own.nodes().getFirst().start();
     }
     assertEquals("104 and 100", amounts());
+  }
+
+  @Test
+  void a_large_object_can_be_the_first_work_of_a_transaction() throws SQLException {
+    postgres.execute("create table pictures (picture oid)");
+
+    transactions.run(() -> {
+      try (Connection connection = accounts.getConnection().getMetaData().getConnection();
+          PreparedStatement insert =
+              connection.prepareStatement("insert into pictures values (?)")) {
+        insert.setBlob(1, new ByteArrayInputStream(new byte[3]));
+        insert.executeUpdate();
+      }
+    });
+
+    assertEquals(List.of("3"), postgres.execute("select length(lo_get(picture)) from pictures"));
+  }
+
+  @Test
+  void no_work_follows_a_rollback_by_another_thread() throws Exception {
+    TransactionManager manager = transactions.transactionManager();
+    manager.begin();
+    Transaction transaction = manager.getTransaction();
+    CompletableFuture.runAsync(() -> assertDoesNotThrow(transaction::rollback)).join();
+
+    assertThrows(SQLException.class, TransactionsTest::transfer);
+    var _ = manager.suspend();
   }
 }

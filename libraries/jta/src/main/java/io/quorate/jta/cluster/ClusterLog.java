@@ -176,7 +176,7 @@ public final class ClusterLog implements DecisionLog, AutoCloseable {
 
   @Override
   public void dropOldNotes(boolean allAnswer) {
-    notes.dropOld(allAnswer);
+    notes.dropOld(allAnswer, ownIds);
   }
 
   @Override

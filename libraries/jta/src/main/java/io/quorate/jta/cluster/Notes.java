@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -90,7 +91,7 @@ final class Notes {
 
   /// See [io.quorate.jta.commit.DecisionLog#dropOldNotes]. The first sweep of an instance comes
   /// when it has had time to add all its databases, and counts them as unseen.
-  void dropOld(boolean allAnswer) {
+  void dropOld(boolean allAnswer, Set<Long> ownIds) {
     haveAllAnswered &= allAnswer;
     Instant now = clock.instant();
     if (Duration.between(lastSweep, now).abs().compareTo(retention.dividedBy(SWEEPS_PER_RETENTION))
@@ -100,17 +101,20 @@ final class Notes {
     boolean areSeen = haveAllAnswered;
     lastSweep = now;
     haveAllAnswered = allAnswer;
-    Predicate<Note> isOld =
-        note ->
-            note.at()
-                .plus(
-                    retention.multipliedBy(
-                        areSeen && note.application().equals(application) ? 1 : UNSEEN_FACTOR))
-                .isBefore(now);
     KeyRange rest = LogKeys.notes();
     for (Optional<KeyValue> next = first(rest); next.isPresent(); next = first(rest)) {
       long owner = LogKeys.ownerOfNote(next.get().key());
-      dropOld(owner, isOld);
+      // Instances without a name may be of different applications.
+      Predicate<Note> isOurs =
+          note ->
+              ownIds.contains(owner)
+                  || (!application.isEmpty() && note.application().equals(application));
+      dropOld(
+          owner,
+          note ->
+              note.at()
+                  .plus(retention.multipliedBy(areSeen && isOurs.test(note) ? 1 : UNSEEN_FACTOR))
+                  .isBefore(now));
       rest = KeyRange.between(LogKeys.notes(owner).end(), rest.end());
     }
   }

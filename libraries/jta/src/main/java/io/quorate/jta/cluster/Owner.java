@@ -171,7 +171,7 @@ final class Owner {
     Txn txn = txn(batch, number);
     var unused =
         repeated
-            .untilDoneOrRefused(() -> client.txnAsync(txn, Runnable::run))
+            .untilDoneOrRefused(() -> client.txnAsync(txn, Runnable::run), this::refuseWaiting)
             .whenComplete((outcome, closed) -> {
               if (outcome instanceof Outcome.Done<TxnResult> done) {
                 answered(batch, number, done.value());
@@ -281,9 +281,15 @@ final class Owner {
 
   /// Refuses what was not sent yet. For a batch without an answer, only the log knows.
   private void end() {
-    List<Pending> refused;
     synchronized (this) {
       hasEnded = true;
+    }
+    refuseWaiting();
+  }
+
+  private void refuseWaiting() {
+    List<Pending> refused;
+    synchronized (this) {
       refused = List.copyOf(waiting);
       waiting.clear();
     }

@@ -37,8 +37,10 @@ final class Repeated {
   /// As [#untilDone], but also ends with a refusal that a repetition would not change, unless an
   /// earlier attempt may still be executed. A refusal that is [Outcome.Unknown] was executed
   /// already or never will be: etcd may do that with the write that finds it full.
+  ///
+  /// @param onRefusal runs after each refusal that is not final
   <A> CompletableFuture<Outcome<A>> untilDoneOrRefused(
-      Supplier<CompletableFuture<Outcome<A>>> request) {
+      Supplier<CompletableFuture<Outcome<A>>> request, Runnable onRefusal) {
     AtomicBoolean mayBeUnderWay = new AtomicBoolean();
     Predicate<Outcome<A>> isFinal =
         outcome -> outcome instanceof Outcome.Done || (isRefusal(outcome) && !mayBeUnderWay.get());
@@ -47,6 +49,8 @@ final class Repeated {
             outcome -> {
               if (isFinal.test(outcome)) {
                 return false;
+              } else if (isRefusal(outcome)) {
+                onRefusal.run();
               }
               mayBeUnderWay.compareAndSet(false, outcome instanceof Outcome.Unknown);
               return !isClosed;

@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -56,10 +58,34 @@ public final class Coordinator {
 
   /// Rolls a transaction back that [#commit] was not called for.
   public void rollback(TransactionId id, List<Branch> branches) {
-    if (!rollback(branches)) {
+    rollback(id, branches, Branch::rollback);
+  }
+
+  private void rollback(TransactionId id, List<Branch> branches, Parallel.Action<Branch> rollback) {
+    if (parallel.succeeded(branches, rollback).contains(false)) {
       leaveToRecovery(id, branches);
     } else {
       end(id, branches);
+    }
+  }
+
+  /// Rolls back branches of which some may be prepared.
+  private void abort(TransactionId id, List<Branch> branches) throws HeuristicMixedException {
+    Queue<String> damage = new ConcurrentLinkedQueue<>();
+    rollback(
+        id,
+        branches,
+        branch -> {
+          try {
+            branch.rollback();
+          } catch (HeuristicCommitException e) {
+            damage.add(String.valueOf(e.getMessage()));
+            throw e;
+          }
+        });
+    if (!damage.isEmpty()) {
+      throw new HeuristicMixedException(
+          "the transaction is rolled back, but " + String.join("; ", damage));
     }
   }
 
@@ -92,8 +118,17 @@ public final class Coordinator {
         commitOnePhase(id, written, writers.get(0));
       }
       commitReaders(id, readers, needsDecision || !writers.isEmpty());
+    } catch (OutcomeUnknownException e) {
+      readers.stream()
+          .filter(reader -> !reader.hasOnlyRead())
+          .forEach(reader ->
+              LOG.log(
+                  Level.WARNING,
+                  "branch {0} has no writes and is rolled back, although its transaction may be committed: its notifications and changes of foreign tables are lost",
+                  reader.id()));
+      throw e;
     } finally {
-      var unused = rollback(readers); // those that have not ended
+      var unused = parallel.succeeded(readers, Branch::rollback); // those that have not ended
       readers.forEach(Branch::close);
     }
   }
@@ -108,7 +143,11 @@ public final class Coordinator {
       try {
         reader.commitOnePhase();
       } catch (SQLException e) {
-        LOG.log(Level.DEBUG, () -> "cannot end branch " + reader.id(), e);
+        LOG.log(
+            Level.WARNING,
+            "cannot end branch {0}, which seems only to have read: {1}",
+            reader.id(),
+            e.getMessage());
         failure = reader.hasOnlyRead() ? failure : e;
       }
     }
@@ -133,13 +172,13 @@ public final class Coordinator {
   /// Prepares the branches that have written something, if it is clear that there will be a
   /// decision.
   private List<Writer> endWork(TransactionId id, List<Branch> branches, boolean needsDecision)
-      throws RollbackException {
+      throws RollbackException, HeuristicMixedException {
     try {
       return parallel.map(branches, branch -> endWork(branch, needsDecision)).stream()
           .flatMap(Optional::stream)
           .toList();
     } catch (SQLException e) {
-      rollback(id, branches);
+      abort(id, branches);
       throw rolledBack("a database has refused the transaction", e);
     }
   }
@@ -191,7 +230,7 @@ public final class Coordinator {
     Decision decision =
         new Decision(id, Instant.now(), writers.stream().map(Writer::prepared).toList());
     if (!isCommitted(decision, branches, changes)) {
-      rollback(id, branches);
+      abort(id, branches);
       throw rolledBack(
           "the cluster has refused the decision: a key has changed, the lease of this instance has ended, or the log has warned of another reason",
           null);
@@ -210,11 +249,11 @@ public final class Coordinator {
   }
 
   private void prepare(TransactionId id, List<Branch> branches, List<Writer> writers)
-      throws RollbackException {
+      throws RollbackException, HeuristicMixedException {
     try {
       parallel.forEach(writers, writer -> writer.branch.prepare());
     } catch (SQLException e) {
-      rollback(id, branches);
+      abort(id, branches);
       throw rolledBack("a database has refused to prepare the transaction", e);
     }
   }
@@ -279,11 +318,6 @@ public final class Coordinator {
   }
 
   // ---- ends
-
-  /// @return whether all branches are certainly rolled back
-  private boolean rollback(List<Branch> branches) {
-    return !parallel.succeeded(branches, Branch::rollback).contains(false);
-  }
 
   private void end(TransactionId id, List<Branch> branches) {
     branches.forEach(Branch::close);

@@ -325,6 +325,10 @@ public final class Recovery {
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, () -> "cannot read the state of branch " + branch, e);
       return BranchState.OPEN;
+    } catch (
+        RuntimeException e) { // another application has another kind of database under this name
+      LOG.log(Level.DEBUG, () -> "cannot understand the evidence of branch " + branch, e);
+      return BranchState.UNKNOWN;
     }
   }
 

@@ -27,6 +27,11 @@ interface Branches {
   /// Whether the database tells if a branch has written. Otherwise its statements decide that.
   boolean detectsWrites();
 
+  /// Whether a statement is known to write nothing.
+  default boolean onlyReads(String statement) {
+    return Sql.onlyReads(statement);
+  }
+
   /// See [io.quorate.jta.commit.Branch#end].
   ///
   /// @param hasOnlyRead whether its statements were queries

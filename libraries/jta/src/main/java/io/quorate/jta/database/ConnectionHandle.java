@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ abstract class ConnectionHandle implements InvocationHandler {
   /// @param statement its text, or [#ANY_WORK]
   abstract void beforeWork(String statement) throws SQLException;
 
+  /// Called before the application creates a statement, a large object or a savepoint.
+  void beforeObjects() throws SQLException {}
+
   /// Whether the connection still belongs to this view.
   abstract boolean isUsable();
 
@@ -52,13 +56,32 @@ abstract class ConnectionHandle implements InvocationHandler {
   /// Carries a call out.
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     session.settings().note(method);
-    if (method.getName().equals("unwrap") || method.getName().equals("setSavepoint")) {
-      beforeWork(method.getName().equals("unwrap") ? ANY_WORK : "select 1");
+    String name = method.getName();
+    if (name.equals("unwrap")) {
+      beforeWork(ANY_WORK);
+    } else if (name.startsWith("create")
+        || name.startsWith("prepare")
+        || name.equals("setSavepoint")) {
+      beforeObjects();
     }
     Object result = forward(session.connection(), method, arguments);
+    if (result instanceof DatabaseMetaData metaData) {
+      return view(metaData);
+    }
     return result instanceof Statement statement
         ? StatementHandle.of(this, statement, method, arguments)
         : result;
+  }
+
+  /// Does not give the driver's connection away.
+  private Object view(DatabaseMetaData metaData) {
+    InvocationHandler calls =
+        (view, method, arguments) ->
+            method.getName().equals("getConnection")
+                ? proxy
+                : forward(metaData, method, arguments == null ? new Object[0] : arguments);
+    return Proxy.newProxyInstance(
+        ConnectionHandle.class.getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, calls);
   }
 
   static @Nullable Object forward(Object target, Method method, @Nullable Object[] arguments)

@@ -86,7 +86,7 @@ final class DatabaseBranch implements Branch {
   /// work.
   void note(String statement) {
     hasWritten = hasWritten || Sql.writes(statement);
-    hasOnlyRead = hasOnlyRead && !hasWritten && Sql.onlyReads(statement);
+    hasOnlyRead = hasOnlyRead && !hasWritten && database.branches().onlyReads(statement);
   }
 
   @Override

@@ -18,7 +18,8 @@ final class Sql {
 
   private static final Pattern READING =
       Pattern.compile("\\s*(select|show)\\s[^;]*;?\\s*", Pattern.CASE_INSENSITIVE);
-  private static final Pattern CALL = Pattern.compile("(?<![\\w.])([\\w.]++)[`\"]?\\s*+\\(");
+  private static final Pattern CALL =
+      Pattern.compile("(?<![\\w.])([\\w.]++)[`\"]?\\s*+\\(", Pattern.UNICODE_CHARACTER_CLASS);
 
   /// Keywords that precede a parenthesis, and built-in functions that write nothing.
   private static final Set<String> HARMLESS =

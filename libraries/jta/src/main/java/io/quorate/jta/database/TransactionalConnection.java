@@ -33,6 +33,11 @@ final class TransactionalConnection extends ConnectionHandle {
     branch.note(statement);
   }
 
+  @Override
+  void beforeObjects() throws SQLException {
+    branch.begin();
+  }
+
   /// Savepoints are the application's. Everything else that would end the transaction is refused.
   @Override
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {

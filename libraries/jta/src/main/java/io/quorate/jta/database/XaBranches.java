@@ -37,6 +37,12 @@ final class XaBranches implements Branches {
     return false;
   }
 
+  /// The dialect is not known. The answer to a prepare tells whether a branch has only read.
+  @Override
+  public boolean onlyReads(String statement) {
+    return false;
+  }
+
   @Override
   public Optional<String> end(Session session, BranchId branch, boolean hasOnlyRead)
       throws SQLException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.jta.commit.BranchId;
 import io.quorate.jta.commit.BranchState;
+import io.quorate.jta.commit.HeuristicCommitException;
 import io.quorate.jta.commit.TransactionId;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -30,6 +31,12 @@ public final class XaCalls {
   public static final String NO_EVIDENCE = "xa";
 
   private final Map<BranchId, BranchState> reported = new ConcurrentHashMap<>();
+
+  /// Branches that were prepared here, and that nobody has told the resource to end yet. A resource
+  /// that does not know such a branch has lost it.
+  private final Set<BranchId> untouched = ConcurrentHashMap.newKeySet();
+
+  private final Set<BranchId> perhapsLost = ConcurrentHashMap.newKeySet();
 
   /// Resources compare ids with `equals`.
   private record Id(BranchId branch) implements Xid {
@@ -70,7 +77,7 @@ public final class XaCalls {
   /// @return false if the branch has only read, and has ended with this
   public boolean prepare(XAResource xa, BranchId branch) throws SQLException {
     try {
-      return xa.prepare(new Id(branch)) != XAResource.XA_RDONLY;
+      return xa.prepare(new Id(branch)) != XAResource.XA_RDONLY && untouched.add(branch);
     } catch (XAException e) {
       throw failure("prepare", e);
     }
@@ -79,8 +86,10 @@ public final class XaCalls {
   /// The resource goes on listing a branch that it has rolled back heuristically, until an
   /// administrator has it forget the branch. So all instances learn of the damage.
   public void commit(XAResource xa, BranchId branch, boolean isOnePhase) throws SQLException {
+    boolean isFirst = untouched.remove(branch);
     try {
       xa.commit(new Id(branch), isOnePhase);
+      perhapsLost.remove(branch);
     } catch (XAException e) {
       if (e.errorCode == XAException.XA_HEURCOM) {
         forget(xa, branch);
@@ -89,6 +98,9 @@ public final class XaCalls {
         reported.put(branch, BranchState.ROLLED_BACK);
       } else if (e.errorCode == XAException.XA_HEURMIX || e.errorCode == XAException.XA_HEURHAZ) {
         reported.put(branch, BranchState.UNKNOWN);
+      } else if (isFirst
+          && (e.errorCode == XAException.XAER_NOTA || e.errorCode == XAException.XAER_RMERR)) {
+        perhapsLost.add(branch);
       }
       throw failure("commit", e);
     }
@@ -105,10 +117,15 @@ public final class XaCalls {
   }
 
   public void rollback(XAResource xa, BranchId branch) throws SQLException {
+    untouched.remove(branch);
     try {
       xa.rollback(new Id(branch));
     } catch (XAException e) {
-      if (e.errorCode == XAException.XA_HEURRB) {
+      if (e.errorCode == XAException.XA_HEURCOM
+          || e.errorCode == XAException.XA_HEURMIX
+          || e.errorCode == XAException.XA_HEURHAZ) {
+        throw new HeuristicCommitException(branch, e);
+      } else if (e.errorCode == XAException.XA_HEURRB) {
         forget(xa, branch);
       } else if (!isRollback(e)) {
         throw failure("rollback", e);
@@ -168,9 +185,14 @@ public final class XaCalls {
   public BranchState state(XAResource xa, BranchId branch, boolean wasPrepared)
       throws SQLException {
     Optional<BranchState> known = reported(branch, wasPrepared);
-    return known.isPresent()
-        ? known.get()
-        : prepared(xa).contains(branch) ? BranchState.OPEN : BranchState.COMMITTED;
+    if (known.isPresent()) {
+      return known.get();
+    }
+    if (prepared(xa).contains(branch)) {
+      perhapsLost.remove(branch);
+      return BranchState.OPEN;
+    }
+    return perhapsLost.contains(branch) ? BranchState.UNKNOWN : BranchState.COMMITTED;
   }
 
   private static boolean isRollback(XAException e) {

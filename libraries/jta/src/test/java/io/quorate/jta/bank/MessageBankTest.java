@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ActiveMQ Artemis, PostgreSQL, and a database behind MySQL's driver take part in each
@@ -39,7 +40,10 @@ class MessageBankTest {
 
   private final String url = "tcp://127.0.0.1:" + FreePorts.find(1).getFirst();
   private final List<Process> processes = new ArrayList<>();
-  @TempDir private Path folder;
+
+  /// The logs of the processes stay there if the test fails.
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
 
   @AfterEach
   void stop() {
@@ -53,6 +57,7 @@ class MessageBankTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "--sun-misc-unsafe-memory-access=allow", // Artemis needs it to read its journal
                 "-cp",
                 System.getProperty("java.class.path"),
                 MessageBank.class.getName()));
@@ -123,7 +128,7 @@ class MessageBankTest {
     }
   }
 
-  private static void awaitBookings(DatabaseServer database, int count) {
+  private void awaitBookings(DatabaseServer database, int count) {
     var _ =
         LocalCluster.await(
             count + " bookings",

@@ -73,7 +73,7 @@ final class RepeatedTest {
   private static Outcome<Integer> last(List<Outcome<Integer>> answers) {
     Iterator<Outcome<Integer>> next = answers.iterator();
     return new Repeated()
-        .untilDoneOrRefused(() -> CompletableFuture.completedFuture(next.next()))
+        .untilDoneOrRefused(() -> CompletableFuture.completedFuture(next.next()), () -> {})
         .join();
   }
 }

@@ -37,7 +37,9 @@ final class SimulatedDatabase implements Resource {
   /// Those that were prepared at some time.
   private final Set<TransactionId> prepared = new TreeSet<>();
 
+  private final Set<TransactionId> committed = new TreeSet<>();
   private boolean hasFailedOver;
+  private boolean hasLostCommit;
 
   /// Whether its branches have effects that it does not count as writes.
   private boolean hidesWrites;
@@ -58,8 +60,14 @@ final class SimulatedDatabase implements Resource {
     return hasFailedOver;
   }
 
+  /// Whether two failovers have lost a commit and then its prepare. Nothing is left to notice.
+  boolean hasLostCommit() {
+    return hasLostCommit;
+  }
+
   private void failOver() {
     hasFailedOver = true;
+    hasLostCommit |= committed.stream().anyMatch(each -> stateOf(each) != State.COMMITTED);
     sessions.clear();
     states.values().removeIf(state -> state != State.COMMITTED);
   }
@@ -92,6 +100,8 @@ final class SimulatedDatabase implements Resource {
     }
     if (to == State.PREPARED) {
       prepared.add(transaction);
+    } else if (to == State.COMMITTED) {
+      committed.add(transaction);
     }
   }
 

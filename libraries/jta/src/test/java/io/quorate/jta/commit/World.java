@@ -80,9 +80,13 @@ final class World {
     log.deliver();
     takeOverAll();
     databases.forEach(each -> each.endSession(transaction));
-    for (int i = 0; i < ROUNDS; i++) { takeOverAll(); }
-    // A fault in the last rounds can make a branch prepared again.
- while (!planned.isEmpty() && planned.lastKey() >= faults.steps().size() - 3 * size) { takeOverAll(); }
+    int lastRound = 0; // a fault in it can make a branch prepared again
+    for (int i = 0;
+        i < ROUNDS || !planned.subMap(lastRound, faults.steps().size()).isEmpty();
+        i++) {
+      lastRound = faults.steps().size();
+      takeOverAll();
+    }
   }
 
   private Recovery recovery(DecisionLog view, ActiveTransactions active) {
@@ -176,7 +180,8 @@ final class World {
     if (told == Told.ROLLED_BACK && states.contains(State.COMMITTED)) {
       return "the caller was told ROLLED_BACK";
     }
-    return states.stream().distinct().count() > 1 && inDoubt.isEmpty()
+    boolean isNoticeable = databases.stream().noneMatch(SimulatedDatabase::hasLostCommit);
+    return isNoticeable && states.stream().distinct().count() > 1 && inDoubt.isEmpty()
         ? "nobody reports the difference"
         : "";
   }

@@ -14,6 +14,7 @@ class SqlTest {
         "select n from t where id in (1, 2) for update | true",
         "SELECT count(*) FROM t; | true",
         "select book(7) | false",
+        "select 扣款(1) | false",
         "select `book` (7) | false",
         "select other.sum(n) from t | false",
         "select 1; delete from t | false",

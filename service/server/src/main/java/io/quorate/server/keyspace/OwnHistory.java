@@ -73,11 +73,13 @@ final class OwnHistory {
     keys.submit(new Command.Compact(revision, false), _ -> isCompacting = false);
   }
 
-  /// Whether a limit is half used, and the store has grown enough for a compaction to be worth
-  /// while.
+  /// Whether a limit is reached, or half used while the store has grown enough for a compaction to
+  /// be worth while.
   private boolean isHalfFull(KvStore store) {
     long memoryMax = memory.limit().bytes();
-    return (store.bytesInUse() > quota.bytes() / 2
+    return quota.isReached(store.bytesInUse())
+        || memory.limit().isReached(memory.inUse())
+        || (store.bytesInUse() > quota.bytes() / 2
             && store.bytesInUse() - leastBytes > quota.bytes() / MEMORY_PART)
         || (memory.inUse() > memoryMax / 2
             && store.memoryInUse() - leastMemory > memoryMax / MEMORY_PART);

@@ -33,6 +33,7 @@ final class FormatSurface {
               1,
               "client.decision.StoredDecision",
               "VERSION"),
+          new Format("note about finished transactions", 1, "jta.cluster.Note", "VERSION"),
           new Format("members and keyspaces", 4, "server.cluster.MemberFormat", "VERSION"));
 
   private FormatSurface() {}

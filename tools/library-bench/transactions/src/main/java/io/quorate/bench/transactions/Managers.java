@@ -8,6 +8,9 @@ import java.util.Locale;
 /// The transaction managers that are compared.
 enum Managers {
   QUORATE,
+
+  /// Its commits return when the decision is durable.
+  QUORATE_WITHOUT_AWAITING,
   NARAYANA,
   ATOMIKOS;
 
@@ -19,6 +22,8 @@ enum Managers {
   BankManager open(String location) throws Exception {
     return switch (this) {
       case QUORATE -> new QuorateBank(TransactionSettings.of(location));
+      case QUORATE_WITHOUT_AWAITING ->
+          new QuorateBank(TransactionSettings.of(location).withoutAwaitingDatabases());
       case NARAYANA -> new NarayanaBank(location);
       case ATOMIKOS -> new AtomikosBank(location);
     };
@@ -27,7 +32,7 @@ enum Managers {
   /// The class that runs a bank as a process.
   Class<? extends BankManager> application() {
     return switch (this) {
-      case QUORATE -> QuorateBank.class;
+      case QUORATE, QUORATE_WITHOUT_AWAITING -> QuorateBank.class;
       case NARAYANA -> NarayanaBank.class;
       case ATOMIKOS -> AtomikosBank.class;
     };

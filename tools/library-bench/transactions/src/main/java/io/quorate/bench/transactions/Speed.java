@@ -65,7 +65,7 @@ final class Speed {
     System.out.println("processor us per transfer of the application, the databases, the cluster");
     results.forEach((name, runs) ->
         System.out.printf(
-            "%-22s %8.0f %8.0f %8.0f   %8.0f %8.0f %8.0f%n",
+            "%-38s %8.0f %8.0f %8.0f   %8.0f %8.0f %8.0f%n",
             name,
             median(runs, 0),
             median(runs, 1),
@@ -84,7 +84,7 @@ final class Speed {
     command.add(Clients.class.getName());
     command.add(manager);
     command.add(
-        manager.equals(Managers.QUORATE.name())
+        manager.startsWith(Managers.QUORATE.name())
             ? cluster.endpoints()
             : Files.createTempDirectory("transactions").toString());
     databases.forEach(server -> command.add(server.url(server.port())));
