@@ -59,6 +59,7 @@
         <module>../../core/kv</module>
         <module>../../libraries/api</module>
         <module>../../service/backup</module>
+        <module>../../service/zookeeper-import</module>
         <module>../../core/store</module>
         <module>../../core/transaction</module>
         <module>../../libraries/client</module>
