@@ -113,6 +113,7 @@
             <include>io/quorate/jta/database/TcpProxy.java</include>
           </includes>
           <excludes>
+            <exclude>**/MessageBank.java</exclude>
             <exclude>**/*Test.java</exclude>
           </excludes>
         </configuration>
