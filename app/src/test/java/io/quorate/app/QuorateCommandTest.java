@@ -199,13 +199,13 @@ class QuorateCommandTest {
           simulate commit --crash c1           | 'c1' is not a process and a step such as c1@5
           simulate commit --crash c1@0         | steps are numbered from 1 on
           simulate commit --crash 4@1          | there is no process 4; there are c1, c2, 1, 2, 3
-          simulate commit --crash c1@1 --recover-after x | not a duration such as 500ms
+          simulate commit --crash c1@1 --recover-after x | not a duration such as 300ms
           simulate --nodes 1                   | nodes must be from 2 to 9, not 1
           simulate --groups 0                  | groups must be from 1 to 100, not 0
           simulate --clients 0                 | clients must be from 1 to 200, not 0
           simulate --faults kill,fire          | fault 'fire' is invalid: expected all, none, lossy-network,
           simulate --workload queue            | --workload 'queue' is invalid: expected registers, keys, set, bank
-          simulate --duration soon             | not a duration such as 500ms
+          simulate --duration soon             | not a duration such as 300ms
           simulate --threads 0                 | --threads 0 is too small: the minimum is 1
           simulate --engine paxos              | --engine 'paxos' is invalid: expected raft, multi-paxos
           simulate --replay pom.xml            | pom.xml: line 1:
@@ -219,7 +219,7 @@ class QuorateCommandTest {
           simulate scaling --outstanding 9999  | are more than 100000
           simulate scaling --idle-groups many  | --idle-groups many: not numbers
           simulate scaling --one-way 0ms       | the delay of a message must be more than 0
-          simulate scaling --one-way soon      | not a duration such as 500ms
+          simulate scaling --one-way soon      | not a duration such as 300ms
           simulate scaling --duration 1ms      | the time to count must be from
           simulate scaling --engine paxos      | --engine 'paxos' is invalid: expected raft, multi-paxos
           simulate timing --engine paxos       | --engine 'paxos' is invalid: expected raft, multi-paxos

@@ -1,30 +1,17 @@
 package io.quorate.cli;
 
+import io.quorate.server.flags.GoDuration;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Durations in options and reports.
 public final class DurationText {
-  private static final Pattern OPTION = Pattern.compile("(\\d{1,9})(us|ms|s|m|h)");
-
   private DurationText() {}
 
   /// @throws IllegalArgumentException if an option is not valid
   public static Duration parse(String text) {
-    Matcher duration = OPTION.matcher(text);
-    if (!duration.matches()) {
-      throw new IllegalArgumentException("not a duration such as 500ms, 30s, 10m or 8h");
-    }
-    long amount = Long.parseLong(duration.group(1));
-    return switch (duration.group(2)) {
-      case "us" -> Duration.of(amount, ChronoUnit.MICROS);
-      case "ms" -> Duration.ofMillis(amount);
-      case "s" -> Duration.ofSeconds(amount);
-      case "m" -> Duration.ofMinutes(amount);
-      default -> Duration.ofHours(amount);
-    };
+    return GoDuration.parse(text)
+        .filter(duration -> !duration.isNegative())
+        .orElseThrow(() -> new IllegalArgumentException("not " + GoDuration.FORM));
   }
 
   /// A duration for people.
