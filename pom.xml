@@ -118,6 +118,8 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Password hashes of etcd's users. -->
     <bcrypt.version>0.10.2</bcrypt.version>
+    <!-- JSON web tokens of etcd's users. -->
+    <nimbus.version>10.10</nimbus.version>
     <!-- The command line. -->
     <picocli.version>4.7.7</picocli.version>
     <!-- The page of the console: Preact with its templates. -->
@@ -244,6 +246,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -14,6 +14,7 @@ module io.quorate.server {
   requires io.quorate.grpc;
   requires bcrypt;
   requires com.google.protobuf.util;
+  requires com.nimbusds.jose.jwt;
   requires io.grpc.protobuf;
   requires io.grpc.stub;
   requires io.netty.buffer;

@@ -1,16 +1,16 @@
 package io.quorate.server.auth;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.StringValue;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
-import com.google.protobuf.util.JsonFormat;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jwt.JWTClaimNames;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.grpc.Status;
 import io.quorate.server.flags.LoginOptions;
-import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Base64;
+import java.util.Date;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +20,8 @@ import org.slf4j.LoggerFactory;
 /// and the time until which the token is valid. Other programs that have the private key can issue
 /// them, too.
 ///
-/// Only the algorithm of the flags is ever used, so the header of a token is not read. A token
-/// stays valid when its user changes the password, but with any such change its revision is old,
-/// and requests for keys are refused.
+/// A token stays valid when its user changes the password, but with any such change its revision is
+/// old, and requests for keys are refused.
 final class JsonWebTokens implements Tokens {
   private static final Logger LOG = LoggerFactory.getLogger(JsonWebTokens.class);
 
@@ -34,7 +33,6 @@ final class JsonWebTokens implements Tokens {
   private final JwtKey key;
   private final Duration lifetime;
   private final InstantSource clock;
-  private final String header;
 
   /// Verifying a signature takes much longer than finding it here.
   private final RecentlyUsed<String, Claims> verified = new RecentlyUsed<>(REMEMBERED_MAX);
@@ -46,57 +44,38 @@ final class JsonWebTokens implements Tokens {
     this.key = JwtKey.load(options);
     this.lifetime = options.lifetime();
     this.clock = clock;
-    this.header =
-        base64(
-            "{\"alg\":\"%s\",\"typ\":\"JWT\"}"
-                .formatted(key.algorithm().title())
-                .getBytes(StandardCharsets.UTF_8));
   }
 
-  /// @param notBefore in seconds since 1970
-  /// @param expiry in seconds since 1970
-  private record Claims(String user, long authRevision, double notBefore, double expiry) {}
+  private record Claims(String user, long authRevision, Instant notBefore, Instant expiry) {}
 
-  private record Issued(String content, String token) {}
+  private record Issued(JWTClaimsSet claims, String token) {}
 
   /// Logins of a user within a second get the same token, because a signature can take a
   /// millisecond.
   @Override
   public String issue(String name, User user, AuthState state) {
-    if (key.signing().isEmpty()) {
+    if (key.signer().isEmpty()) {
       throw VERIFY_ONLY.asRuntimeException();
     }
-    String claims =
-        "{\"exp\":%d,\"revision\":%d,\"username\":%s}"
-            .formatted(
-                clock.instant().plus(lifetime).getEpochSecond(), state.revision(), quoted(name));
-    String content = header + "." + base64(claims.getBytes(StandardCharsets.UTF_8));
+    JWTClaimsSet claims =
+        new JWTClaimsSet.Builder()
+            .claim(JWTClaimNames.EXPIRATION_TIME, clock.instant().plus(lifetime).getEpochSecond())
+            .claim("revision", state.revision())
+            .claim("username", name)
+            .build();
     Issued last = issued.get(name);
-    if (last != null && last.content.equals(content)) {
-      return last.token;
+    if (last == null || !last.claims.equals(claims)) {
+      last = new Issued(claims, key.sign(claims.toPayload()));
+      issued.put(name, last);
     }
-    String token = content + "." + base64(key.sign(content.getBytes(StandardCharsets.US_ASCII)));
-    issued.put(name, new Issued(content, token));
-    return token;
-  }
-
-  private static String quoted(String text) {
-    try {
-      return JsonFormat.printer().print(StringValue.of(text));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("cannot convert a text to JSON", e);
-    }
-  }
-
-  private static String base64(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    return last.token;
   }
 
   @Override
   public Optional<Caller> verify(String token, AuthState state) {
-    double now = clock.millis() / 1000.0;
+    Instant now = clock.instant();
     return claims(token)
-        .filter(claims -> now >= claims.notBefore && now < claims.expiry)
+        .filter(claims -> !now.isBefore(claims.notBefore) && now.isBefore(claims.expiry))
         .map(claims -> new Caller(claims.user, claims.authRevision));
   }
 
@@ -118,47 +97,27 @@ final class JsonWebTokens implements Tokens {
   }
 
   private @Nullable Claims authentic(String token) {
-    String[] parts = token.split("\\.", -1);
-    if (parts.length != 3) {
-      return null;
-    }
+    JWTClaimsSet claims;
     try {
-      byte[] content = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.UTF_8);
-      if (!key.verifies(content, Base64.getUrlDecoder().decode(parts[2]))) {
+      SignedJWT signed = SignedJWT.parse(token);
+      if (!key.verifies(signed)) {
         return null;
       }
-      Struct.Builder claims = Struct.newBuilder();
-      JsonFormat.parser()
-          .merge(
-              new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8), claims);
-      return claims(claims.build());
-    } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+      claims = signed.getJWTClaimsSet();
+    } catch (ParseException | JOSEException | RuntimeException e) {
+      // Nimbus throws unchecked exceptions for some malformed headers.
       LOG.debug("a token is not a JSON web token: {}", e.toString());
       return null;
     }
-  }
-
-  private static @Nullable Claims claims(Struct claims) {
-    Value user = claims.getFieldsOrDefault("username", Value.getDefaultInstance());
-    Value revision = claims.getFieldsOrDefault("revision", Value.getDefaultInstance());
-    if (!user.hasStringValue() || !revision.hasNumberValue()) {
+    if (!(claims.getClaim("username") instanceof String user)
+        || !(claims.getClaim("revision") instanceof Number revision)) {
       LOG.warn("a JSON web token has no claims username and revision");
       return null;
     }
     return new Claims(
-        user.getStringValue(),
-        (long) revision.getNumberValue(),
-        time(claims, "nbf", Double.NEGATIVE_INFINITY),
-        time(claims, "exp", Double.POSITIVE_INFINITY));
-  }
-
-  /// @throws IllegalArgumentException if the claim is not a number
-  private static double time(Struct claims, String name, double otherwise) {
-    Value value = claims.getFieldsOrDefault(name, Value.getDefaultInstance());
-    return switch (value.getKindCase()) {
-      case KIND_NOT_SET -> otherwise;
-      case NUMBER_VALUE -> value.getNumberValue();
-      default -> throw new IllegalArgumentException(name + " is not a number");
-    };
+        user,
+        revision.longValue(),
+        Optional.ofNullable(claims.getNotBeforeTime()).map(Date::toInstant).orElse(Instant.MIN),
+        Optional.ofNullable(claims.getExpirationTime()).map(Date::toInstant).orElse(Instant.MAX));
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JWSObject;
 import io.quorate.bytes.Bytes;
 import io.quorate.server.flags.LoginOptions;
 import io.quorate.testsupport.SlowTest;
@@ -15,7 +16,10 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +78,7 @@ class JsonWebTokensTest {
   @SlowTest
   @ParameterizedTest
   @CsvSource({
+    "RS256,RSA,1024",
     "RS256,RSA,2048",
     "RS384,RSA,2048",
     "RS512,RSA,2048",
@@ -105,7 +110,7 @@ class JsonWebTokensTest {
 
   /// RFC 7515, appendix A.1, and RFC 8037, appendix A.4.
   @Test
-  void signatures_of_the_standards_are_verified() {
+  void signatures_of_the_standards_are_verified() throws Exception {
     Path secret = folder.resolve("secret");
     byte[] key =
         Base64.getUrlDecoder()
@@ -134,9 +139,9 @@ class JsonWebTokensTest {
         .isTrue();
   }
 
-  private static boolean verifies(LoginOptions.JsonWeb options, String content, String signature) {
-    return JwtKey.load(options)
-        .verifies(content.getBytes(US_ASCII), Base64.getUrlDecoder().decode(signature));
+  private static boolean verifies(LoginOptions.JsonWeb options, String content, String signature)
+      throws Exception {
+    return JwtKey.load(options).verifies(JWSObject.parse(content + "." + signature));
   }
 
   @Test
@@ -144,7 +149,7 @@ class JsonWebTokensTest {
     String[] parts = issue(withSecret("x")).split("\\.", -1);
     assertThat(parts).hasSize(3);
     assertThat(new String(Base64.getUrlDecoder().decode(parts[0]), US_ASCII))
-        .isEqualTo("{\"alg\":\"HS256\",\"typ\":\"JWT\"}");
+        .isEqualTo("{\"typ\":\"JWT\",\"alg\":\"HS256\"}");
     assertThat(new String(Base64.getUrlDecoder().decode(parts[1]), US_ASCII))
         .isEqualTo("{\"exp\":1800000300,\"revision\":2,\"username\":\"ann \\\"a\\\"\"}");
   }
@@ -186,7 +191,7 @@ class JsonWebTokensTest {
   }
 
   @Test
-  void tokens_of_other_programs_need_the_claims_of_etcd() {
+  void tokens_of_other_programs_need_the_claims_of_etcd() throws Exception {
     JsonWebTokens tokens = withSecret("x");
     assertThat(tokens.verify(signed("{\"username\":\"eve\",\"revision\":7}"), STATE))
         .contains(new Caller("eve", 7));
@@ -203,15 +208,33 @@ class JsonWebTokensTest {
     assertThat(tokens.verify(signed("no JSON"), STATE)).isEmpty();
   }
 
-  /// Signs claims with the secret `x`.
-  private String signed(String claims) {
+  /// Signs claims with the secret `x`, as another program would.
+  private static String signed(String claims) throws Exception {
+    return signed("{\"alg\":\"HS256\"}", "HmacSHA256", claims);
+  }
+
+  private static String signed(String header, String algorithm, String claims) throws Exception {
     Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
     String content =
-        base64.encodeToString("{\"alg\":\"HS256\"}".getBytes(US_ASCII))
+        base64.encodeToString(header.getBytes(US_ASCII))
             + "."
             + base64.encodeToString(claims.getBytes(US_ASCII));
-    JwtKey key = JwtKey.load(options("HS256", Optional.empty(), Optional.of(file("x", "x"))));
-    return content + "." + base64.encodeToString(key.sign(content.getBytes(US_ASCII)));
+    Mac mac = Mac.getInstance(algorithm);
+    mac.init(new SecretKeySpec("x".getBytes(US_ASCII), algorithm));
+    return content + "." + base64.encodeToString(mac.doFinal(content.getBytes(US_ASCII)));
+  }
+
+  @Test
+  void a_token_does_not_choose_its_algorithm() throws Exception {
+    String claims = "{\"username\":\"eve\",\"revision\":7}";
+    String token = signed("{\"alg\":\"HS512\"}", "HmacSHA512", claims);
+
+    assertThat(withSecret("x").verify(token, STATE)).isEmpty();
+    assertThat(tokens("HS512", Optional.empty(), Optional.of(file("x", "x"))).verify(token, STATE))
+        .contains(new Caller("eve", 7));
+    for (String header : List.of("null", "[]", "{\"alg\":null}", "[".repeat(10_000))) {
+      assertThat(withSecret("x").verify(signed(header, "HmacSHA256", claims), STATE)).isEmpty();
+    }
   }
 
   @Test
