@@ -26,6 +26,7 @@
     <module>core/runtime</module>
     <module>core/kv</module>
     <module>core/store</module>
+    <module>core/optimistic</module>
     <module>core/transaction</module>
     <module>libraries/api</module>
     <module>libraries/client</module>

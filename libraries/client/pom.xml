@@ -28,6 +28,11 @@
       <artifactId>quorate-bytes</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-optimistic</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- TLS alone: the files that etcd's users have. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -21,6 +21,7 @@
     <module>../../core/protocol</module>
     <module>../../core/wal</module>
     <module>../../core/net</module>
+    <module>../../core/optimistic</module>
     <module>../../core/runtime</module>
     <module>driver</module>
     <module>quorate</module>

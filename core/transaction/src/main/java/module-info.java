@@ -6,6 +6,7 @@ module io.quorate.transaction {
   requires transitive io.quorate.kv;
   requires transitive io.quorate.runtime;
   requires transitive io.quorate.store;
+  requires io.quorate.optimistic;
   requires org.slf4j;
 
   exports io.quorate.transaction;

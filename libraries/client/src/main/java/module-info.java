@@ -7,6 +7,7 @@ module io.quorate.client {
   requires transitive io.quorate.api;
   requires transitive io.quorate.bytes;
   requires transitive io.quorate.net;
+  requires io.quorate.optimistic;
   requires com.google.protobuf;
   requires io.grpc;
   requires io.grpc.netty;

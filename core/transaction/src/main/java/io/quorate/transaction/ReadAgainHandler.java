@@ -6,6 +6,7 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
+import io.quorate.optimistic.Store;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import java.util.ArrayList;
@@ -32,9 +33,6 @@ import java.util.function.Consumer;
 ///
 /// Used on the node's thread.
 final class ReadAgainHandler {
-  /// Of a longer range only the first keys are read.
-  static final int RANGE_KEYS_MAX = 1000;
-
   private final Scheduler scheduler;
   private final int reservationsMax;
 
@@ -52,8 +50,8 @@ final class ReadAgainHandler {
   }
 
   /// The request that reads an entry of a read set again.
-  static KvOperation.Range request(ReadSetEntry entry) {
-    return new KvOperation.Range(entry.key(), entry.rangeEnd(), RANGE_KEYS_MAX, 0);
+  private static KvOperation.Range request(ReadSetEntry entry) {
+    return new KvOperation.Range(entry.key(), entry.rangeEnd(), Store.RANGE_KEYS_MAX, 0);
   }
 
   boolean isHeld(long reservation) {

@@ -8,6 +8,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.TransactionPart;
+import io.quorate.optimistic.Store;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
@@ -48,7 +49,7 @@ import java.util.function.Predicate;
 public final class ReadReservations {
   /// After this time a reservation ends, since its reader may be gone. A transaction that needs
   /// more time to commit can starve.
-  static final Duration MAX_DURATION = Duration.ofSeconds(3);
+  static final Duration MAX_DURATION = Store.RESERVATION_MAX;
 
   /// A longer request counts as one of all keys.
   private static final int REQUEST_BYTES_MAX = 16 << 10;

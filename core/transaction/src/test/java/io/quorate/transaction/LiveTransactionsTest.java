@@ -251,6 +251,20 @@ class LiveTransactionsTest {
   }
 
   @Test
+  void a_transaction_with_a_key_takes_effect_once_whichever_node_repeats_it() {
+    Transactions.Body<Bytes> deposit =
+        attempt -> {
+          add(attempt, SOUTH, A, 5);
+          return attempt.get(SOUTH, A).orElseThrow();
+        };
+
+    for (TransactionNode node : cluster.nodes()) {
+      assertThat(node.transactions().runOnce(NORTH, B, deposit)).isEqualTo(number(5));
+    }
+    assertThat(transactions.runOnce(NORTH, C, deposit)).isEqualTo(number(10));
+  }
+
+  @Test
   void a_refused_transaction_throws_the_reason() {
     assertThatThrownBy(() -> transactions.run(attempt -> attempt.get("nowhere", A)))
         .isInstanceOf(TransactionFailedException.class)

@@ -3,42 +3,17 @@ package io.quorate.client;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import io.grpc.CallOptions;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.quorate.api.etcd.DeleteRangeRequest;
-import io.quorate.api.etcd.KVGrpc;
-import io.quorate.api.etcd.PutRequest;
-import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.RangeResponse;
-import io.quorate.api.etcd.RequestOp;
-import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Decision;
-import io.quorate.api.transaction.Part;
-import io.quorate.api.transaction.ReadAgainRequest;
-import io.quorate.api.transaction.ReadAgainResponse;
-import io.quorate.api.transaction.Seen;
-import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.optimistic.RequestFailure;
+import io.quorate.optimistic.Store;
+import io.quorate.optimistic.TransactionLoop;
+import io.quorate.optimistic.Workspace;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
 /// Transactions over several keyspaces of a Quorate cluster. They are atomic and strict
 /// serializable.
@@ -47,26 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// next node. Methods block, and may be called by many threads at once.
 @API(status = STABLE)
 public final class Transactions implements AutoCloseable {
-  /// The message of an error begins with this if the transaction is certainly not committed.
-  private static final String NOTHING_DONE = "quorate: nothing was done";
-
-  private static final Duration PAUSE_MIN = Duration.ofMillis(2);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
-
-  /// An attempt that reads no more keys mostly takes as long as those that it conflicts with, and
-  /// begins again without a reservation.
-  private static final int FEW_KEYS = 4;
-
-  /// After so many conflicts it gets one all the same. Its body may be slow, and fast transactions
-  /// would change the keys during each attempt.
-  private static final int CONFLICTS_MAX = 4;
-
-  /// If an attempt reads for longer, its reads are mostly out of date at the commit.
-  private static final Duration LONG_READS = Duration.ofMillis(100);
-
-  /// After this time a server ends a reservation.
-  private static final Duration RESERVATION_MAX = Duration.ofSeconds(3);
-
   private final Nodes nodes;
   private final Duration timeout;
   private final TransactionAdmin admin;
@@ -112,7 +67,7 @@ public final class Transactions implements AutoCloseable {
   /// moment. Otherwise the body runs again.
   @CheckReturnValue
   public <A> Outcome<A> run(Body<A> body) {
-    return run(body, System.nanoTime() + timeout.toNanos());
+    return outcome(() -> loop().run(workspace -> body.run(new Attempt(workspace))));
   }
 
   /// Runs a transaction that takes effect at most once, however often this is called with the same
@@ -129,395 +84,59 @@ public final class Transactions implements AutoCloseable {
   /// @return if failed, this call has had no effect and never will; an earlier one may have had
   @CheckReturnValue
   public Outcome<Bytes> runOnce(String keyspace, Bytes key, Body<Bytes> body) {
-    Body<Bytes> once =
-        attempt ->
-            attempt
-                .get(keyspace, key)
-                .orElseGet(() -> {
-                  Bytes result = body.run(attempt);
-                  attempt.put(keyspace, key, result);
-                  return result;
-                });
+    return outcome(
+        () -> loop().runOnce(keyspace, key, workspace -> body.run(new Attempt(workspace))));
+  }
+
+  private TransactionLoop loop() {
     long end = System.nanoTime() + timeout.toNanos();
-    Outcome<Bytes> outcome = run(once, end);
-    while (outcome instanceof Outcome.Unknown && System.nanoTime() < end && sleep(PAUSE_MAX)) {
-      Outcome<Bytes> repeated = run(once, end);
-      if (repeated instanceof Outcome.Failed) {
-        return outcome; // the earlier attempt may have been committed
-      }
-      outcome = repeated;
-    }
-    return outcome;
+    return new TransactionLoop(() -> new RemoteStore(nodes, timeout, end), end);
   }
 
-  private <A> Outcome<A> run(Body<A> body, long end) {
-    Optional<Attempt> aborted = Optional.empty();
-    boolean isTooSlow = false;
-    int conflicts = 0;
-    for (Duration pause = PAUSE_MIN; ; pause = longer(pause)) {
-      int node = nodes.preferred();
-      Attempt attempt =
-          new Attempt(nodes.connection(node), end, nodes.attemptTimeout(timeout), !isTooSlow);
-      Status status;
-      try {
-        aborted.ifPresent(attempt::readAgain);
-        A result = body.run(attempt);
-        attempt.commit();
-        return new Outcome.Done<>(result);
-      } catch (RuntimeException | Error e) {
-        status = attempt.failureAfter(e);
-        if (status.isOk()) {
-          throw e;
-        }
-      }
-      Failure failure = Failure.of(status);
-      if (attempt.mayBeCommitted(status)) {
-        if (Nodes.isFaultOfNode(status)) {
-          nodes.leave(node);
-        }
-        return new Outcome.Unknown<>(failure);
-      }
-      boolean again = isWorthRetrying(status);
-      if (again && status.getCode() != Status.Code.ABORTED) {
-        nodes.leave(node);
-      }
-      if (!again || System.nanoTime() + pause.toNanos() >= end || !sleep(pause)) {
-        return new Outcome.Failed<>(failure);
-      }
-      isTooSlow |= attempt.hasOutlastedReservation();
-      boolean isConflict = status.getCode() == Status.Code.ABORTED;
-      conflicts += isConflict ? 1 : 0;
-      aborted =
-          !isTooSlow && isConflict && (attempt.keysRead() > FEW_KEYS || conflicts >= CONFLICTS_MAX)
-              ? Optional.of(attempt)
-              : Optional.empty();
-    }
-  }
-
-  private static Duration longer(Duration pause) {
-    Duration twice = pause.multipliedBy(2);
-    return twice.compareTo(PAUSE_MAX) < 0 ? twice : PAUSE_MAX;
-  }
-
-  /// Whether a new attempt may succeed. Another node may accept what a learner refuses. A keyspace
-  /// without room has none on any node.
-  private static boolean isWorthRetrying(Status status) {
-    return switch (status.getCode()) {
-      case ABORTED, UNAVAILABLE, DEADLINE_EXCEEDED, FAILED_PRECONDITION -> true;
-      case RESOURCE_EXHAUSTED ->
-          !WriteOutcomeTracer.isTooLarge(status) && !WriteOutcomeTracer.hasNoSpace(status);
-      default -> false;
-    };
-  }
-
-  /// Random, so that two transactions that conflict do not begin again at the same time.
-  ///
-  /// @return false if the thread was interrupted
-  private static boolean sleep(Duration atMost) {
+  private static <A> Outcome<A> outcome(Store.Request<A> transaction) {
     try {
-      TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(atMost.toNanos()));
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+      return new Outcome.Done<>(transaction.make());
+    } catch (RequestFailure e) {
+      if (!(e.exception() instanceof AttemptFailedException failed)) {
+        throw e.exception();
+      }
+      return e.kind() == RequestFailure.Kind.UNKNOWN
+          ? new Outcome.Unknown<>(failed.failure())
+          : new Outcome.Failed<>(failed.failure());
     }
   }
 
   /// One attempt: what it has read, and what it is going to write.
   public static final class Attempt {
-    /// The data that a keyspace had when it was read. It has other data if it was dropped and
-    /// created again, if it was restored, or if the cluster has lost its data.
-    ///
-    /// @param group the keyspace's group, or 0 if the server does not name it
-    /// @param history 0 if the server does not name it
-    private record Origin(long group, long history) {}
+    private final Workspace workspace;
 
-    private record Found(RangeResponse range, Origin origin) {}
-
-    private static final class Accesses {
-      final List<Seen> readSet = new ArrayList<>();
-
-      /// Of all that was read.
-      Origin origin = new Origin(0, 0);
-
-      final SortedMap<Bytes, Optional<Bytes>> values = new TreeMap<>();
-      final SortedMap<Bytes, Optional<Bytes>> writes = new TreeMap<>();
-    }
-
-    private final ManagedChannel channel;
-    private final long end;
-    private final Duration attemptTimeout;
-    private final SortedMap<String, Accesses> keyspaces = new TreeMap<>();
-    private final WriteOutcomeTracer tracer = new WriteOutcomeTracer();
-
-    /// What the last attempt had read, as it was when this one began, by keyspace and key.
-    private final Map<String, Map<Bytes, Found>> prefetched = new HashMap<>();
-
-    /// See [ReadAgainResponse#getTurn]; 0 if there is none.
-    private long reservation;
-
-    private long bodyBegun = System.nanoTime();
-    private long bodyDone;
-
-    /// Whether slow reads may return old values, to find out quickly which keys the next attempt
-    /// has to reserve.
-    private boolean allowsOldValues;
-
-    /// Whether a commit that writes something was sent.
-    private boolean commitSent;
-
-    /// Of the first request that has failed.
-    private @Nullable AttemptFailedException failure;
-
-    private Attempt(
-        ManagedChannel channel, long end, Duration attemptTimeout, boolean allowsOldValues) {
-      this.channel = channel;
-      this.end = end;
-      this.attemptTimeout = attemptTimeout;
-      this.allowsOldValues = allowsOldValues;
-    }
-
-    private Accesses accesses(String keyspace) {
-      return keyspaces.computeIfAbsent(keyspace, absent -> new Accesses());
+    private Attempt(Workspace workspace) {
+      this.workspace = workspace;
     }
 
     /// The value of a key, as this transaction sees it.
     ///
     /// @throws AttemptFailedException if no node answers, or with an error. Let it pass
     public Optional<Bytes> get(String keyspace, Bytes key) {
-      Accesses accesses = accesses(keyspace);
-      if (accesses.writes.containsKey(key)) {
-        return accesses.writes.get(key);
-      }
-      return accesses.values.computeIfAbsent(key, absent -> read(keyspace, accesses, absent));
+      return workspace.get(keyspace, key);
     }
 
-    /// Makes a request. After a failure there are no others, so that an attempt whose body ignores
-    /// the exception is not committed.
-    private <R> R request(Supplier<R> request) {
-      if (failure != null) {
-        throw failure;
-      }
-      try {
-        return request.get();
-      } catch (StatusRuntimeException e) {
-        failure = new AttemptFailedException(e);
-        throw failure;
-      }
-    }
-
-    private Optional<Bytes> read(String keyspace, Accesses accesses, Bytes key) {
-      Found ahead = prefetched.getOrDefault(keyspace, Map.of()).get(key);
-      Found found = request(() -> ahead == null ? readFromNode(keyspace, key) : ahead);
-      if (!accesses.readSet.isEmpty() && !found.origin.equals(accesses.origin)) {
-        return request(() -> {
-          // Or the server is of another release since the first read, and names them now.
-          throw Status.UNAVAILABLE
-              .withDescription(
-                  "keyspace %s has other data since it was read; begin again".formatted(keyspace))
-              .asRuntimeException();
-        });
-      }
-      accesses.origin = found.origin;
-      accesses.readSet.add(
-          Seen.newBuilder()
-              .setKey(ProtoBytes.of(key))
-              .setRevision(found.range.getHeader().getRevision())
-              .setCount(found.range.getCount())
-              .build());
-      return found.range.getKvsList().stream()
-          .map(kv -> ProtoBytes.bytes(kv.getValue()))
-          .findFirst();
-    }
-
-    /// A serializable read does not wait for prepared transactions that are about to change the
-    /// key. The commit validates the value.
-    private Found readFromNode(String keyspace, Bytes key) {
-      boolean serializable =
-          allowsOldValues
-              && keysRead() > FEW_KEYS
-              && System.nanoTime() - bodyBegun > LONG_READS.toNanos();
-      AtomicReference<Metadata> trailers = new AtomicReference<>();
-      RangeResponse range =
-          ClientCalls.blockingUnaryCall(
-              ClientInterceptors.intercept(
-                  Channels.withHistory(channel, keyspace),
-                  MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers)),
-              KVGrpc.getRangeMethod(),
-              withDeadline(requestTimeout()),
-              RangeRequest.newBuilder()
-                  .setKey(ProtoBytes.of(key))
-                  .setSerializable(serializable)
-                  .build());
-      return new Found(
-          range,
-          new Origin(
-              Channels.keyspaceGroup(trailers.get()), Channels.keyspaceHistory(trailers.get())));
-    }
-
-    /// Reads at once what another attempt had read, and reserves it. If the node refuses, because
-    /// it is of an older release, a learner or overloaded, the body reads key by key. If it does
-    /// not answer, the attempt fails. But first it may wait for the reservation of another
-    /// transaction to end.
-    private void readAgain(Attempt aborted) {
-      request(() -> tryReadAgain(aborted));
-    }
-
-    private boolean tryReadAgain(Attempt aborted) {
-      ReadAgainRequest.Builder request = ReadAgainRequest.newBuilder();
-      aborted.keyspaces.forEach((keyspace, accesses) -> {
-        Part.Builder part = part(keyspace, accesses);
-        accesses.writes.keySet().forEach(key -> part.addWrites(write(key, Optional.empty())));
-        request.addParts(part);
-      });
-      ReadAgainResponse answer;
-      try {
-        answer =
-            ClientCalls.blockingUnaryCall(
-                channel,
-                TransactionsGrpc.getReadAgainMethod(),
-                withDeadline(leftOf(attemptTimeout.plus(RESERVATION_MAX))),
-                request.build());
-      } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-          throw e;
-        }
-        allowsOldValues = false;
-        return false;
-      }
-      reservation = answer.getTurn();
-      bodyBegun = System.nanoTime();
-      for (int i = 0; i < answer.getFoundCount(); i++) {
-        Part part = request.getParts(i);
-        Map<Bytes, Found> found = new HashMap<>();
-        for (RangeResponse range : answer.getFound(i).getRangesList()) {
-          Bytes key = ProtoBytes.bytes(part.getSeen(found.size()).getKey());
-          found.put(key, new Found(range, new Origin(part.getGroup(), part.getHistory())));
-        }
-        prefetched.put(part.getKeyspace(), found);
-      }
-      return true;
-    }
-
-    private int keysRead() {
-      return keyspaces.values().stream().mapToInt(accesses -> accesses.readSet.size()).sum();
-    }
-
-    private boolean hasOutlastedReservation() {
-      return reservation != 0 && bodyDone - bodyBegun > RESERVATION_MAX.toNanos();
+    /// The keys from `key` up to, but without, `end`, and their values, as this transaction sees
+    /// them. The transaction also conflicts with those that add a key to the range.
+    ///
+    /// @param end as in etcd: empty for `key` alone, one zero byte for all keys from `key` on
+    /// @throws IllegalArgumentException if these are more than a thousand
+    /// @throws AttemptFailedException as [#get]
+    public SortedMap<Bytes, Bytes> range(String keyspace, Bytes key, Bytes end) {
+      return workspace.range(keyspace, key, end);
     }
 
     public void put(String keyspace, Bytes key, Bytes value) {
-      accesses(keyspace).writes.put(key, Optional.of(value));
+      workspace.put(keyspace, key, value);
     }
 
     public void delete(String keyspace, Bytes key) {
-      accesses(keyspace).writes.put(key, Optional.empty());
-    }
-
-    private static CallOptions withDeadline(Duration time) {
-      return CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private Duration left() {
-      return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-    }
-
-    private Duration requestTimeout() {
-      return leftOf(attemptTimeout);
-    }
-
-    private Duration leftOf(Duration atMost) {
-      Duration left = left();
-      return left.compareTo(atMost) < 0 ? left : atMost;
-    }
-
-    /// Only this node can answer whether the transaction is committed. So the commit, once it is
-    /// sent, may take all the time that is left.
-    private void commit() {
-      bodyDone = System.nanoTime();
-      CommitRequest.Builder commit = CommitRequest.newBuilder().setTurn(reservation);
-      keyspaces.forEach((keyspace, accesses) -> {
-        Part.Builder part = part(keyspace, accesses);
-        accesses.writes.forEach((key, value) -> part.addWrites(write(key, value)));
-        commit.addParts(part);
-      });
-      var unused =
-          request(() -> {
-            Channels.awaitConnection(channel, requestTimeout());
-            commitSent = keyspaces.values().stream().anyMatch(each -> !each.writes.isEmpty());
-            return ClientCalls.blockingUnaryCall(
-                channel,
-                TransactionsGrpc.getCommitMethod(),
-                withDeadline(left()).withStreamTracerFactory(tracer),
-                commit.build());
-          });
-    }
-
-    /// Why this attempt has failed, or `OK` if an exception is for the caller: the body alone is
-    /// responsible for it, because all that it had read was valid at one moment, or it hides the
-    /// answer to a commit, such as a lack of memory. The body must not run again then.
-    private Status failureAfter(Throwable thrown) {
-      if (failure == null && commitSent) {
-        return Status.OK;
-      }
-      if (failure == null) {
-        bodyDone = System.nanoTime();
-        try {
-          validateReads();
-          return Status.OK;
-        } catch (StatusRuntimeException e) {
-          return e.getStatus()
-              .augmentDescription("the transaction failed on values that may be old: " + thrown);
-        }
-      }
-      return failure.getStatus();
-    }
-
-    /// Commits a transaction that has only read.
-    private void validateReads() {
-      if (keysRead() == 0) {
-        return;
-      }
-      CommitRequest.Builder reads = CommitRequest.newBuilder().setTurn(reservation);
-      keyspaces.forEach((keyspace, accesses) -> reads.addParts(part(keyspace, accesses)));
-      var unused =
-          ClientCalls.blockingUnaryCall(
-              channel,
-              TransactionsGrpc.getCommitMethod(),
-              withDeadline(requestTimeout()),
-              reads.build());
-    }
-
-    /// Without writes.
-    private static Part.Builder part(String keyspace, Accesses accesses) {
-      return Part.newBuilder()
-          .setKeyspace(keyspace)
-          .setGroup(accesses.origin.group)
-          .setHistory(accesses.origin.history)
-          .addAllSeen(accesses.readSet);
-    }
-
-    private static RequestOp write(Bytes key, Optional<Bytes> value) {
-      return value
-          .map(written ->
-              RequestOp.newBuilder()
-                  .setRequestPut(
-                      PutRequest.newBuilder()
-                          .setKey(ProtoBytes.of(key))
-                          .setValue(ProtoBytes.of(written)))
-                  .build())
-          .orElseGet(() ->
-              RequestOp.newBuilder()
-                  .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(ProtoBytes.of(key)))
-                  .build());
-    }
-
-    private boolean mayBeCommitted(Status status) {
-      return commitSent
-          && status.getCode() != Status.Code.ABORTED
-          && !String.valueOf(status.getDescription()).startsWith(NOTHING_DONE)
-          && tracer.of(status) instanceof Outcome.Unknown<?>;
+      workspace.delete(keyspace, key);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
@@ -20,7 +21,13 @@ import io.quorate.api.transaction.ListRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.Endpoint;
+import io.quorate.client.Transactions;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +82,55 @@ class TransactionsTest {
             RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(text(key)).setValue(text(value))))
         .build();
+  }
+
+  private Transactions transactions() {
+    return Transactions.of(
+        List.of(new Endpoint("127.0.0.1", server.port())), Duration.ofSeconds(30));
+  }
+
+  private static boolean order(Transactions.Attempt attempt, int first, int end) {
+    for (int number = first; number < end; number++) {
+      attempt.put("orders", Bytes.utf8("o" + number), Bytes.utf8("1 piece"));
+    }
+    return true;
+  }
+
+  /// With more than four keys, the second attempt gets the range with its reservation.
+  @Test
+  void a_key_that_is_added_to_a_range_is_a_conflict() {
+    try (Transactions transactions = transactions()) {
+      transactions.run(attempt -> order(attempt, 0, 5)).orElseThrow();
+      List<Integer> counts = new ArrayList<>();
+
+      transactions
+          .run(attempt -> {
+            attempt.delete("orders", Bytes.utf8("o0"));
+            counts.add(attempt.range("orders", Bytes.utf8("o"), Bytes.utf8("p")).size());
+            return counts.size() > 1 || transactions.run(other -> order(other, 5, 6)).orElseThrow();
+          })
+          .orElseThrow();
+
+      assertThat(counts).containsExactly(4, 5);
+    }
+  }
+
+  @Test
+  void a_range_of_more_than_a_thousand_keys_is_refused() {
+    try (Transactions transactions = transactions()) {
+      Transactions.Body<Integer> count =
+          attempt -> attempt.range("orders", Bytes.utf8("o"), Bytes.utf8("p")).size();
+      for (int hundreds = 0; hundreds < 1000; hundreds += 100) {
+        int first = hundreds;
+        transactions.run(attempt -> order(attempt, first, first + 100)).orElseThrow();
+      }
+      assertThat(transactions.run(count).orElseThrow()).isEqualTo(1000);
+      transactions.run(attempt -> order(attempt, 1000, 1001)).orElseThrow();
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> transactions.run(count).orElseThrow())
+          .withMessage("a range of 1001 keys; at most 1000 are allowed in a transaction");
+    }
   }
 
   @Test

@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+    xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../..</relativePath>
+  </parent>
+  <artifactId>quorate-optimistic</artifactId>
+  <name>Quorate :: optimistic</name>
+  <description>The loop of optimistic transactions, for clients and for embedded nodes</description>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <quorate.test.java>${quorate.older.java}</quorate.test.java>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-bytes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>
