@@ -20,12 +20,35 @@ public final class TransactionLoop {
   /// slow, and fast transactions would change the keys during each attempt.
   private static final int CONFLICTS_MAX = 4;
 
+  /// The time of this machine, or of a simulation.
+  public interface Clock {
+    Clock SYSTEM =
+        new Clock() {
+          @Override
+          public long nanoTime() {
+            return System.nanoTime();
+          }
+
+          @Override
+          public void sleepAtMost(long nanos) throws InterruptedException {
+            TimeUnit.NANOSECONDS.sleep(1 + ThreadLocalRandom.current().nextLong(nanos));
+          }
+        };
+
+    long nanoTime();
+
+    /// Sleeps for a random time, so that two transactions that conflict do not begin again at once.
+    void sleepAtMost(long nanos) throws InterruptedException;
+  }
+
   private final Supplier<? extends Store> stores;
+  private final Clock clock;
   private final long end;
 
   /// @param stores gives the store of each attempt
-  /// @param end the time of [System#nanoTime] after which no attempt begins
-  public TransactionLoop(Supplier<? extends Store> stores, long end) {
+  /// @param end the time of the clock after which no attempt begins
+  public TransactionLoop(Supplier<? extends Store> stores, Clock clock, long end) {
+    this.clock = clock;
     this.stores = stores;
     this.end = end;
   }
@@ -37,7 +60,7 @@ public final class TransactionLoop {
     boolean isTooSlow = false;
     int conflicts = 0;
     for (long pause = PAUSE_MIN.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
-      Workspace attempt = new Workspace(stores.get(), !isTooSlow);
+      Workspace attempt = new Workspace(stores.get(), clock, !isTooSlow);
       try {
         if (toReserve.isPresent()) {
           attempt.reserve(toReserve.get());
@@ -87,15 +110,13 @@ public final class TransactionLoop {
     }
   }
 
-  /// Random, so that two transactions that conflict do not begin again at the same time.
-  ///
   /// @return false if no time would be left, or the thread was interrupted
   private boolean sleep(long nanosMax) {
-    if (end - System.nanoTime() <= nanosMax) {
+    if (end - clock.nanoTime() <= nanosMax) {
       return false;
     }
     try {
-      TimeUnit.NANOSECONDS.sleep(1 + ThreadLocalRandom.current().nextLong(nanosMax));
+      clock.sleepAtMost(nanosMax);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -54,13 +54,14 @@ public final class Workspace {
   }
 
   private final Store store;
+  private final TransactionLoop.Clock clock;
   private final Map<String, Accesses> keyspaces = new HashMap<>();
   private long keysRead;
 
   /// 0 if there is none.
   private long reservation;
 
-  private long bodyBegun = System.nanoTime();
+  private long bodyBegun;
   private boolean hasOutlastedReservation;
 
   /// Whether slow reads may return old values, to find out quickly which keys the next attempt has
@@ -69,8 +70,10 @@ public final class Workspace {
 
   private @Nullable RequestFailure failure;
 
-  Workspace(Store store, boolean allowsOldValues) {
+  Workspace(Store store, TransactionLoop.Clock clock, boolean allowsOldValues) {
     this.store = store;
+    this.clock = clock;
+    this.bodyBegun = clock.nanoTime();
     this.allowsOldValues = allowsOldValues;
   }
 
@@ -127,9 +130,7 @@ public final class Workspace {
       throws RequestFailure {
     Store.Request<Store.Found> prefetched = accesses.prefetched.get(range);
     boolean mayBeOld =
-        allowsOldValues
-            && hasReadManyKeys()
-            && System.nanoTime() - bodyBegun > LONG_READS.toNanos();
+        allowsOldValues && hasReadManyKeys() && clock.nanoTime() - bodyBegun > LONG_READS.toNanos();
     Store.Found found =
         prefetched == null ? store.read(keyspace, range, mayBeOld) : prefetched.make();
     if (!accesses.reads.isEmpty() && !found.origin().equals(accesses.origin)) {
@@ -165,7 +166,7 @@ public final class Workspace {
       return;
     }
     reservation = granted.get().id();
-    bodyBegun = System.nanoTime();
+    bodyBegun = clock.nanoTime();
     parts.forEach((keyspace, part) -> {
       List<Store.Request<Store.Found>> found =
           granted.get().reads().getOrDefault(keyspace, List.of());
@@ -197,7 +198,7 @@ public final class Workspace {
 
   private void endBody() throws RequestFailure {
     hasOutlastedReservation =
-        reservation != 0 && System.nanoTime() - bodyBegun > Store.RESERVATION_MAX.toNanos();
+        reservation != 0 && clock.nanoTime() - bodyBegun > Store.RESERVATION_MAX.toNanos();
     if (failure != null) {
       throw failure;
     }

@@ -71,7 +71,8 @@ public final class Transactions {
   }
 
   private TransactionLoop loop() {
-    return new TransactionLoop(() -> store, System.nanoTime() + RETRY_MAX.toNanos());
+    return new TransactionLoop(
+        () -> store, TransactionLoop.Clock.SYSTEM, System.nanoTime() + RETRY_MAX.toNanos());
   }
 
   /// One attempt: what it has read, and what it is going to write.

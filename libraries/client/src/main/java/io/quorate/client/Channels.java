@@ -12,7 +12,7 @@ import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -132,14 +132,14 @@ final class Channels {
   /// the time to connect.
   ///
   /// @throws io.grpc.StatusRuntimeException if that takes longer
-  static void awaitConnection(ManagedChannel channel, Duration atMost) {
-    long end = System.nanoTime() + atMost.toNanos();
+  static void awaitConnection(Environment environment, ManagedChannel channel, Duration atMost) {
+    long end = environment.nanoTime() + atMost.toNanos();
     ConnectivityState state = channel.getState(true);
     while (state != ConnectivityState.READY && state != ConnectivityState.TRANSIENT_FAILURE) {
-      CountDownLatch changed = new CountDownLatch(1);
-      channel.notifyWhenStateChanged(state, changed::countDown);
+      CompletableFuture<Void> changed = new CompletableFuture<>();
+      channel.notifyWhenStateChanged(state, () -> changed.complete(null));
       try {
-        if (!changed.await(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (!environment.await(changed, end - environment.nanoTime())) {
           throw Status.UNAVAILABLE
               .withDescription("no connection within " + Failure.seconds(atMost))
               .asRuntimeException();

@@ -106,7 +106,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @param timeout how long a request may take, at all nodes together; more than 0
   /// @throws IllegalArgumentException if there is no endpoint, or a host cannot be the name of one
   public static EtcdClient of(List<Endpoint> endpoints, Duration timeout) {
-    return new EtcdClient(Nodes.of(endpoints, timeout), timeout);
+    return Environment.system().client(endpoints, timeout);
   }
 
   /// A client of another keyspace, over the same connections: closing either closes both. Only
@@ -136,7 +136,7 @@ public final class EtcdClient implements AutoCloseable {
   public void awaitConnection(Duration atMost) {
     Nodes nodes = calls.nodes();
     try {
-      Channels.awaitConnection(nodes.connection(nodes.preferred()), atMost);
+      Channels.awaitConnection(nodes.environment(), nodes.connection(nodes.preferred()), atMost);
     } catch (StatusRuntimeException e) {
       Failure reason = Failure.of(e.getStatus());
       throw calls.failure(reason.code(), reason.message());
@@ -146,7 +146,7 @@ public final class EtcdClient implements AutoCloseable {
   /// Sets a key, without a lease.
   @CheckReturnValue
   public Outcome<Written> put(Bytes key, Bytes value) {
-    return put(ProtoBytes.put(key, value, 0)).join();
+    return calls.await(put(ProtoBytes.put(key, value, 0)));
   }
 
   /// As [#put]. The future always ends with an outcome.
@@ -159,13 +159,13 @@ public final class EtcdClient implements AutoCloseable {
   /// `NOT_FOUND`.
   @CheckReturnValue
   public Outcome<Written> put(Bytes key, Bytes value, Lease lease) {
-    return put(ProtoBytes.put(key, value, lease.id())).join();
+    return calls.await(put(ProtoBytes.put(key, value, lease.id())));
   }
 
   /// As [#put(Bytes, Bytes, Lease)], with the lease of any client.
   @CheckReturnValue
   public Outcome<Written> put(Bytes key, Bytes value, long lease) {
-    return put(ProtoBytes.put(key, value, lease)).join();
+    return calls.await(put(ProtoBytes.put(key, value, lease)));
   }
 
   /// As [#put]. The future always ends with an outcome.
@@ -217,7 +217,7 @@ public final class EtcdClient implements AutoCloseable {
   /// Deletes a range of keys, in one revision.
   @CheckReturnValue
   public Outcome<Deleted> delete(KeyRange keys) {
-    return deletion(keys).join();
+    return calls.await(deletion(keys));
   }
 
   /// As [#delete(Bytes)]. The future always ends with an outcome.
@@ -253,19 +253,18 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private Outcome<Compacted> compact(long revision, boolean physical) {
-    return calls
-        .write(
+    return calls.await(
+        calls.write(
             KVGrpc.getCompactMethod(),
             CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build(),
-            response -> new Compacted(response.getHeader().getRevision(), revision))
-        .join();
+            response -> new Compacted(response.getHeader().getRevision(), revision)));
   }
 
   /// Executes a transaction of this keyspace. It is done also if its conditions do not hold; see
   /// [TxnResult#succeeded].
   @CheckReturnValue
   public Outcome<TxnResult> txn(Txn txn) {
-    return execute(txn).join();
+    return calls.await(execute(txn));
   }
 
   /// As [#txn(Txn)]. The future always ends with an outcome.
@@ -289,7 +288,7 @@ public final class EtcdClient implements AutoCloseable {
   /// Executes an etcd txn that is a message of etcd's API, for what [Txn] lacks.
   @CheckReturnValue
   public Outcome<TxnResponse> txn(TxnRequest request) {
-    return calls.write(KVGrpc.getTxnMethod(), request, Function.identity()).join();
+    return calls.await(calls.write(KVGrpc.getTxnMethod(), request, Function.identity()));
   }
 
   /// The key's value, if it has one.
@@ -315,7 +314,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public Found get(KeyRange keys, ReadOptions options) {
-    return UnaryCalls.await(range(keys, options));
+    return calls.await(range(keys, options));
   }
 
   private CompletableFuture<Found> range(KeyRange keys, ReadOptions options) {
@@ -359,7 +358,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node accepts the watch in time
   public Watch watch(KeyRange keys, WatchOptions options) {
-    return UnaryCalls.await(Watch.start(calls, keys, options));
+    return calls.await(Watch.start(calls, keys, options));
   }
 
   /// As [#watch]; the future fails with an [EtcdException]. If the program cancels or completes it,
@@ -375,7 +374,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws EtcdException if no node answers, or with an error
   /// @throws IllegalArgumentException if the time is not positive
   public Lease lease(Duration ttl) {
-    return UnaryCalls.await(leases.grant(ttl));
+    return calls.await(leases.grant(ttl));
   }
 
   /// As [#lease]; the future fails with an [EtcdException]. If the program cancels or completes it,
@@ -392,7 +391,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node answers, or with an error
   public List<Long> leases() {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             LeaseGrpc.getLeaseLeasesMethod(),
             LeaseLeasesRequest.getDefaultInstance(),
@@ -403,7 +402,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node answers, or with an error
   public LeaseDescription describeLease(long id) {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             LeaseGrpc.getLeaseTimeToLiveMethod(),
             LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(),
@@ -465,21 +464,21 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node answers, or with an error
   public Optional<KeyValue> leader(Bytes election) {
-    return UnaryCalls.await(LockQueue.leader(calls, election));
+    return calls.await(LockQueue.leader(calls, election));
   }
 
   /// Watches who leads an election.
   ///
   /// @throws EtcdException if no node accepts the watch in time
   public LeaderWatch watchLeader(Bytes election) {
-    return UnaryCalls.await(LeaderWatch.start(calls, election));
+    return calls.await(LeaderWatch.start(calls, election));
   }
 
   /// The status of the node that answers; it does not ask its peers.
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public NodeStatus status() {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), NodeStatus::of));
   }
@@ -504,7 +503,7 @@ public final class EtcdClient implements AutoCloseable {
             .with(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
     RangeRequest nothing =
         RangeRequest.newBuilder().setKey(ProtoBytes.of(key)).setCountOnly(true).build();
-    return UnaryCalls.await(
+    return calls.await(
         asking.read(
             KVGrpc.getRangeMethod(), nothing, found -> Channels.keyspaceHistory(trailers.get())));
   }
@@ -525,7 +524,7 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private <T> T describe(Function<DescribeResponse, T> part) {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(ReplicaGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance(), part));
   }
 
@@ -548,7 +547,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public List<ClusterMember> members() {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             ClusterGrpc.getMemberListMethod(),
             MemberListRequest.getDefaultInstance(),
@@ -572,7 +571,7 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private ClusterMember add(List<String> peerUrls, boolean learner) {
-    return UnaryCalls.await(
+    return calls.await(
         calls.change(
             ClusterGrpc.getMemberAddMethod(),
             MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(learner).build(),
@@ -584,7 +583,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws EtcdException if the node does not answer, or with an error
   public void removeMember(long id) {
     var unused =
-        UnaryCalls.await(
+        calls.await(
             calls.change(
                 ClusterGrpc.getMemberRemoveMethod(),
                 MemberRemoveRequest.newBuilder().setID(id).build(),
@@ -595,7 +594,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public int hash(long revision) {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             MaintenanceGrpc.getHashKVMethod(),
             HashKVRequest.newBuilder().setRevision(revision).build(),
@@ -607,7 +606,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the request has failed, or it is unknown whether it was executed
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return UnaryCalls.await(calls.change(method, request, Function.identity()));
+    return calls.await(calls.change(method, request, Function.identity()));
   }
 
   /// As [#call], for a request that only reads. It is repeated at the next node if one does not
@@ -616,12 +615,12 @@ public final class EtcdClient implements AutoCloseable {
   /// @param level if it is serializable, the request must say so, too
   public <Q, R> R read(MethodDescriptor<Q, R> method, Q request, ReadLevel level) {
     Metadata headers = headers(ReadOptions.DEFAULT.withLevel(level));
-    return UnaryCalls.await(callsWith(headers).read(method, request, Function.identity()));
+    return calls.await(callsWith(headers).read(method, request, Function.identity()));
   }
 
   /// As [#call], and tells whether a request that has failed may have been executed.
   public <Q, R> Outcome<R> write(MethodDescriptor<Q, R> method, Q request) {
-    return calls.write(method, request, Function.<R>identity()).join();
+    return calls.await(calls.write(method, request, Function.<R>identity()));
   }
 
   /// As [#call]; the future fails with an [EtcdException].
@@ -681,7 +680,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public Keyspace createKeyspace(String name, KeyspaceSettings settings) {
-    return UnaryCalls.await(
+    return calls.await(
         calls.change(
             KeyspacesGrpc.getCreateMethod(),
             settings.request(name),
@@ -692,7 +691,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public List<Keyspace> keyspaces() {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             KeyspacesGrpc.getListMethod(),
             ListKeyspacesRequest.getDefaultInstance(),
@@ -704,7 +703,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws EtcdException if the node does not answer, or with an error
   public void dropKeyspace(String name) {
     var unused =
-        UnaryCalls.await(
+        calls.await(
             calls.change(
                 KeyspacesGrpc.getDropMethod(),
                 DropKeyspaceRequest.newBuilder().setName(name).build(),

@@ -3,7 +3,6 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
-import io.quorate.client.timer.Timers;
 
 /// Follows the key of a lock that this client holds. If somebody deletes the key, or its keyspace,
 /// others can acquire the lock although the client's lease lives. So the lease counts as lost then.
@@ -28,14 +27,16 @@ final class HeldKey {
 
   private void later(Runnable action) {
     var unused =
-        Timers.after(
-            UnaryCalls.RETRY_PAUSE,
-            Runnable::run,
-            () -> {
-              if (lease.isAlive()) {
-                action.run();
-              }
-            });
+        calls
+            .environment()
+            .after(
+                UnaryCalls.RETRY_PAUSE,
+                Runnable::run,
+                () -> {
+                  if (lease.isAlive()) {
+                    action.run();
+                  }
+                });
   }
 
   private void watch(long revision) {

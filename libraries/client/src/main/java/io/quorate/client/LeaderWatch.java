@@ -6,7 +6,6 @@ import io.quorate.bytes.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// For one caller at a time.
 @API(status = STABLE)
 public final class LeaderWatch implements AutoCloseable {
-  private final Supplier<CompletableFuture<Watch>> start;
-  private final Supplier<CompletableFuture<Optional<KeyValue>>> leader;
+  private final UnaryCalls calls;
+  private final Bytes election;
 
   private volatile Watch changes;
 
@@ -31,22 +30,18 @@ public final class LeaderWatch implements AutoCloseable {
   @SuppressWarnings("NullableOptional") // an empty one means that there is no leader
   private volatile @Nullable Optional<KeyValue> known;
 
-  private LeaderWatch(
-      Supplier<CompletableFuture<Watch>> start,
-      Watch changes,
-      Supplier<CompletableFuture<Optional<KeyValue>>> leader) {
-    this.start = start;
+  private LeaderWatch(UnaryCalls calls, Bytes election, Watch changes) {
+    this.calls = calls;
+    this.election = election;
     this.changes = changes;
-    this.leader = leader;
   }
 
   static CompletableFuture<LeaderWatch> start(UnaryCalls calls, Bytes election) {
-    Supplier<CompletableFuture<Watch>> start =
-        () -> Watch.start(calls, LockQueue.places(election), WatchOptions.DEFAULT);
-    return start
-        .get()
-        .thenApply(
-            changes -> new LeaderWatch(start, changes, () -> LockQueue.leader(calls, election)));
+    return watch(calls, election).thenApply(changes -> new LeaderWatch(calls, election, changes));
+  }
+
+  private static CompletableFuture<Watch> watch(UnaryCalls calls, Bytes election) {
+    return Watch.start(calls, LockQueue.places(election), WatchOptions.DEFAULT);
   }
 
   /// Waits until there is another leader than at the last call, another value that it has
@@ -56,7 +51,7 @@ public final class LeaderWatch implements AutoCloseable {
   /// @throws EtcdException if no node can be reached; the next call tries again. Also if this
   ///   object is closed
   public Optional<KeyValue> next() throws InterruptedException {
-    return UnaryCalls.awaitInterruptibly(new Call(new CompletableFuture<>()).begin());
+    return calls.awaitInterruptibly(new Call(new CompletableFuture<>()).begin());
   }
 
   /// As [#next]; the future fails with an [EtcdException]. If it is cancelled, or has timed out,
@@ -80,7 +75,7 @@ public final class LeaderWatch implements AutoCloseable {
     CompletableFuture<Optional<KeyValue>> begin() {
       var unused = caller.whenComplete((result, error) -> step.cancel(false));
       if (hasFailed && !isClosed) {
-        then(start.get(), this::replace);
+        then(watch(calls, election), this::replace);
       } else {
         read();
       }
@@ -99,7 +94,7 @@ public final class LeaderWatch implements AutoCloseable {
 
     private void read() {
       then(
-          leader.get(),
+          LockQueue.leader(calls, election),
           found -> {
             Optional<KeyValue> before = known;
             if (found.equals(before)) {

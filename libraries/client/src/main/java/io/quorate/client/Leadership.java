@@ -14,6 +14,6 @@ public final class Leadership extends Lock {
 
   /// Changes the value that [EtcdClient#leader] returns.
   public Outcome<Written> proclaim(Bytes value) {
-    return put(ProtoBytes.put(key(), value, place().lease().id())).join();
+    return place().calls().await(put(ProtoBytes.put(key(), value, place().lease().id())));
   }
 }

@@ -73,7 +73,7 @@ public final class Lease implements AutoCloseable {
   /// itself. If another thread is closing the lease, this waits, too.
   @Override
   public void close() {
-    revoke().join();
+    keeper.environment().join(revoke());
   }
 
   /// As [#close]. The future never fails.
@@ -91,7 +91,7 @@ public final class Lease implements AutoCloseable {
   }
 
   long remainingNanos() {
-    return endNanos - System.nanoTime();
+    return endNanos - keeper.environment().nanoTime();
   }
 
   /// The renewal that was sent last has succeeded.

@@ -5,7 +5,6 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.api.etcd.LeaseKeepAliveResponse;
 import io.quorate.api.etcd.LeaseRevokeRequest;
-import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +30,10 @@ final class LeaseKeeper {
     this.stream =
         new ResumingStream<>(calls, LeaseGrpc.getLeaseKeepAliveMethod(), false, new Responses());
     this.context = stream.context();
+  }
+
+  Environment environment() {
+    return calls.environment();
   }
 
   /// Leases that a slow node grants in addition are not used, and soon end. If the future is
@@ -70,7 +73,7 @@ final class LeaseKeeper {
   }
 
   private CompletableFuture<Lease> grant(UnaryCalls until, LeaseGrantRequest request) {
-    long sentNanos = System.nanoTime();
+    long sentNanos = environment().nanoTime();
     return until.read(
         LeaseGrpc.getLeaseGrantMethod(),
         request,
@@ -111,7 +114,7 @@ final class LeaseKeeper {
   private void schedule(Lease lease, long nanos) {
     lease.timer.cancel(false);
     Duration delay = Duration.ofNanos(Math.max(0, Math.min(nanos, lease.remainingNanos())));
-    lease.timer = Timers.after(delay, context, () -> check(lease));
+    lease.timer = environment().after(delay, context, () -> check(lease));
   }
 
   private void check(Lease lease) {
@@ -130,7 +133,7 @@ final class LeaseKeeper {
   }
 
   private void renew(Lease lease) {
-    lease.sentNanos = System.nanoTime();
+    lease.sentNanos = environment().nanoTime();
     lease.awaitsResponse = true;
     stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     awaitResponse(lease);

@@ -65,7 +65,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// Sets a key if the lock is still held. Otherwise the outcome is [Outcome.Failed].
   @CheckReturnValue
   public Outcome<Written> put(Bytes key, Bytes value) {
-    return put(ProtoBytes.put(key, value, 0)).join();
+    return place.calls.await(put(ProtoBytes.put(key, value, 0)));
   }
 
   /// As [#put]. The future always ends with an outcome.
@@ -83,7 +83,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// Deletes a key if the lock is still held. Otherwise the outcome is [Outcome.Failed].
   @CheckReturnValue
   public Outcome<Deleted> delete(Bytes key) {
-    return deletion(key).join();
+    return place.calls.await(deletion(key));
   }
 
   /// As [#delete]. The future always ends with an outcome.
@@ -104,7 +104,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// Executes a transaction if the lock is still held. Otherwise the outcome is [Outcome.Failed].
   @CheckReturnValue
   public Outcome<TxnResult> txn(Txn txn) {
-    return execute(txn.request(), TxnResult::of).join();
+    return place.calls.await(execute(txn.request(), TxnResult::of));
   }
 
   /// As [#txn(Txn)]. The future always ends with an outcome.
@@ -116,7 +116,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// As [#txn(Txn)], for a message of etcd's API.
   @CheckReturnValue
   public Outcome<TxnResponse> txn(TxnRequest request) {
-    return execute(request, Function.identity()).join();
+    return place.calls.await(execute(request, Function.identity()));
   }
 
   private <T> CompletableFuture<Outcome<T>> execute(

@@ -10,7 +10,6 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.bytes.Bytes;
-import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -87,7 +86,7 @@ final class LockQueue<L extends Lock> {
       Bytes name,
       Bytes value,
       Function<Lock.Place, L> lock) {
-    Attempt<L> attempt = new Attempt<>(lease);
+    Attempt<L> attempt = new Attempt<>(calls, lease);
     var unused =
         lease
             .thenAccept(
@@ -102,6 +101,7 @@ final class LockQueue<L extends Lock> {
 
   /// The ways to wait for the first place.
   static final class Attempt<L extends Lock> {
+    private final UnaryCalls calls;
     private final CompletableFuture<Lease> lease;
 
     /// Fails with an [EtcdException]. If it is cancelled, the client leaves the queue.
@@ -110,7 +110,8 @@ final class LockQueue<L extends Lock> {
     /// Ends when the client knows that another one is before it.
     private final CompletableFuture<Void> waits = new CompletableFuture<>();
 
-    private Attempt(CompletableFuture<Lease> lease) {
+    private Attempt(UnaryCalls calls, CompletableFuture<Lease> lease) {
+      this.calls = calls;
       this.lease = lease;
     }
 
@@ -126,7 +127,7 @@ final class LockQueue<L extends Lock> {
     /// ends, because the program may close the client next.
     L await() throws InterruptedException {
       try {
-        return UnaryCalls.awaitInterruptibly(acquired);
+        return calls.awaitInterruptibly(acquired);
       } catch (InterruptedException | EtcdException | CancellationException e) {
         if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
           lease.join().close();
@@ -138,12 +139,14 @@ final class LockQueue<L extends Lock> {
     /// As [#await()]; empty if another client is before this one after that time.
     Optional<L> await(Duration wait) throws InterruptedException {
       CompletableFuture<Void> timer =
-          Timers.after(
-              wait,
-              Runnable::run,
-              () -> {
-                var unused = waits.thenRun(() -> acquired.cancel(false));
-              });
+          calls
+              .environment()
+              .after(
+                  wait,
+                  Runnable::run,
+                  () -> {
+                    var unused = waits.thenRun(() -> acquired.cancel(false));
+                  });
       try {
         return Optional.of(await());
       } catch (CancellationException e) {
@@ -267,7 +270,9 @@ final class LockQueue<L extends Lock> {
             .whenComplete((nothing, error) -> {
               if (error != null && calls.isTemporary(error)) {
                 var unusedTimer =
-                    Timers.after(UnaryCalls.RETRY_PAUSE, Runnable::run, () -> send(request, next));
+                    calls
+                        .environment()
+                        .after(UnaryCalls.RETRY_PAUSE, Runnable::run, () -> send(request, next));
               } else if (error != null) {
                 acquired.completeExceptionally(error.getCause());
               }

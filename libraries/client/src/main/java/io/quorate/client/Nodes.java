@@ -6,19 +6,25 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 
 /// The nodes of a cluster, with a connection to each. Requests go to the preferred node. A node
 /// that fails loses that role to the next one.
 final class Nodes implements AutoCloseable {
   private static final String NOT_FOR_LEARNERS = "etcdserver: rpc not supported for learner";
 
+  private final Environment environment;
   private final List<Endpoint> endpoints;
   private final List<ManagedChannel> connections;
   private final AtomicInteger preferred = new AtomicInteger();
 
   /// @param connections one for each endpoint
   Nodes(List<Endpoint> endpoints, List<ManagedChannel> connections) {
+    this(Environment.system(), endpoints, connections);
+  }
+
+  private Nodes(
+      Environment environment, List<Endpoint> endpoints, List<ManagedChannel> connections) {
+    this.environment = environment;
     this.endpoints = List.copyOf(endpoints);
     this.connections = List.copyOf(connections);
   }
@@ -27,13 +33,17 @@ final class Nodes implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if there is no endpoint, or the timeout is not positive
   /// @throws EtcdException if the client's certificate cannot be used
-  static Nodes of(List<Endpoint> endpoints, Duration timeout) {
+  static Nodes of(Environment environment, List<Endpoint> endpoints, Duration timeout) {
     if (endpoints.isEmpty() || timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException(
           "a client needs an endpoint and a positive timeout, not %s and %s"
               .formatted(endpoints, timeout));
     }
-    return new Nodes(endpoints, Channels.toAll(endpoints, UnaryOperator.identity()));
+    return new Nodes(environment, endpoints, environment.connect(endpoints));
+  }
+
+  Environment environment() {
+    return environment;
   }
 
   int count() {

@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
@@ -30,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
@@ -47,7 +45,7 @@ final class RemoteStore implements Store {
   private final long end;
 
   /// @param timeout of the transaction
-  /// @param end of the transaction, a time of [System#nanoTime]
+  /// @param end of the transaction, a time of [Environment#nanoTime]
   RemoteStore(Nodes nodes, Duration timeout, long end) {
     this.nodes = nodes;
     this.node = nodes.preferred();
@@ -66,13 +64,16 @@ final class RemoteStore implements Store {
     }
     try {
       RangeResponse response =
-          ClientCalls.blockingUnaryCall(
-              ClientInterceptors.intercept(
-                  Channels.withHistory(channel, keyspace),
-                  MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers)),
-              KVGrpc.getRangeMethod(),
-              within(leftOf(attemptTimeout)),
-              request.build());
+          nodes
+              .environment()
+              .call(
+                  ClientInterceptors.intercept(
+                      Channels.withHistory(channel, keyspace),
+                      MetadataUtils.newCaptureMetadataInterceptor(
+                          new AtomicReference<>(), trailers)),
+                  KVGrpc.getRangeMethod(),
+                  within(leftOf(attemptTimeout)),
+                  request.build());
       return found(
           response,
           new Origin(
@@ -97,13 +98,15 @@ final class RemoteStore implements Store {
     ReadAgainResponse answer;
     try {
       answer =
-          ClientCalls.blockingUnaryCall(
-              channel,
-              TransactionsGrpc.getReadAgainMethod(),
-              within(leftOf(attemptTimeout.plus(RESERVATION_MAX))),
-              ReadAgainRequest.newBuilder()
-                  .addAllParts(messages(aborted, value -> Optional.empty()))
-                  .build());
+          nodes
+              .environment()
+              .call(
+                  channel,
+                  TransactionsGrpc.getReadAgainMethod(),
+                  within(leftOf(attemptTimeout.plus(RESERVATION_MAX))),
+                  ReadAgainRequest.newBuilder()
+                      .addAllParts(messages(aborted, value -> Optional.empty()))
+                      .build());
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
         throw withoutEffect(e);
@@ -132,7 +135,7 @@ final class RemoteStore implements Store {
     WriteOutcomeTracer tracer = new WriteOutcomeTracer();
     boolean hasSentWrites = false;
     try {
-      Channels.awaitConnection(channel, leftOf(attemptTimeout));
+      Channels.awaitConnection(nodes.environment(), channel, leftOf(attemptTimeout));
       hasSentWrites = parts.values().stream().anyMatch(part -> !part.writes().isEmpty());
       send(parts, reservation, within(left()).withStreamTracerFactory(tracer));
     } catch (StatusRuntimeException e) {
@@ -170,8 +173,7 @@ final class RemoteStore implements Store {
             .addAllParts(messages(parts, value -> value))
             .build();
     var unused =
-        ClientCalls.blockingUnaryCall(
-            channel, TransactionsGrpc.getCommitMethod(), options, request);
+        nodes.environment().call(channel, TransactionsGrpc.getCommitMethod(), options, request);
   }
 
   /// Or the server is of another release since the first read, and names the origin now.
@@ -240,12 +242,12 @@ final class RemoteStore implements Store {
                 .setValue(ProtoBytes.of(value.get())));
   }
 
-  private static CallOptions within(Duration time) {
-    return CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS);
+  private CallOptions within(Duration time) {
+    return CallOptions.DEFAULT.withDeadline(nodes.environment().deadlineAfter(time.toNanos()));
   }
 
   private Duration left() {
-    return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
+    return Duration.ofNanos(Math.max(1, end - nodes.environment().nanoTime()));
   }
 
   private Duration leftOf(Duration atMost) {

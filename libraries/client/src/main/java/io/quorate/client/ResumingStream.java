@@ -5,10 +5,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
-import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// A call with streams of requests and responses. When it breaks, it is opened again at the next
@@ -103,7 +101,10 @@ final class ResumingStream<Q, R> {
           history == 0 ? Channels.ASK_FOR_HISTORY : Long.toUnsignedString(history));
     }
     attempt.call.start(attempt, headers);
-    timer = Timers.after(calls.attemptTimeout(), context, () -> reopen("no response in time"));
+    timer =
+        calls
+            .environment()
+            .after(calls.attemptTimeout(), context, () -> reopen("no response in time"));
     handler.opened();
   }
 
@@ -155,8 +156,8 @@ final class ResumingStream<Q, R> {
       return;
     }
     pause = attempt.hasLasted(PAUSE_MAX) ? PAUSE_MIN : min(pause.multipliedBy(2), PAUSE_MAX);
-    long nanos = ThreadLocalRandom.current().nextLong(pause.toNanos() / 2, pause.toNanos());
-    timer = Timers.after(Duration.ofNanos(nanos), context, this::open);
+    long nanos = calls.environment().random().nextLong(pause.toNanos() / 2, pause.toNanos());
+    timer = calls.environment().after(Duration.ofNanos(nanos), context, this::open);
   }
 
   private static Duration min(Duration a, Duration b) {
@@ -179,7 +180,7 @@ final class ResumingStream<Q, R> {
   private final class Attempt extends ClientCall.Listener<R> {
     private final int node;
     private final ClientCall<Q, R> call;
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos = calls.environment().nanoTime();
 
     Attempt(int node, ClientCall<Q, R> call) {
       this.node = node;
@@ -187,7 +188,7 @@ final class ResumingStream<Q, R> {
     }
 
     boolean hasLasted(Duration time) {
-      return System.nanoTime() - beganNanos >= time.toNanos();
+      return calls.environment().nanoTime() - beganNanos >= time.toNanos();
     }
 
     @Override

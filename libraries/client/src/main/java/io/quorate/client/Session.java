@@ -7,7 +7,6 @@ import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.quorate.api.etcd.DeleteRangeResponse;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RequestOp;
@@ -26,8 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 
@@ -79,6 +77,9 @@ public final class Session implements AutoCloseable {
   /// The highest number of a write with an unknown outcome.
   private long lastUnknown;
 
+  /// Is completed when the next write ends.
+  private CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+
   Session(Nodes nodes, Duration timeout, SessionState state) {
     this.nodes = nodes;
     this.timeout = timeout;
@@ -106,7 +107,7 @@ public final class Session implements AutoCloseable {
   ///
   /// @param state of the other session
   public static Session open(List<Endpoint> endpoints, Duration timeout, SessionState state) {
-    return new Session(Nodes.of(endpoints, timeout), timeout, state);
+    return new Session(Nodes.of(Environment.system(), endpoints, timeout), timeout, state);
   }
 
   /// What the next reads depend on.
@@ -185,14 +186,16 @@ public final class Session implements AutoCloseable {
   @Override
   public void close() {
     try {
-      ClientCalls.blockingUnaryCall(
-          nodes.connection(nodes.preferred()),
-          SessionGrpc.getCloseMethod(),
-          deadline(timeout.toNanos() / ATTEMPTS),
-          CloseRequest.newBuilder()
-              .setSession(opened.getSession())
-              .setGroup(opened.getGroup())
-              .build());
+      nodes
+          .environment()
+          .call(
+              nodes.connection(nodes.preferred()),
+              SessionGrpc.getCloseMethod(),
+              deadline(timeout.toNanos() / ATTEMPTS),
+              CloseRequest.newBuilder()
+                  .setSession(opened.getSession())
+                  .setGroup(opened.getGroup())
+                  .build());
     } catch (StatusRuntimeException e) {
       // The session expires by itself.
     }
@@ -200,15 +203,17 @@ public final class Session implements AutoCloseable {
   }
 
   private OpenResponse openSession() {
-    Deadline deadline = new Deadline(timeout);
+    Deadline deadline = new Deadline();
     while (true) {
       int node = nodes.preferred();
       try {
-        return ClientCalls.blockingUnaryCall(
-            nodes.connection(node),
-            SessionGrpc.getOpenMethod(),
-            deadline(deadline.attempt()),
-            OpenRequest.getDefaultInstance());
+        return nodes
+            .environment()
+            .call(
+                nodes.connection(node),
+                SessionGrpc.getOpenMethod(),
+                deadline(deadline.attempt()),
+                OpenRequest.getDefaultInstance());
       } catch (StatusRuntimeException e) {
         if (!isWorthRetrying(e.getStatus()) || !deadline.pause()) {
           throw new EtcdException(nodes.endpoint(node), Failure.of(e.getStatus()));
@@ -219,7 +224,7 @@ public final class Session implements AutoCloseable {
   }
 
   private <T> Outcome<T> execute(RequestOp.Builder command, Function<ExecuteResponse, T> value) {
-    Deadline deadline = new Deadline(timeout);
+    Deadline deadline = new Deadline();
     Optional<ExecuteRequest> request = number(command, deadline);
     if (request.isEmpty()) {
       return new Outcome.Failed<>(
@@ -251,11 +256,13 @@ public final class Session implements AutoCloseable {
       try {
         return new Outcome.Done<>(
             value.apply(
-                ClientCalls.blockingUnaryCall(
-                    ClientInterceptors.intercept(nodes.connection(node), state.interceptor()),
-                    SessionGrpc.getExecuteMethod(),
-                    deadline(deadline.attempt()).withStreamTracerFactory(tracer),
-                    request)));
+                nodes
+                    .environment()
+                    .call(
+                        ClientInterceptors.intercept(nodes.connection(node), state.interceptor()),
+                        SessionGrpc.getExecuteMethod(),
+                        deadline(deadline.attempt()).withStreamTracerFactory(tracer),
+                        request)));
       } catch (StatusRuntimeException e) {
         status = e.getStatus();
       }
@@ -324,39 +331,51 @@ public final class Session implements AutoCloseable {
     };
   }
 
-  private static CallOptions deadline(long nanos) {
-    return CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
+  private CallOptions deadline(long nanos) {
+    return CallOptions.DEFAULT.withDeadline(nodes.environment().deadlineAfter(nanos));
   }
 
   /// Waits until another write may be open, and gives it the next number. Its execution must
   /// acknowledge all writes with an unknown outcome, so that they cannot be executed afterwards.
   ///
   /// @return nothing if time is up
-  private synchronized Optional<ExecuteRequest> number(
-      RequestOp.Builder command, Deadline deadline) {
-    while (open.size() == OPEN_MAX
-        || (!open.isEmpty()
-            && (next - open.first() >= NUMBERS_MAX || open.first() < lastUnknown))) {
-      if (deadline.left() <= 0) {
-        return Optional.empty();
+  private Optional<ExecuteRequest> number(RequestOp.Builder command, Deadline deadline) {
+    while (true) {
+      CompletableFuture<Void> room;
+      synchronized (this) {
+        if (hasRoom()) {
+          return Optional.of(numbered(command));
+        }
+        room = acknowledged;
       }
       try {
-        TimeUnit.NANOSECONDS.timedWait(this, deadline.left());
+        if (deadline.left() <= 0 || !nodes.environment().await(room, deadline.left())) {
+          return Optional.empty();
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return Optional.empty();
       }
     }
+  }
+
+  private boolean hasRoom() {
+    return open.isEmpty()
+        || (open.size() < OPEN_MAX
+            && next - open.first() < NUMBERS_MAX
+            && open.first() >= lastUnknown);
+  }
+
+  private ExecuteRequest numbered(RequestOp.Builder command) {
     long number = next++;
     open.add(number);
-    return Optional.of(
-        ExecuteRequest.newBuilder()
-            .setSession(opened.getSession())
-            .setGroup(opened.getGroup())
-            .setNumber(number)
-            .setLowest(open.first())
-            .setCommand(command)
-            .build());
+    return ExecuteRequest.newBuilder()
+        .setSession(opened.getSession())
+        .setGroup(opened.getGroup())
+        .setNumber(number)
+        .setLowest(open.first())
+        .setCommand(command)
+        .build();
   }
 
   private synchronized void acknowledge(long number, boolean isKnown) {
@@ -364,22 +383,23 @@ public final class Session implements AutoCloseable {
     if (!isKnown) {
       lastUnknown = Math.max(lastUnknown, number);
     }
-    notifyAll();
+    acknowledged.complete(null);
+    acknowledged = new CompletableFuture<>();
   }
 
   /// The time that a write and its attempts have.
-  private static final class Deadline {
+  private final class Deadline {
     private final long attemptNanos;
     private final long at;
     private long pauseNanos = PAUSE_MIN.toNanos();
 
-    Deadline(Duration timeout) {
+    Deadline() {
       this.attemptNanos = Math.max(1, timeout.toNanos() / ATTEMPTS);
-      this.at = System.nanoTime() + timeout.toNanos();
+      this.at = nodes.environment().nanoTime() + timeout.toNanos();
     }
 
     long left() {
-      return at - System.nanoTime();
+      return at - nodes.environment().nanoTime();
     }
 
     /// How long the next attempt may take.
@@ -395,7 +415,7 @@ public final class Session implements AutoCloseable {
         return false;
       }
       try {
-        TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(1, pauseNanos));
+        nodes.environment().sleep(nodes.environment().random().nextLong(1, pauseNanos));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;

@@ -9,7 +9,7 @@ import io.quorate.api.transaction.TransactionsGrpc;
 /// executed twice.
 record TransactionAdmin(UnaryCalls calls) {
   TransactionReport report() {
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             TransactionsGrpc.getListMethod(),
             ListRequest.getDefaultInstance(),
@@ -24,7 +24,7 @@ record TransactionAdmin(UnaryCalls calls) {
             .setWord(reason)
             .setOutcome(outcome)
             .build();
-    return UnaryCalls.await(
+    return calls.await(
         calls.read(
             TransactionsGrpc.getResolveMethod(),
             request,

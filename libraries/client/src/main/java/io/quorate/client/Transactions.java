@@ -34,7 +34,7 @@ public final class Transactions implements AutoCloseable {
 
   /// @param timeout how long a transaction may take, with all its attempts
   public static Transactions of(List<Endpoint> endpoints, Duration timeout) {
-    return new Transactions(Nodes.of(endpoints, timeout), timeout);
+    return Environment.system().transactions(endpoints, timeout);
   }
 
   /// As [#of(List, Duration)].
@@ -89,8 +89,21 @@ public final class Transactions implements AutoCloseable {
   }
 
   private TransactionLoop loop() {
-    long end = System.nanoTime() + timeout.toNanos();
-    return new TransactionLoop(() -> new RemoteStore(nodes, timeout, end), end);
+    long end = nodes.environment().nanoTime() + timeout.toNanos();
+    return new TransactionLoop(
+        () -> new RemoteStore(nodes, timeout, end), new ClientClock(nodes.environment()), end);
+  }
+
+  private record ClientClock(Environment environment) implements TransactionLoop.Clock {
+    @Override
+    public long nanoTime() {
+      return environment.nanoTime();
+    }
+
+    @Override
+    public void sleepAtMost(long nanos) throws InterruptedException {
+      environment.sleep(1 + environment.random().nextLong(nanos));
+    }
   }
 
   private static <A> Outcome<A> outcome(Store.Request<A> transaction) {

@@ -11,13 +11,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -88,11 +86,15 @@ final class UnaryCalls {
   }
 
   private Deadline deadline() {
-    return deadline == null ? Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS) : deadline;
+    return deadline == null ? environment().deadlineAfter(timeout.toNanos()) : deadline;
   }
 
   Nodes nodes() {
     return nodes;
+  }
+
+  Environment environment() {
+    return nodes.environment();
   }
 
   Duration timeout() {
@@ -160,7 +162,8 @@ final class UnaryCalls {
         .exceptionallyCompose(error ->
             isTemporary(error)
                     && deadline().timeRemaining(TimeUnit.NANOSECONDS) > RETRY_PAUSE.toNanos()
-                ? Timers.after(RETRY_PAUSE, Runnable::run, () -> {})
+                ? environment()
+                    .after(RETRY_PAUSE, Runnable::run, () -> {})
                     .thenCompose(nothing -> retry(request))
                 : CompletableFuture.failedFuture(error));
   }
@@ -174,9 +177,9 @@ final class UnaryCalls {
   }
 
   /// Waits for the result of a read.
-  static <T> T await(CompletableFuture<T> future) {
+  <T> T await(CompletableFuture<T> future) {
     try {
-      return future.join();
+      return environment().join(future);
     } catch (CompletionException e) {
       throw unwrapped(e);
     }
@@ -184,19 +187,17 @@ final class UnaryCalls {
 
   /// Waits for a result that may take any time. If the thread is interrupted, the future is
   /// cancelled.
-  static <T> T awaitInterruptibly(CompletableFuture<T> future) throws InterruptedException {
+  <T> T awaitInterruptibly(CompletableFuture<T> future) throws InterruptedException {
     try {
-      return future.get();
-    } catch (ExecutionException e) {
-      throw unwrapped(new CompletionException(e.getCause()));
+      environment().await(future, Long.MAX_VALUE);
     } catch (InterruptedException e) {
       if (future.cancel(false)) {
         throw e;
       }
       // The result has come at the same time. It must not be lost.
       Thread.currentThread().interrupt();
-      return await(future);
     }
+    return await(future);
   }
 
   private static RuntimeException unwrapped(CompletionException e) {
@@ -210,7 +211,7 @@ final class UnaryCalls {
 
   /// Runs a task unless the future has a result by then.
   private <T> void afterAttempt(CompletableFuture<T> future, Runnable task) {
-    var timer = Timers.after(attemptTimeout(), Runnable::run, task);
+    var timer = environment().after(attemptTimeout(), Runnable::run, task);
     var unused = future.whenComplete((result, failure) -> timer.cancel(false));
   }
 

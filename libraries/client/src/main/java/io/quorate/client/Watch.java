@@ -7,7 +7,6 @@ import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.mvcc.Event;
-import io.quorate.client.timer.Timers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 @API(status = STABLE)
 public final class Watch implements AutoCloseable {
+  private final UnaryCalls calls;
   private final WatchCreateRequest request;
   private final ResumingStream<WatchRequest, WatchResponse> stream;
   private final Executor context;
@@ -53,6 +53,7 @@ public final class Watch implements AutoCloseable {
 
   private Watch(
       UnaryCalls calls, KeyRange keys, WatchOptions options, CompletableFuture<Watch> started) {
+    this.calls = calls;
     this.started = started;
     request =
         WatchCreateRequest.newBuilder()
@@ -74,7 +75,7 @@ public final class Watch implements AutoCloseable {
     Watch watch = new Watch(calls, keys, options, started);
     watch.context.execute(watch.stream::open);
     CompletableFuture<Void> timer =
-        Timers.after(calls.timeout(), watch.context, watch::failUnlessStarted);
+        calls.environment().after(calls.timeout(), watch.context, watch::failUnlessStarted);
     var unused =
         started.whenComplete((accepted, error) -> {
           timer.cancel(false);
@@ -97,7 +98,7 @@ public final class Watch implements AutoCloseable {
   /// @throws EtcdException if the watch is closed, or no node accepts it any more, such as after
   ///   the keyspace was dropped
   public WatchResult next() throws InterruptedException {
-    return UnaryCalls.awaitInterruptibly(next(new CompletableFuture<>()));
+    return calls.awaitInterruptibly(next(new CompletableFuture<>()));
   }
 
   /// As [#next]; the future fails with an [EtcdException]. If it is cancelled, or has timed out,
