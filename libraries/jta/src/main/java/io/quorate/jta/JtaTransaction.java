@@ -38,7 +38,7 @@ final class JtaTransaction implements Transaction {
 
   // Guarded by this.
   private final Map<Database, Branch> branches = new LinkedHashMap<>();
-  private final Map<XAResource, EnlistedBranch> enlisted = new IdentityHashMap<>(0);
+  private final IdentityHashMap<XAResource, EnlistedBranch> enlisted = new IdentityHashMap<>(0);
   private int status = Status.STATUS_ACTIVE;
   private @Nullable Throwable rollbackCause;
   private @Nullable Thread endedBy;

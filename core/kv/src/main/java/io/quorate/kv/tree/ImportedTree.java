@@ -120,7 +120,7 @@ public final class ImportedTree {
 
   /// The children whose creation was counted.
   private static long ownChildren(ImportedNode node) {
-    return node.stat().childCount() - ReservedNodes.childCount(node.path());
+    return (long) node.stat().childCount() - ReservedNodes.childCount(node.path());
   }
 
   private static KeyValue empty(Bytes key, long revision, long version) {
