@@ -10,7 +10,7 @@ import java.util.TreeMap;
 ///
 /// @param reservation to be named by the commit
 /// @param ranges by keyspace, one for each entry of the read set, in the same order. A long range
-///   is cut after [ReadAgainHandler#RANGE_KEYS_MAX] keys
+///   is cut after [io.quorate.optimistic.Store#RANGE_KEYS_MAX] keys
 public record ReadAgainResult(long reservation, SortedMap<String, List<KvResponse.Range>> ranges) {
   public ReadAgainResult {
     ranges = Collections.unmodifiableSortedMap(new TreeMap<>(ranges));
