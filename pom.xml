@@ -40,6 +40,8 @@
     <module>service/server</module>
     <module>service/zookeeper</module>
     <module>testing/testkit</module>
+    <module>testing/histories</module>
+    <module>testing/workloads</module>
     <module>testing/simulator</module>
     <module>testing/server-simulator</module>
     <module>tools/console</module>

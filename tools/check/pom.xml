@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-check</artifactId>
   <name>Quorate :: check</name>
-  <description>The command that checks recorded histories, and the formats of their files</description>
+  <description>The command that checks recorded histories</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-checker</artifactId>
+      <artifactId>quorate-histories</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-check</artifactId>
+      <artifactId>quorate-workloads</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

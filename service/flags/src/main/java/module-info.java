@@ -10,8 +10,8 @@ module io.quorate.flags {
 
   exports io.quorate.server.flags to
       io.quorate.app,
-      io.quorate.check,
       io.quorate.cli,
+      io.quorate.histories,
       io.quorate.server,
       io.quorate.serversimulator,
       io.quorate.testkit,

@@ -6,6 +6,7 @@ module io.quorate.serversimulator {
   requires io.quorate.api;
   requires io.quorate.grpc;
   requires io.quorate.server;
+  requires io.quorate.workloads;
   requires io.quorate.zookeeper;
   requires com.google.protobuf;
   requires io.grpc;

@@ -1,14 +1,13 @@
-/// The command that checks recorded histories, and the formats of their files.
+/// The command that checks recorded histories.
 @org.jspecify.annotations.NullMarked
 module io.quorate.check {
   requires static transitive org.jspecify;
   requires transitive io.quorate.checker;
   requires transitive io.quorate.cli;
-  requires io.quorate.flags;
+  requires io.quorate.histories;
 
   exports io.quorate.check to
-      io.quorate.app,
-      io.quorate.verify;
+      io.quorate.app;
 
   opens io.quorate.check to
       info.picocli;

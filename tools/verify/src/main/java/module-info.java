@@ -3,7 +3,8 @@
 module io.quorate.verify {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
-  requires io.quorate.check;
+  requires io.quorate.checker;
+  requires io.quorate.workloads;
   requires io.quorate.zookeeper;
   requires java.instrument;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.app.Main;
 import io.quorate.cli.process.Quorate;
+import io.quorate.histories.HistoryFile;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,6 +2,12 @@ package io.quorate.check;
 
 import io.quorate.checker.Model;
 import io.quorate.checker.specification.NilResult;
+import io.quorate.histories.HistoryFile;
+import io.quorate.histories.HistoryTooLargeException;
+import io.quorate.histories.Level;
+import io.quorate.histories.LoadedHistory;
+import io.quorate.histories.MalformedInputException;
+import io.quorate.histories.ObjectKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.quorate.check;
 
 import io.quorate.checker.Limit;
 import io.quorate.checker.Verdict;
+import io.quorate.histories.Level;
+import io.quorate.histories.ObjectKind;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

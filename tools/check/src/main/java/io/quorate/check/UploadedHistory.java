@@ -2,6 +2,11 @@ package io.quorate.check;
 
 import io.quorate.checker.Limit;
 import io.quorate.checker.specification.NilResult;
+import io.quorate.histories.EdnReader;
+import io.quorate.histories.HistoryCheck;
+import io.quorate.histories.HistoryFile;
+import io.quorate.histories.MalformedInputException;
+import io.quorate.histories.ModelName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,2 +1,2 @@
-/// `quorate check`: reads histories in EDN or JSON and checks them.
+/// `quorate check`: its options and reports.
 package io.quorate.check;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.checker.Limit;
 import io.quorate.checker.Verdict;
+import io.quorate.histories.Level;
+import io.quorate.histories.LoadedHistory;
+import io.quorate.histories.ObjectKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

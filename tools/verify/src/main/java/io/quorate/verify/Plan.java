@@ -1,6 +1,7 @@
 package io.quorate.verify;
 
 import io.quorate.client.Endpoint;
+import io.quorate.workloads.WorkloadKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,11 +36,11 @@ record Plan(
       implements Subject {
     @Override
     public Optional<String> refusal(String workload) {
-      if (workload.equals(Workloads.COMPACTIONS)) {
+      if (workload.equals(WorkloadKind.COMPACTIONS.name())) {
         return Optional.of("other clients may need the history");
       }
       boolean hasApi =
-          workload.equals(Workloads.TRANSACTIONS) ? hasKeyspaces : !Workloads.isOfTree(workload);
+          WorkloadNames.needsKeyspaces(workload) ? hasKeyspaces : !WorkloadNames.isOfTree(workload);
       return hasApi ? Optional.empty() : Optional.of(NO_API);
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.verify;
 
 import io.quorate.cli.Table;
+import io.quorate.workloads.Judgement;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;

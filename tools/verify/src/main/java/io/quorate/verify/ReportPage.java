@@ -1,5 +1,6 @@
 package io.quorate.verify;
 
+import io.quorate.workloads.Judgement;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -131,10 +131,10 @@ record TestedSystem(
   @Override
   public Optional<String> refusal(String workload) {
     boolean hasApi =
-        Workloads.isOfTree(workload)
+        WorkloadNames.isOfTree(workload)
             ? servesTree
             : kind == Kind.QUORATE
-                || (kind == Kind.ETCD && !workload.equals(Workloads.TRANSACTIONS));
+                || (kind == Kind.ETCD && !WorkloadNames.needsKeyspaces(workload));
     return hasApi ? Optional.empty() : Optional.of(Plan.NO_API);
   }
 

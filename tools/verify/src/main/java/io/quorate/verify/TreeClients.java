@@ -1,6 +1,8 @@
 package io.quorate.verify;
 
 import io.quorate.client.Endpoint;
+import io.quorate.workloads.NoAnswerException;
+import io.quorate.workloads.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -28,16 +30,7 @@ record TreeClients(Map<Endpoint, Endpoint> ports, String path) {
         // The next one may do it.
       }
     }
-    throw new NoAnswerException(path);
-  }
-
-  /// No server has created a node.
-  static final class NoAnswerException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    NoAnswerException(String path) {
-      super("cannot create " + path);
-    }
+    throw new NoAnswerException("cannot create " + path);
   }
 
   /// A client that begins a new session after each failure.

@@ -2,6 +2,8 @@ package io.quorate.verify;
 
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Outcome;
+import io.quorate.workloads.Histories;
+import io.quorate.workloads.HistoryWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,13 +2,22 @@ package io.quorate.verify;
 
 import io.quorate.cli.StatusLine;
 import io.quorate.client.Endpoint;
+import io.quorate.client.Environment;
 import io.quorate.testkit.CheckFailedException;
+import io.quorate.workloads.ClientProcess;
+import io.quorate.workloads.ClientThreads;
+import io.quorate.workloads.Clock;
+import io.quorate.workloads.Judgement;
+import io.quorate.workloads.Workload;
+import io.quorate.workloads.Workloads;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Lets clients work while faults happen, one after the other with pauses. After each one
@@ -37,9 +46,11 @@ final class Trial implements AutoCloseable {
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 50;
 
+  /// The clients must leave processor time to the servers.
+  private static final int PAUSE_MILLIS_MAX = 10;
+
   private final Plan plan;
-  private final List<Endpoint> nodes;
-  private final Clock clock = new Clock();
+  private final Clock clock = new Clock(Environment.system());
   private final Workloads workloads;
   private final StatusLine line;
   private final TrialProgress progress;
@@ -57,9 +68,15 @@ final class Trial implements AutoCloseable {
       Path folder,
       StatusLine line) {
     this.plan = plan;
-    this.nodes = nodes;
     this.line = line;
-    workloads = Workloads.start(plan.possibleWorkloads(), folder, nodes, treePorts, clock);
+    workloads =
+        new Workloads(
+            "quorate-verify-%016x".formatted(new SecureRandom().nextLong()),
+            nodes,
+            ClientProcess.SYSTEM,
+            clock,
+            Optional.of(folder));
+    plan.possibleWorkloads().forEach(name -> workloads.add(WorkloadNames.kind(name, treePorts)));
     progress = new TrialProgress(line, clock, plan.duration(), workloads.list());
   }
 
@@ -85,11 +102,7 @@ final class Trial implements AutoCloseable {
   }
 
   private ClientThreads startClients() {
-    ClientThreads clients = new ClientThreads();
-    for (int i = 0; i < workloads.list().size(); i++) {
-      clients.start(workloads.list().get(i), nodes, 1, plan.seed() + 1000L * i);
-    }
-    return clients;
+    return workloads.startClients(plan.seed(), PAUSE_MILLIS_MAX);
   }
 
   /// At least one happens, however slow this machine is. Ends early if the cluster does not
@@ -161,7 +174,7 @@ final class Trial implements AutoCloseable {
   private void awaitAnswers(int count, String when, String fault) throws InterruptedException {
     Map<Workload, Long> enough = new LinkedHashMap<>();
     workloads.list().forEach(each -> enough.put(each, each.answers() + count));
-    Clock waiting = new Clock();
+    Clock waiting = new Clock(Environment.system());
     while (true) {
       List<String> silent =
           enough.entrySet().stream()
@@ -213,6 +226,9 @@ final class Trial implements AutoCloseable {
   /// Deletes the keys of the workloads.
   @Override
   public void close() {
+    if (!plan.possibleWorkloads().stream().allMatch(WorkloadNames::isOfTree)) {
+      workloads.deleteKeys();
+    }
     workloads.close();
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.verify;
 
 import io.quorate.cli.StatusLine;
+import io.quorate.workloads.Clock;
+import io.quorate.workloads.Workload;
 import java.time.Duration;
 import java.util.List;
 

@@ -316,10 +316,10 @@ public final class VerifyCommand extends Subcommand {
   }
 
   private List<String> workloads() {
-    List<String> known = Stream.concat(Stream.of(ALL), Stream.of(Workloads.names())).toList();
+    List<String> known = Stream.concat(Stream.of(ALL), WorkloadNames.ALL.stream()).toList();
     return workloads.stream()
         .map(word -> parseName("--workloads", word, known.toArray(String[]::new), name -> name))
-        .flatMap(word -> word.equals(ALL) ? Workloads.DEFAULT.stream() : Stream.of(word))
+        .flatMap(word -> word.equals(ALL) ? WorkloadNames.DEFAULT.stream() : Stream.of(word))
         .distinct()
         .toList();
   }

@@ -2,6 +2,7 @@ package io.quorate.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.workloads.Judgement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

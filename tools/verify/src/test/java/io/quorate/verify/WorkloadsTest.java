@@ -9,6 +9,7 @@ import io.grpc.Server;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.StatusLine;
 import io.quorate.client.Endpoint;
+import io.quorate.client.Environment;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -19,12 +20,18 @@ import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testkit.wire.Daemons;
 import io.quorate.testsupport.SlowTest;
+import io.quorate.workloads.ClientProcess;
+import io.quorate.workloads.Clock;
+import io.quorate.workloads.Judgement;
+import io.quorate.workloads.WorkloadKind;
+import io.quorate.workloads.Workloads;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +63,7 @@ class WorkloadsTest {
     assertThat(client.put(Bytes.utf8("mine"), Bytes.utf8("1"))).isInstanceOf(Outcome.Done.class);
 
     List<String> names =
-        Workloads.DEFAULT.stream().filter(name -> !Workloads.isOfTree(name)).toList();
+        WorkloadNames.DEFAULT.stream().filter(name -> !WorkloadNames.isOfTree(name)).toList();
 
     List<Judgement> found = judgements(names);
 
@@ -78,8 +85,7 @@ class WorkloadsTest {
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create()).build().start();
     try {
       Endpoint node = Endpoint.parse("127.0.0.1:" + empty.getPort());
-      assertThatThrownBy(() ->
-              Workloads.start(List.of("watches"), folder, List.of(node), Map.of(), new Clock()))
+      assertThatThrownBy(() -> workloads(node).add(WorkloadNames.kind("watches", Map.of())))
           .isInstanceOf(CheckFailedException.class)
           .hasMessageContaining("lack what watches need");
     } finally {
@@ -89,10 +95,21 @@ class WorkloadsTest {
 
   @Test
   void without_answers_nothing_is_decided() {
-    try (Locks locks =
-        new Locks("", true, new HistoryWriter(folder.resolve("empty"), new Clock()))) {
-      assertThat(Judgement.of(locks).verdict()).isEqualTo(Judgement.Verdict.UNDECIDED);
+    try (Workloads workloads = workloads(SERVER.endpoint())) {
+      workloads.add(WorkloadKind.LOCKS);
+
+      assertThat(Judgement.of(workloads.list().getFirst()).verdict())
+          .isEqualTo(Judgement.Verdict.UNDECIDED);
     }
+  }
+
+  private static Workloads workloads(Endpoint node) {
+    return new Workloads(
+        "any",
+        List.of(node),
+        ClientProcess.SYSTEM,
+        new Clock(Environment.system()),
+        Optional.empty());
   }
 
   /// Somebody else deletes keys, which looks to the clients as if the server had lost them.

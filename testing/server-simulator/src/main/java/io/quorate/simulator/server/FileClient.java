@@ -33,10 +33,10 @@ final class FileClient extends KeyspaceClient {
 
   @Override
   void act() {
-    String key = "key" + world.random().nextInt(KEYS);
-    if (world.random().nextInt(HISTORIES) == 0) {
+    String key = "key" + random.nextInt(KEYS);
+    if (random.nextInt(HISTORIES) == 0) {
       ask(Request.hash(), KEYSPACE, reply -> ended("histories", reply));
-    } else if (world.random().nextInt(3) > 0) {
+    } else if (random.nextInt(3) > 0) {
       ask(Request.put(key, values.next()), KEYSPACE, reply -> ended("puts", reply));
     } else {
       ask(Request.get(key, true), KEYSPACE, this::found);

@@ -16,7 +16,7 @@ final class KeyspaceAdmin extends KeyspaceClient {
 
   @Override
   void act() {
-    if (world.random().nextInt(5) < 3) {
+    if (random.nextInt(5) < 3) {
       send("creations", Request.createKeyspace(CHANGING, anyEngine()));
     } else {
       send("drops", Request.dropKeyspace(CHANGING));
@@ -24,7 +24,7 @@ final class KeyspaceAdmin extends KeyspaceClient {
   }
 
   private Optional<EngineName> anyEngine() {
-    return ENGINES.get(world.random().nextInt(ENGINES.size()));
+    return ENGINES.get(random.nextInt(ENGINES.size()));
   }
 
   private <A> void send(String what, Request<A> request) {

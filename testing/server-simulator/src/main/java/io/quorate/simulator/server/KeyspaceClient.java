@@ -5,8 +5,8 @@ import io.quorate.simulator.server.inprocess.Reply;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Rule;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /// A client that performs one action after another.
 abstract class KeyspaceClient {
@@ -20,26 +20,30 @@ abstract class KeyspaceClient {
   private static final int KEYS = 2;
 
   final ServerWorld world;
+  final RandomGenerator random;
   private final long pauseMillisMax;
   private boolean waiting;
   private boolean stopped;
 
   KeyspaceClient(ServerWorld world, long pauseMillisMax) {
     this.world = world;
+    this.random = world.world().newRandom(getClass().getSimpleName());
     this.pauseMillisMax = pauseMillisMax;
   }
 
   /// Schedules the next action.
   final void scheduleNext() {
     waiting = false;
-    world.after(
-        pauseMillisMax,
-        () -> {
-          if (!stopped) {
-            waiting = true;
-            act();
-          }
-        });
+    world
+        .world()
+        .after(
+            random.nextLong(1, pauseMillisMax * 1_000_000),
+            () -> {
+              if (!stopped) {
+                waiting = true;
+                act();
+              }
+            });
   }
 
   /// Performs an action and calls [#scheduleNext] at its end.
@@ -47,19 +51,13 @@ abstract class KeyspaceClient {
 
   /// Asks any server. If none is running, the client continues with its next action.
   final <A> void ask(Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
-    ask(request, keyspace, Map.of(), reply);
-  }
-
-  /// As [#ask(Request, String, Consumer)], with metadata of the call.
-  final <A> void ask(
-      Request<A> request, String keyspace, Map<String, String> headers, Consumer<Reply<A>> reply) {
-    if (!world.ask(request, keyspace, headers, reply)) {
+    if (!world.ask(request, keyspace, reply)) {
       scheduleNext();
     }
   }
 
   /// Starts no further actions.
-  final void stop() {
+  void stop() {
     stopped = true;
   }
 
@@ -67,12 +65,12 @@ abstract class KeyspaceClient {
     return stopped;
   }
 
-  final boolean waiting() {
+  boolean waiting() {
     return waiting;
   }
 
   final String anyKeyspace() {
-    return NAMES.get(world.random().nextInt(NAMES.size()));
+    return NAMES.get(random.nextInt(NAMES.size()));
   }
 
   /// The value of the only key that was read; empty if there is none.
@@ -81,6 +79,6 @@ abstract class KeyspaceClient {
   }
 
   final String anyKey() {
-    return "k" + world.random().nextInt(KEYS);
+    return "k" + random.nextInt(KEYS);
   }
 }

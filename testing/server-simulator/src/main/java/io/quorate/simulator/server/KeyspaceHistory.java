@@ -79,7 +79,7 @@ final class KeyspaceHistory {
   private int places;
   private long processes;
 
-  /// @param first the first position. Values contain positions, so those of another history differ
+  /// @param first the first position, after those of an earlier cluster
   /// @param initial the values at the beginning
   KeyspaceHistory(int first, Map<Cell, String> initial) {
     this.places = first;

@@ -1,24 +1,28 @@
 package io.quorate.simulator.server;
 
+import io.grpc.Metadata;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import io.quorate.client.Found;
+import io.quorate.client.Outcome;
+import io.quorate.client.SessionState;
+import io.quorate.client.Written;
 import io.quorate.simulator.server.KeyspaceHistory.Cell;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.workload.ReadLevel;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
+/// A session whose reads have one consistency level. It sends each request to any server.
+import java.util.Optional;
 
-/// A session whose reads have one consistency level. It sends each request to any server, with the
-/// token of the last answer.
-final class LevelClient extends KeyspaceClient {
-  private static final String NEW = "new";
+final class LevelClient extends JavaClient {
   private static final int KEYS = 3;
 
   private final LevelHistory history;
   private final ReadLevel level;
+  private Optional<SessionState> session = Optional.empty();
   private String keyspace = "";
-  private String token = NEW;
-  private long process;
+  private long number;
+  private long group;
 
   LevelClient(ServerWorld world, LevelHistory history, ReadLevel level) {
     super(world, 50);
@@ -27,61 +31,53 @@ final class LevelClient extends KeyspaceClient {
   }
 
   @Override
-  void act() {
-    if (token.equals(NEW)) {
+  public void served(String name, Metadata trailers) {
+    group = group(trailers);
+  }
+
+  @Override
+  void step() {
+    if (session.isEmpty()) {
+      session = Optional.of(new SessionState());
       keyspace = anyKeyspace();
-      process = history.newProcess();
+      number = history.newProcess();
     }
-    String key = "level" + world.random().nextInt(KEYS);
-    if (world.random().nextInt(3) == 0) {
-      write(key);
-    } else {
-      read(key);
+    String key = "level" + random.nextInt(KEYS);
+    try (EtcdClient connection = process.client(nodes(), TIMEOUT)) {
+      EtcdClient client = connection.inKeyspace(keyspace).inSession(session.get());
+      if (random.nextInt(3) == 0) {
+        write(client, key);
+      } else {
+        read(client, key);
+      }
     }
   }
 
-  private void read(String key) {
+  private void read(EtcdClient client, String key) {
     int called = history.called();
-    send(
-        Request.get(key, level == ReadLevel.SERIALIZABLE),
-        reply -> {
-          world.count("reads, %s: %s".formatted(level.word(), reply.code()));
-          reply
-              .answer()
-              .ifPresent(found ->
-                  history.addRead(
-                      process, level, new Cell(reply.group(), key), value(found), called));
-        });
+    try {
+      Found found = client.get(Bytes.utf8(key), io.quorate.client.ReadLevel.valueOf(level.name()));
+      world.count("reads, %s: OK".formatted(level.word()));
+      history.addRead(number, level, new Cell(group, key), value(found), called);
+    } catch (EtcdException e) {
+      failed(e.failure());
+    }
   }
 
-  private void write(String key) {
+  private void write(EtcdClient client, String key) {
     int called = history.called();
-    String value = "value " + called;
-    send(
-        Request.put(key, value),
-        reply -> {
-          if (reply.isOk()) {
-            history.addWrite(process, new Cell(reply.group(), key), value, called);
-          } else {
-            history.addUnknownWrite(key, value, called);
-          }
-        });
+    String value = world.newValue();
+    switch (client.put(Bytes.utf8(key), Bytes.utf8(value))) {
+      case Outcome.Done<Written> _ -> history.addWrite(number, new Cell(group, key), value, called);
+      case Outcome.Unknown<Written> _ -> history.addUnknownWrite(key, value, called);
+      case Outcome.Failed<Written>(var failure) -> failed(failure);
+    }
   }
 
-  private <A> void send(Request<A> request, Consumer<Reply<A>> end) {
-    Map<String, String> headers = new TreeMap<>(Map.of("quorate-session", token));
-    level.session().ifPresent(session -> headers.put("quorate-consistency", session.word()));
-    ask(
-        request,
-        keyspace,
-        headers,
-        reply -> {
-          token = reply.session().orElse(token);
-          end.accept(reply);
-          if (reply.code().equals("NOT_FOUND")) {
-            token = NEW; // the keyspace was dropped, and maybe created again
-          }
-          scheduleNext();
-        });
+  private void failed(Failure failure) {
+    world.count("requests, %s: %s".formatted(level.word(), failure.code()));
+    if (failure.code().equals("NOT_FOUND")) {
+      session = Optional.empty(); // the keyspace was dropped, and maybe created again
+    }
   }
 }

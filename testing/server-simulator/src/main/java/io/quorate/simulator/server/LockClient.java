@@ -7,7 +7,6 @@ import io.quorate.simulator.world.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -49,7 +48,7 @@ final class LockClient extends KeyspaceClient {
   @Override
   void act() {
     if (lease == 0) {
-      long id = 1 + world.random().nextLong(Long.MAX_VALUE - 1);
+      long id = 1 + random.nextLong(Long.MAX_VALUE - 1);
       repeat(
           Request.grantLease(id, TTL),
           _ -> {
@@ -104,9 +103,9 @@ final class LockClient extends KeyspaceClient {
 
   /// One lock, from the first call to its release.
   private final class Attempt {
-    private final String lock = "lock" + world.random().nextInt(LOCKS);
+    private final String lock = "lock" + random.nextInt(LOCKS);
     private final Request<String> request =
-        world.random().nextBoolean()
+        random.nextBoolean()
             ? Request.lock(lock, lease)
             : Request.campaign(lock, lease, "v" + lease);
     private final List<Runnable> calls = new ArrayList<>();
@@ -118,7 +117,7 @@ final class LockClient extends KeyspaceClient {
       if (over) {
         return;
       }
-      if (cluster != world.history() && world.random().nextInt(LAST_RELEASES) == 0) {
+      if (cluster != world.history() && random.nextInt(LAST_RELEASES) == 0) {
         end();
         return;
       }
@@ -135,7 +134,7 @@ final class LockClient extends KeyspaceClient {
     private void send() {
       world
           .anyServer()
-          .map(server -> world.ask(server, request, KEYSPACE, Map.of(), this::answered))
+          .map(server -> world.ask(server, request, KEYSPACE, this::answered))
           .ifPresent(calls::add);
     }
 
@@ -154,7 +153,7 @@ final class LockClient extends KeyspaceClient {
       String key = reply.answer().get();
       held = Optional.of(key);
       holders.acquired(lock, key);
-      if (world.random().nextBoolean()) {
+      if (random.nextBoolean()) {
         send(); // the connection broke before the answer arrived
       }
       calls.forEach(giveUp -> world.after(GIVE_UP_MILLIS_MAX, giveUp));
@@ -194,7 +193,7 @@ final class LockClient extends KeyspaceClient {
       over = true;
       holders.released(lock, key);
       calls.forEach(Runnable::run);
-      if (world.random().nextInt(LAST_RELEASES) == 0 || isStopped()) {
+      if (random.nextInt(LAST_RELEASES) == 0 || isStopped()) {
         revoke();
       } else {
         repeat(Request.unlock(key), _ -> scheduleNext());

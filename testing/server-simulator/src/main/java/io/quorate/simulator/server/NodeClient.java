@@ -267,13 +267,13 @@ final class NodeClient extends KeyspaceClient {
   @Override
   void act() {
     if (isReady && waiting.size() < WAITING_MAX) {
-      for (int left = 1 + world.random().nextInt(5); left > 0; left--) {
+      for (int left = 1 + random.nextInt(5); left > 0; left--) {
         sendAny();
       }
-      if (world.random().nextInt(ENDS) == 0) {
+      if (random.nextInt(ENDS) == 0) {
         closeSession();
       }
-      if (world.random().nextInt(ABANDONMENTS) == 0) {
+      if (random.nextInt(ABANDONMENTS) == 0) {
         abandon();
       }
     }
@@ -292,9 +292,9 @@ final class NodeClient extends KeyspaceClient {
   }
 
   private void abandon() {
-    link.orElseThrow().abandon(1 + world.random().nextLong(RECONNECT_MILLIS_MAX));
+    link.orElseThrow().abandon(1 + random.nextLong(RECONNECT_MILLIS_MAX));
     disconnected();
-    if (world.random().nextInt(SILENCES) == 0) {
+    if (random.nextInt(SILENCES) == 0) {
       isSilent = true;
       world.after(
           SILENCE_MILLIS_MAX,
@@ -308,8 +308,8 @@ final class NodeClient extends KeyspaceClient {
   }
 
   private void sendAny() {
-    int other = world.random().nextInt(count);
-    switch (world.random().nextInt(6)) {
+    int other = random.nextInt(count);
+    switch (random.nextInt(6)) {
       case 0, 1 -> write();
       case 4 -> writeEphemeral();
       case 2 -> {
@@ -384,7 +384,7 @@ final class NodeClient extends KeyspaceClient {
   private void lookForAny() {
     List<String> all = history.ephemerals();
     if (!all.isEmpty()) {
-      look(all.get(all.size() - 1 - world.random().nextInt(Math.min(all.size(), 2 * count))));
+      look(all.get(all.size() - 1 - random.nextInt(Math.min(all.size(), 2 * count))));
     }
   }
 

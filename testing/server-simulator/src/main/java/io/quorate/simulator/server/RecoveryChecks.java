@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -189,7 +188,6 @@ final class RecoveryChecks {
         server,
         request,
         keyspace,
-        Map.of(),
         reply -> {
           if (reply.answer().filter(condition).isPresent()) {
             left.remove(server);

@@ -1,5 +1,6 @@
 package io.quorate.simulator.server;
 
+import io.quorate.client.Endpoint;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -27,14 +28,18 @@ import io.quorate.simulator.world.Violation;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvStateMachine;
 import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.workloads.WorkloadKind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /// Simulates production servers. Clients write in sessions and in transactions over several
@@ -46,9 +51,8 @@ final class ServerWorld implements Application {
 
   private static final int CLIENTS = 6;
 
-  /// A lease of two seconds ends within this time, even if it was renewed by a change of the
-  /// leader.
-  private static final Duration LEASES_END = Duration.ofSeconds(15);
+  /// Of the workloads that also run on real servers, so many run at a time.
+  private static final int LIBRARY_WORKLOADS = 3;
 
   /// The time limit of each recovery step in election timeouts.
   private static final int RECOVERY_TIMEOUTS = 20;
@@ -81,11 +85,11 @@ final class ServerWorld implements Application {
   private final List<KeyspaceHistory> histories =
       new ArrayList<>(List.of(new KeyspaceHistory(0, Map.of())));
 
-  private final KeyspaceWatcher.Changes changes = new KeyspaceWatcher.Changes();
+  private final Watcher.Changes changes = new Watcher.Changes();
   private final LevelHistory levels = new LevelHistory();
   private final DamagedValues values = new DamagedValues(this);
   private final Backups backups = new Backups(this);
-  private final LeasePromises leases = new LeasePromises();
+  private final List<SimulatedClientProcess> processes = new ArrayList<>();
   private final LockHolders holders = new LockHolders();
   private final NodeHistory nodes = new NodeHistory();
   private final Delays delays;
@@ -97,6 +101,7 @@ final class ServerWorld implements Application {
   private final MembershipOperator operator;
   private final List<KeyspaceClient> clients;
   private Optional<String> quorumLoss = Optional.empty();
+  private long lastValue;
 
   /// @param complete whether to describe all events in the trace
   /// @param more additional observers of the first group
@@ -111,8 +116,8 @@ final class ServerWorld implements Application {
         Configuration.of(LongStream.rangeClosed(1, first).mapToObj(NodeId::new).toList());
     this.world = new World(scenario.seed(), nodes, settings, complete, this);
     prepare.accept(world.trace());
-    this.random = world.newRandom();
-    RandomGenerator drawn = world.newRandom();
+    this.random = world.newRandom("operators");
+    RandomGenerator drawn = world.newRandom("settings of servers");
     this.delays = new Delays(drawn);
     this.hasSmallFiles = scenario.workload() == Workload.Kind.FILES || drawn.nextBoolean();
     this.operator = new MembershipOperator(this, first);
@@ -125,49 +130,63 @@ final class ServerWorld implements Application {
 
   private List<KeyspaceClient> clients(Workload.Kind workload) {
     List<KeyspaceClient> all = new ArrayList<>();
-    boolean isReplaced = workload == Workload.Kind.WIPED || workload == Workload.Kind.RESTORED;
-    for (int i = 0; i < CLIENTS; i++) {
-      boolean isOdd = i % 2 == 1;
-      all.add(
-          switch (workload) {
-            case LOCKS -> new LockClient(this, holders);
-            case FILES -> new FileClient(this, values);
-            case TRANSFERS -> new TransferClient(this);
-            case ZOOKEEPER -> new NodeClient(this, nodes, i, CLIENTS);
-            case DELAYS -> new TimedClient(this, delays, CLIENTS - 1);
-            case KEYSPACES ->
-                isOdd
-                    ? new KeyspaceWatcher(this, KeyspaceClient.CHANGING, changes)
-                    : new SessionClient(this);
-            default -> isOdd ? new TransactionClient(this, isReplaced) : new SessionClient(this);
-          });
-    }
     switch (workload) {
-      case LOCKS, FILES, TRANSFERS, DELAYS, ZOOKEEPER -> {}
-      default -> all.add(new KeyspaceAdmin(this));
+      case LOCKS -> {
+        add(all, CLIENTS, _ -> new LockClient(this, holders));
+        all.add(library(WorkloadKind.LOCKS));
+      }
+      case FILES -> add(all, CLIENTS, _ -> new FileClient(this, values));
+      case TRANSFERS -> all.add(library(WorkloadKind.TRANSFERS));
+      case ZOOKEEPER -> add(all, CLIENTS, i -> new NodeClient(this, nodes, i, CLIENTS));
+      case DELAYS -> add(all, CLIENTS, _ -> new TimedClient(this, delays, CLIENTS - 1));
+      case VERIFY -> all.add(someOfLibrary());
+      default -> {
+        add(all, CLIENTS, i -> i % 2 == 0 ? new SessionClient(this) : besideSessions(workload));
+        all.add(new KeyspaceAdmin(this));
+      }
     }
     switch (workload) {
       case WATCHES -> {
-        for (int i = 0; i < 2; i++) {
-          all.add(new LeaseClient(this, leases));
-          all.add(new WatchClient(this, leases));
-        }
+        add(all, 2, _ -> new Watcher(this, "default", changes));
+        all.add(library(WorkloadKind.LEASES));
       }
       case LEVELS -> {
         for (ReadLevel level : ReadLevel.values()) {
-          all.add(new LevelClient(this, levels, level));
-          all.add(new LevelClient(this, levels, level));
+          add(all, 2, _ -> new LevelClient(this, levels, level));
         }
       }
       case WIPED, RESTORED -> {
-        for (int i = 0; i < 2; i++) {
-          all.add(new KeyspaceWatcher(this, "default", changes));
-          all.add(new LockClient(this, holders));
-        }
+        add(all, 2, _ -> new Watcher(this, "default", changes));
+        add(all, 2, _ -> new LockClient(this, holders));
       }
       default -> {}
     }
     return all;
+  }
+
+  private static void add(List<KeyspaceClient> all, int count, IntFunction<KeyspaceClient> client) {
+    IntStream.range(0, count).mapToObj(client).forEach(all::add);
+  }
+
+  private KeyspaceClient besideSessions(Workload.Kind workload) {
+    return workload == Workload.Kind.KEYSPACES
+        ? new Watcher(this, KeyspaceClient.CHANGING, changes)
+        : new TransactionClient(this);
+  }
+
+  private KeyspaceClient library(WorkloadKind kind) {
+    return new LibraryWorkloads(this, List.of(kind), endpoints());
+  }
+
+  /// Some of them have a watcher at each server, so the members do not change.
+  private KeyspaceClient someOfLibrary() {
+    List<WorkloadKind> kinds = new ArrayList<>(WorkloadKind.USUAL);
+    kinds.add(WorkloadKind.COMPACTIONS);
+    Collections.shuffle(kinds, world.newRandom("workloads"));
+    return new LibraryWorkloads(
+        this,
+        kinds.subList(0, LIBRARY_WORKLOADS),
+        endpoints().subList(0, founders.voters().size()));
   }
 
   SimulationResult run() {
@@ -180,6 +199,7 @@ final class ServerWorld implements Application {
     } catch (RuntimeException | Error e) {
       failure = Optional.of(Failure.of(e, world.time()));
     } finally {
+      processes.forEach(SimulatedClientProcess::discard);
       world.discard();
       backups.delete();
     }
@@ -214,7 +234,7 @@ final class ServerWorld implements Application {
             Duration.ofMillis(settings.times().requestMillis()),
             () -> operator.joining(),
             hasSmallFiles,
-            random));
+            world.newRandom("server " + node.id())));
   }
 
   @Override
@@ -252,8 +272,40 @@ final class ServerWorld implements Application {
     return histories.getLast();
   }
 
+  /// Whether another cluster has taken the place of the first one.
+  boolean wasReplaced() {
+    return histories.size() > 1;
+  }
+
+  /// A value that no client has written yet.
+  String newValue() {
+    return "v" + ++lastValue;
+  }
+
   void count(String what) {
-    counts.merge(what, 1L, Long::sum);
+    count(what, 1);
+  }
+
+  void count(String what, long times) {
+    counts.merge(what, times, Long::sum);
+  }
+
+  SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
+    processes.add(new SimulatedClientProcess(this, own, wiretap));
+    return processes.getLast();
+  }
+
+  /// Of all machines, also those that are no members at present.
+  List<Endpoint> endpoints() {
+    return world.machines().stream()
+        .map(Machine::id)
+        .map(SimulatedClientProcess::endpoint)
+        .toList();
+  }
+
+  /// The server of a machine, if it runs.
+  Optional<SimulatedServer> server(NodeId id) {
+    return Optional.ofNullable(servers.get(id)).filter(server -> !server.life().hasExited());
   }
 
   /// The running servers.
@@ -276,29 +328,18 @@ final class ServerWorld implements Application {
   ///
   /// @return false if no server runs; then there is no reply
   <A> boolean ask(Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
-    return ask(request, keyspace, Map.of(), reply);
-  }
-
-  /// As [#ask(Request, String, Consumer)], with metadata of the call.
-  <A> boolean ask(
-      Request<A> request, String keyspace, Map<String, String> headers, Consumer<Reply<A>> reply) {
     Optional<SimulatedServer> server = anyServer();
-    server.ifPresent(chosen -> ask(chosen, request, keyspace, headers, reply));
+    server.ifPresent(chosen -> ask(chosen, request, keyspace, reply));
     return server.isPresent();
   }
 
-  /// @param headers metadata of the call
   /// @return gives up the call; then there is no reply
   <A> Runnable ask(
-      SimulatedServer server,
-      Request<A> request,
-      String keyspace,
-      Map<String, String> headers,
-      Consumer<Reply<A>> reply) {
+      SimulatedServer server, Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
     PendingCall<A> call = new PendingCall<>(server, reply);
     server.life().onExit(call.lost);
     world.after(ANSWER_TIME_MAX.toNanos(), call.lost);
-    server.execute(() -> call.begin(request, keyspace, headers));
+    server.execute(() -> call.begin(request, keyspace));
     return call::cancel;
   }
 
@@ -329,8 +370,8 @@ final class ServerWorld implements Application {
       this.next = next;
     }
 
-    void begin(Request<A> request, String keyspace, Map<String, String> headers) {
-      cancel = server.services().call(request, keyspace, headers, this::end);
+    void begin(Request<A> request, String keyspace) {
+      cancel = server.services().call(request, keyspace, this::end)::cancel;
     }
 
     private void lose() {
@@ -373,6 +414,7 @@ final class ServerWorld implements Application {
         world.advance(LEADERS);
         delays.begin(world, groups(), founders.voters());
       }
+      case VERIFY -> {}
       default -> operator.scheduleNext();
     }
     clients.forEach(KeyspaceClient::scheduleNext);
@@ -431,11 +473,11 @@ final class ServerWorld implements Application {
       return;
     }
     checks.check();
-    requireEndOfOldWatches(soon);
-    List<WatchClient> watchers = clients(WatchClient.class);
-    if (!watchers.isEmpty()) {
-      requireAllChanges(watchers, soon);
-    }
+    List<Long> present = groups().stream().map(ReplicatedGroup::number).toList();
+    world.await(
+        "WatchersCatchUp",
+        soon.plus(ANSWER_TIME_MAX),
+        () -> clients(Watcher.class).stream().allMatch(watcher -> watcher.isComplete(present)));
   }
 
   private void awaitRequests(Duration atMost) {
@@ -452,29 +494,6 @@ final class ServerWorld implements Application {
               .toList();
       throw ALL_REQUESTS_END.broken("%s still wait after %s".formatted(left, atMost));
     }
-  }
-
-  private void requireEndOfOldWatches(Duration soon) {
-    List<KeyspaceWatcher> watchers = clients(KeyspaceWatcher.class);
-    List<Long> present = groups().stream().map(ReplicatedGroup::number).toList();
-    watchers.forEach(KeyspaceWatcher::connect);
-    world.await(
-        "OldWatchesEnd",
-        soon,
-        () -> watchers.stream().allMatch(watcher -> watcher.isComplete(present)));
-  }
-
-  private void requireAllChanges(List<WatchClient> watchers, Duration soon) {
-    watchers.forEach(WatchClient::connect);
-    world.await("LeasesEnd", LEASES_END, leases::isEmpty);
-    long end = watchers.stream().mapToLong(WatchClient::last).max().orElseThrow();
-    world.await(
-        WatchClient.ALL_CHANGES.name(),
-        soon,
-        () -> watchers.stream().allMatch(watcher -> watcher.last() >= end));
-    WatchClient.ALL_CHANGES.require(
-        watchers.stream().map(WatchClient::events).distinct().count() == 1,
-        "watchers have seen different changes");
   }
 
   /// Waits until damaged disks are rebuilt.

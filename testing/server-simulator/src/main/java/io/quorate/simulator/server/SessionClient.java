@@ -1,149 +1,124 @@
 package io.quorate.simulator.server;
 
+import io.grpc.Metadata;
+import io.quorate.api.session.OpenResponse;
+/// Writes in sessions, from several threads at a time. A write that has failed must never take
+/// effect, and any other one at most once.
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import io.quorate.client.Outcome;
+import io.quorate.client.Session;
+import io.quorate.client.Written;
 import io.quorate.simulator.server.KeyspaceHistory.Access;
 import io.quorate.simulator.server.KeyspaceHistory.Cell;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
-import io.quorate.simulator.server.inprocess.Request.Session;
+import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.world.Rule;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
-/// Writes in a session. It sends each write through any server until it is answered, sometimes
-/// while an earlier attempt is still in progress.
-final class SessionClient extends KeyspaceClient {
-  private static final int RETRY_MILLIS_MAX = 300;
-  private static final int EARLY_RETRIES = 3;
-
+final class SessionClient extends JavaClient {
   /// One of this number of writes is delayed, so that its keyspace may have been dropped and
   /// created again.
   private static final int DELAYED_WRITES = 6;
 
   private static final int WRITE_DELAY_MILLIS_MAX = 3000;
 
-  /// One of this number of writes is the last one in its session. So several sessions are opened in
-  /// each keyspace.
-  private static final int LAST_WRITES = 6;
+  /// One of this number of rounds is the last one in its session.
+  private static final int LAST_ROUNDS = 6;
+
+  private static final int THREADS_MAX = 2;
 
   private static final Rule SAME_CLUSTER = new Rule("SessionsEndWithTheirCluster");
 
+  private Optional<Session> session = Optional.empty();
   private String keyspace = "";
+  private long group;
 
   /// Of the cluster in which the session was opened.
-  private KeyspaceHistory history;
-
-  private Optional<Session> session = Optional.empty();
-  private long number;
+  private KeyspaceHistory cluster;
 
   SessionClient(ServerWorld world) {
     super(world, 200);
-    this.history = world.history();
+    this.cluster = world.history();
+  }
+
+  /// The sessions of the Java client do not name a keyspace themselves.
+  @Override
+  public void begins(Metadata headers) {
+    headers.put(InProcessServer.KEYSPACE, keyspace);
   }
 
   @Override
-  void act() {
-    if (session.isPresent()) {
-      Session in = session.get();
-      if (world.random().nextInt(DELAYED_WRITES) == 0) {
-        world.after(WRITE_DELAY_MILLIS_MAX, () -> new Writing(in).attempt());
-      } else {
-        new Writing(in).attempt();
-      }
-      if (world.random().nextInt(LAST_WRITES) == 0) {
-        session = Optional.empty();
-      }
-      return;
+  public void answered(Object request, Object response) {
+    if (response instanceof OpenResponse opened) {
+      group = opened.getGroup();
+      cluster = world.history();
     }
-    keyspace = anyKeyspace();
-    ask(
-        Request.openSession(),
-        keyspace,
-        reply -> {
-          session = reply.answer();
-          history = world.history();
-          number = 0;
-          scheduleNext();
-        });
   }
 
-  private final class Writing {
-    private final Session in;
-    private final Access access;
-    private final Request<Boolean> request;
-    private final KeyspaceHistory cluster = history;
-    private final int called = cluster.next();
-    private boolean over;
-    private boolean retrying;
+  @Override
+  void step() {
+    session.ifPresentOrElse(this::writeFromThreads, this::open);
+  }
 
-    Writing(Session in) {
-      this.in = in;
-      number++;
-      String key = anyKey();
-      String value = "s%d-%d".formatted(called, number);
-      this.access = new Access(Map.of(), Map.of(new Cell(in.group(), key), value));
-      this.request = Request.execute(in, number, new Request.Write(key, value));
+  private void open() {
+    keyspace = anyKeyspace();
+    try {
+      session = Optional.of(process.session(nodes(), TIMEOUT));
+    } catch (EtcdException e) {
+      world.count("sessions: " + e.failure().code());
     }
+  }
 
-    void attempt() {
-      if (over) {
-        return;
-      }
-      boolean asked =
-          world.ask(
-              request,
-              keyspace,
-              reply -> {
-                if (!over) {
-                  ended(reply);
-                }
-              });
-      if (!asked || world.random().nextInt(EARLY_RETRIES) == 0) {
-        retry();
+  private void writeFromThreads(Session in) {
+    sometimesPause(DELAYED_WRITES, WRITE_DELAY_MILLIS_MAX);
+    List<CompletableFuture<Boolean>> writes = new ArrayList<>();
+    for (int i = random.nextInt(THREADS_MAX); i >= 0; i--) {
+      CompletableFuture<Boolean> isDone = new CompletableFuture<>();
+      writes.add(isDone);
+      process.startThread(() -> isDone.complete(write(in)));
+    }
+    if (writes.stream().map(process::join).toList().contains(false)
+        || random.nextInt(LAST_ROUNDS) == 0) {
+      session = Optional.empty();
+      if (random.nextInt(4) == 0) {
+        in.close(); // the others expire
       }
     }
+  }
 
-    /// Only one retry is scheduled at a time. Otherwise the attempts at a group without a leader
-    /// would multiply.
-    private void retry() {
-      if (!retrying) {
-        retrying = true;
-        world.after(
-            RETRY_MILLIS_MAX,
-            () -> {
-              retrying = false;
-              attempt();
-            });
+  private boolean write(Session in) {
+    int called = cluster.next();
+    String key = anyKey();
+    String value = world.newValue();
+    Access access = new Access(Map.of(), Map.of(new Cell(group, key), value));
+    Outcome<Written> outcome = in.put(Bytes.utf8(key), Bytes.utf8(value));
+    world.count("session writes: " + word(outcome));
+    boolean isSameCluster = cluster == world.history();
+    switch (outcome) {
+      case Outcome.Done<Written> _ -> {
+        SAME_CLUSTER.require(isSameCluster, "a write in a session of a wiped cluster: %s", outcome);
+        cluster.add("session", access, called);
+        return true;
       }
-    }
-
-    private void endInDoubt() {
-      over = true;
-      world.count("sessions ended");
-      cluster.addInDoubt("session", access, called);
-      session = session.filter(now -> !Objects.equals(now, in));
-      scheduleNext();
-    }
-
-    private void ended(Reply<Boolean> reply) {
-      switch (reply.code()) {
-        case "OK" -> {
-          SAME_CLUSTER.require(
-              cluster == world.history(), "a write in a session of a wiped cluster: %s", reply);
-          over = true;
-          world.count("session writes");
-          cluster.add("session", access, called);
-          scheduleNext();
-        }
-        case "NOT_FOUND", "FAILED_PRECONDITION", "UNKNOWN" -> endInDoubt();
-        case "ABORTED" -> {
-          SAME_CLUSTER.require(
-              cluster != world.history(), "a session has ended in its own cluster: %s", reply);
-          endInDoubt();
-        }
-        case "UNAVAILABLE", "RESOURCE_EXHAUSTED", "CANCELLED" -> retry();
-        default -> throw ANSWERS_MATCH_REQUESTS.broken("a write in a session: " + reply);
+      case Outcome.Unknown<Written>(var failure) -> {
+        requireLiving(isSameCluster, failure);
+        cluster.addInDoubt("session", access, called);
       }
+      case Outcome.Failed<Written>(var failure) -> requireLiving(isSameCluster, failure);
     }
+    return false;
+  }
+
+  private static void requireLiving(boolean isSameCluster, Failure failure) {
+    SAME_CLUSTER.require(
+        !isSameCluster || !failure.code().equals("ABORTED"),
+        "a session has ended in its own cluster: %s",
+        failure);
+    requireExpected("a write in a session", failure);
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -36,23 +35,19 @@ final class TimedClient extends KeyspaceClient {
   @Override
   void act() {
     String key = anyKey();
-    String value = "v" + world.history().next();
+    String value = world.newValue();
     if (session.isEmpty()) {
       send(Request.openSession(), 1, reply -> session = reply.answer());
       return;
     }
     Request.Write write = new Request.Write(key, value);
-    switch (world.random().nextInt(6)) {
+    switch (random.nextInt(6)) {
       case 0 -> send(Request.get(key), 0);
       case 1 -> send(Request.put(key, value), 1);
       case 2 -> send(Request.replace(key, value), 1);
-      case 3 -> send(Request.grantLease(1 + world.random().nextLong(Long.MAX_VALUE - 1), LEASE), 1);
+      case 3 -> send(Request.grantLease(1 + random.nextLong(Long.MAX_VALUE - 1), LEASE), 1);
       case 4 -> send(Request.execute(session.get(), ++number, write), 1);
-      default -> {
-        long group = session.get().group();
-        Request.Access access = new Request.Access(KEYSPACE, group, 0, List.of(), List.of(write));
-        send(Request.commit(List.of(access)), TRANSACTION_COMMANDS);
-      }
+      default -> send(Request.commit(KEYSPACE, write), TRANSACTION_COMMANDS);
     }
   }
 
@@ -69,7 +64,6 @@ final class TimedClient extends KeyspaceClient {
         server,
         request,
         KEYSPACE,
-        Map.of(),
         reply -> {
           Duration took = world.world().time().minus(begun);
           boolean isStable = terms.equals(terms());

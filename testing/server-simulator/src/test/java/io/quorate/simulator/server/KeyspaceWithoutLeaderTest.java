@@ -3,6 +3,7 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.KVGrpc;
@@ -12,12 +13,12 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
+import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +40,13 @@ class KeyspaceWithoutLeaderTest {
   private <Q, A> Status ask(String keyspace, MethodDescriptor<Q, A> method, Q request) {
     SimulatedServer server = cluster.server(1);
     List<Status> ends = new ArrayList<>();
+    Metadata headers = new Metadata();
+    headers.put(InProcessServer.KEYSPACE, keyspace);
+    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     server.execute(() ->
         server
             .services()
-            .call(
-                Request.of(method, request),
-                keyspace,
-                Map.of("hasleader", "true"),
-                reply -> ends.add(reply.status())));
+            .call(Request.of(method, request), headers, reply -> ends.add(reply.status())));
     world.await("an answer", LONG, () -> !ends.isEmpty());
     return ends.getFirst();
   }

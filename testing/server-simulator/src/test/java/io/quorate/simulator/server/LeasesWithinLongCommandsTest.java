@@ -3,12 +3,16 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseKeepAliveRequest;
+import io.quorate.api.etcd.LeaseKeepAliveResponse;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
@@ -20,7 +24,6 @@ import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,7 +79,6 @@ class LeasesWithinLongCommandsTest {
             .call(
                 Request.of(method, request),
                 "default",
-                Map.of(),
                 reply -> {
                   assertThat(reply.status()).isEqualTo(Status.OK);
                   reply.answer().ifPresent(answers::add);
@@ -97,13 +99,22 @@ class LeasesWithinLongCommandsTest {
             .call(
                 Request.of(KVGrpc.getDeleteRangeMethod(), all),
                 "default",
-                Map.of(),
                 reply -> ends.add(reply.status())));
   }
 
   private void renew(SimulatedServer server, long lease, List<Long> answers) {
+    ClientCall.Listener<LeaseKeepAliveResponse> listener =
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(LeaseKeepAliveResponse response) {
+            answers.add(response.getTTL());
+          }
+        };
     server.execute(() ->
-        server.services().renewLease("default", lease, left -> answers.add(left.toSeconds())));
+        server
+            .services()
+            .open(LeaseGrpc.getLeaseKeepAliveMethod(), new Metadata(), listener)
+            .send(LeaseKeepAliveRequest.newBuilder().setID(lease).build()));
   }
 
   @Test

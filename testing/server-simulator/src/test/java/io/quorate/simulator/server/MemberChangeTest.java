@@ -398,8 +398,7 @@ class MemberChangeTest {
     <Q, A> void begin(
         long server, MethodDescriptor<Q, A> method, Q request, Consumer<Reply<A>> reply) {
       SimulatedServer called = Objects.requireNonNull(servers.get(server));
-      called.execute(
-          () -> called.services().call(Request.of(method, request), "default", Map.of(), reply));
+      called.execute(() -> called.services().call(Request.of(method, request), "default", reply));
     }
 
     void await(String what, BooleanSupplier condition) {

@@ -9,6 +9,7 @@ import io.quorate.testsupport.SlowTest;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Keyspaces, transactions, sessions and changes of members under faults.
@@ -88,6 +89,24 @@ class ServersUnderFaultsTest {
   @MethodSource("fewerSeeds")
   void reads_satisfy_their_consistency_level(long seed) {
     run(Workload.Kind.LEVELS, seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void the_workloads_of_real_servers_keep_their_promises(long seed) {
+    run(Workload.Kind.VERIFY, seed);
+  }
+
+  /// The threads of clients are real ones.
+  @ParameterizedTest
+  @EnumSource(names = {"WATCHES", "VERIFY"})
+  void a_run_with_the_Java_client_is_deterministic(Workload.Kind workload) {
+    SimulationResult first = Campaign.run(workload, FIRST);
+    SimulationResult second = Campaign.run(workload, FIRST);
+
+    assertThat(first.requests()).isPositive();
+    assertThat(second.outcomes()).isEqualTo(first.outcomes());
+    assertThat(second.events()).isEqualTo(first.events());
   }
 
   /// Seeds that have found something once.

@@ -3,6 +3,8 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.auth.Permission;
@@ -19,6 +21,10 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.MoveLeaderRequest;
 import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.WatchCreateRequest;
+import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.etcd.WatchResponse;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.World;
@@ -201,11 +207,31 @@ class UserRightsTest {
     cut(alone, admin);
     cut(alone, third);
     world.advance(SECOND.multipliedBy(5));
-    List<Long> groups = new ArrayList<>();
+    List<WatchResponse> responses = new ArrayList<>();
     List<String> ends = new ArrayList<>();
-    alone.execute(() -> alone.services().watch("default", 0, 0, groups::add, _ -> {}, ends::add));
+    ClientCall.Listener<WatchResponse> listener =
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(WatchResponse response) {
+            responses.add(response);
+            if (response.getCanceled()) {
+              ends.add("ABORTED");
+            }
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            ends.add(status.getCode().name());
+          }
+        };
+    WatchRequest watch =
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+            .build();
+    alone.execute(() ->
+        alone.services().open(WatchGrpc.getWatchMethod(), new Metadata(), listener).send(watch));
     world.advance(SECOND);
-    assertThat(groups).as("the watch has begun").hasSize(1);
+    assertThat(responses).as("the watch has begun").hasSize(1);
     change.run();
     world.heal();
     world.advance(SECOND.multipliedBy(5));

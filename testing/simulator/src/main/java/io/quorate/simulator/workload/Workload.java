@@ -62,7 +62,9 @@ public interface Workload {
     /// Requests that have to end in time, though disks and the network are slow.
     DELAYS,
     /// ZooKeeper's clients, with sessions, ephemeral nodes and watches.
-    ZOOKEEPER;
+    ZOOKEEPER,
+    /// Some of the workloads that also run on real servers, with the same checks.
+    VERIFY;
 
     @SuppressWarnings("ImmutableEnumChecker") // these functions have no state
     private final Optional<Supplier<Workload>> maker;

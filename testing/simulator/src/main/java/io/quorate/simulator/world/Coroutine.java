@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The code must not be suspended while it holds a lock that another thread of the simulation
 /// needs.
-final class Coroutine {
+public final class Coroutine {
   private static final int IDLE_SECONDS = 1;
   private static final Executor THREADS =
       new ThreadPoolExecutor(
@@ -31,7 +31,7 @@ final class Coroutine {
   private boolean over;
   private @Nullable Throwable thrown;
 
-  Coroutine(Runnable code) {
+  public Coroutine(Runnable code) {
     this.code = code;
   }
 
@@ -39,7 +39,7 @@ final class Coroutine {
   ///
   /// @return whether it has ended
   /// @throws RuntimeException thrown by the code; errors are thrown as well
-  boolean resume() {
+  public boolean resume() {
     if (thread == null) {
       THREADS.execute(this::run);
     } else {
@@ -56,13 +56,13 @@ final class Coroutine {
   }
 
   /// Suspends the calling code until it is resumed.
-  void suspend() {
+  public void suspend() {
     suspended.release();
     resumed.acquireUninterruptibly();
   }
 
   /// Whether it has started and not ended.
-  boolean isSuspended() {
+  public boolean isSuspended() {
     return thread != null && !over;
   }
 

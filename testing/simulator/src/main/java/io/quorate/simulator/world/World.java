@@ -12,6 +12,7 @@ import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.simulator.event.EventQueue;
+import io.quorate.simulator.event.RandomStreams;
 import io.quorate.simulator.event.Trace;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.wal.Disk;
@@ -43,6 +44,7 @@ public final class World {
 
   private final Settings settings;
   private final SplittableRandom seeds;
+  private final RandomStreams streams;
   private final EventQueue queue = new EventQueue();
   private final Trace trace;
   private final Observers observers;
@@ -83,6 +85,7 @@ public final class World {
     this.application = application;
     this.settings = settings;
     this.seeds = new SplittableRandom(seed);
+    this.streams = new RandomStreams(seed);
     this.trace = new Trace(queue, complete);
     this.observers = new Observers(observers);
     this.processSeeds = seeds.split();
@@ -246,6 +249,11 @@ public final class World {
   /// Creates another independent source of random numbers.
   public RandomGenerator newRandom() {
     return seeds.split();
+  }
+
+  /// Creates another independent source of random numbers.
+  public RandomGenerator newRandom(String name) {
+    return streams.next(name);
   }
 
   // ---- state

@@ -6,15 +6,10 @@ import java.util.Optional;
 /// The end of a call.
 ///
 /// @param answer empty unless the status is OK
-/// @param group the group of the keyspace that has answered
-/// @param history of the keyspace, if the call has asked for it and all members know histories; or
-///   0
-/// @param session the token of the client's session after this call, if it has one
-public record Reply<A>(
-    Status status, Optional<A> answer, long group, long history, Optional<String> session) {
+public record Reply<A>(Status status, Optional<A> answer) {
   /// The reply of a server that has stopped or does not answer: the outcome is unknown.
   public static <A> Reply<A> none() {
-    return new Reply<>(Status.CANCELLED, Optional.empty(), 0, 0, Optional.empty());
+    return new Reply<>(Status.CANCELLED, Optional.empty());
   }
 
   /// The name of the gRPC status code, such as `UNAVAILABLE`.

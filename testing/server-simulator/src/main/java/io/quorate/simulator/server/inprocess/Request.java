@@ -32,17 +32,13 @@ import io.quorate.api.session.ExecuteRequest;
 import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.SessionGrpc;
 import io.quorate.api.transaction.CommitRequest;
-import io.quorate.api.transaction.CommitResponse;
 import io.quorate.api.transaction.ListRequest;
 import io.quorate.api.transaction.Part;
-import io.quorate.api.transaction.ReadAgainRequest;
-import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.client.Found;
 import io.quorate.protocol.EngineName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -57,33 +53,6 @@ public final class Request<A> {
   ///
   /// @param group the group of its keyspace
   public record Session(long id, long group) {}
-
-  /// A key that a transaction has read.
-  ///
-  /// @param revision of the keyspace when it was read
-  public record Read(String key, long revision, boolean exists) {}
-
-  /// What a transaction does in one keyspace.
-  ///
-  /// @param group the group that has answered its reads
-  /// @param history [Reply#history] of its reads
-  public record Access(
-      String keyspace, long group, long history, List<Read> reads, List<Write> writes) {
-    public Access {
-      reads = List.copyOf(reads);
-      writes = List.copyOf(writes);
-    }
-  }
-
-  /// What an aborted transaction had read, as it is now.
-  ///
-  /// @param turn the reservation of the next attempt
-  /// @param found for each [Access] the answers to its reads
-  public record ReadAgain(long turn, List<List<Found>> found) {
-    public ReadAgain {
-      found = List.copyOf(found);
-    }
-  }
 
   /// A key and its new value.
   public record Write(String key, String value) {}
@@ -236,52 +205,13 @@ public final class Request<A> {
     return of(SessionGrpc.getExecuteMethod(), request, _ -> true);
   }
 
-  /// Commits a transaction if nothing that it has read was changed. Returns the new revisions of
-  /// the keyspaces that are known to have applied its writes.
-  public static Request<Map<String, Long>> commit(List<Access> accesses) {
-    return commit(accesses, 0);
-  }
-
-  /// @param turn of the [ReadAgain] with which the transaction has begun; 0 for none
-  public static Request<Map<String, Long>> commit(List<Access> accesses, long turn) {
+  /// Commits a transaction that only writes a key.
+  public static Request<Boolean> commit(String keyspace, Write write) {
     CommitRequest request =
-        CommitRequest.newBuilder().addAllParts(parts(accesses)).setTurn(turn).build();
-    return of(TransactionsGrpc.getCommitMethod(), request, CommitResponse::getRevisionsMap);
-  }
-
-  /// Reads again what an aborted transaction had read, and reserves it for the next attempt.
-  public static Request<ReadAgain> readAgain(List<Access> accesses) {
-    ReadAgainRequest request = ReadAgainRequest.newBuilder().addAllParts(parts(accesses)).build();
-    return of(
-        TransactionsGrpc.getReadAgainMethod(),
-        request,
-        response ->
-            new ReadAgain(
-                response.getTurn(),
-                response.getFoundList().stream()
-                    .map(found -> found.getRangesList().stream().map(Found::of).toList())
-                    .toList()));
-  }
-
-  private static List<Part> parts(List<Access> accesses) {
-    return accesses.stream().map(Request::part).toList();
-  }
-
-  private static Part part(Access access) {
-    Part.Builder part =
-        Part.newBuilder()
-            .setKeyspace(access.keyspace)
-            .setGroup(access.group)
-            .setHistory(access.history);
-    for (Read read : access.reads) {
-      part.addSeen(
-          Seen.newBuilder()
-              .setKey(bytes(read.key))
-              .setRevision(read.revision)
-              .setCount(read.exists ? 1 : 0));
-    }
-    access.writes.forEach(write -> part.addWrites(operation(write)));
-    return part.build();
+        CommitRequest.newBuilder()
+            .addParts(Part.newBuilder().setKeyspace(keyspace).addWrites(operation(write)))
+            .build();
+    return of(TransactionsGrpc.getCommitMethod(), request, _ -> true);
   }
 
   /// Returns whether all transactions have ended, and all keyspaces could say so.

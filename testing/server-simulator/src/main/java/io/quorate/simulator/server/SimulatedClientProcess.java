@@ -1,0 +1,192 @@
+package io.quorate.simulator.server;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.client.Endpoint;
+import io.quorate.client.Environment;
+import io.quorate.protocol.NodeId;
+import io.quorate.simulator.fault.FaultKind;
+import io.quorate.simulator.world.Coroutine;
+import io.quorate.workloads.ClientProcess;
+/// A process of programs that use the Java client, in virtual time. Its threads are coroutines: one
+/// runs at a time, from one event of the simulation until it blocks.
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+final class SimulatedClientProcess implements ClientProcess, Environment {
+  /// Its clock is as fast as that of any server may be, as the promise of a lease requires.
+  private static final long CLOCK_PER_MILLE = 1000 + FaultKind.DRIFT_PER_MILLE_MAX;
+
+  /// Ends a thread that is blocked when the simulation ends.
+  private static final class Discarded extends Error {
+    private static final long serialVersionUID = 1;
+
+    Discarded() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final ServerWorld world;
+  private final RandomGenerator random;
+  private final Wiretap wiretap;
+  private final Set<Coroutine> threads = new LinkedHashSet<>();
+  private final Deadline.Ticker ticker =
+      new Deadline.Ticker() {
+        @Override
+        public long nanoTime() {
+          return SimulatedClientProcess.this.nanoTime();
+        }
+      };
+  private @Nullable Coroutine running;
+  private boolean isDiscarded;
+
+  SimulatedClientProcess(ServerWorld world, RandomGenerator random, Wiretap wiretap) {
+    this.world = world;
+    this.random = random;
+    this.wiretap = wiretap;
+  }
+
+  @Override
+  public Environment environment() {
+    return this;
+  }
+
+  @Override
+  public void startThread(Runnable work) {
+    Coroutine thread = new Coroutine(work);
+    threads.add(thread);
+    later(0, () -> resume(thread));
+  }
+
+  private void resume(Coroutine thread) {
+    running = thread;
+    try {
+      if (thread.resume()) {
+        threads.remove(thread);
+      }
+    } finally {
+      running = null;
+    }
+  }
+
+  /// Ends all threads.
+  void discard() {
+    isDiscarded = true;
+    for (Coroutine thread : List.copyOf(threads)) {
+      try {
+        if (thread.isSuspended()) {
+          resume(thread);
+        }
+      } catch (Discarded | RuntimeException _) {
+        // The result of the run is known.
+      }
+    }
+  }
+
+  /// Runs an action after a time of this process's clock.
+  void later(long nanos, Runnable action) {
+    world.world().after(Math.ceilDiv(Math.max(0, nanos) * 1000, CLOCK_PER_MILLE), action);
+  }
+
+  @Override
+  public boolean await(CompletableFuture<?> future, long nanos) {
+    Coroutine thread = Objects.requireNonNull(running, "only threads of clients may block");
+    if (!future.isDone() && !isDiscarded) {
+      CompletableFuture<Void> wake = new CompletableFuture<>();
+      var _ = wake.thenRun(() -> later(0, () -> resume(thread)));
+      var _ = future.whenComplete((_, _) -> wake.complete(null));
+      if (nanos != Long.MAX_VALUE) {
+        later(nanos, () -> wake.complete(null));
+      }
+      thread.suspend();
+    }
+    if (isDiscarded) {
+      throw new Discarded();
+    }
+    return future.isDone();
+  }
+
+  @Override
+  public CompletableFuture<Void> after(Duration delay, Executor executor, Runnable task) {
+    CompletableFuture<Void> timer = new CompletableFuture<>();
+    var _ = timer.thenRun(() -> executor.execute(task));
+    later(delay.toNanos(), () -> timer.complete(null));
+    return timer;
+  }
+
+  @Override
+  public List<ManagedChannel> connect(List<Endpoint> endpoints) {
+    return endpoints.stream()
+        .<ManagedChannel>map(
+            endpoint -> new SimulatedConnection(world, this, wiretap, new NodeId(endpoint.port())))
+        .toList();
+  }
+
+  /// Where the clients of this process reach a server.
+  static Endpoint endpoint(NodeId server) {
+    return new Endpoint("server", (int) server.value());
+  }
+
+  @Override
+  public <Q, R> R call(
+      Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
+    CompletableFuture<R> response = new CompletableFuture<>();
+    ClientCall<Q, R> call = channel.newCall(method, options);
+    call.start(
+        new ClientCall.Listener<R>() {
+          private @Nullable R message;
+
+          @Override
+          public void onMessage(R received) {
+            message = received;
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (status.isOk()) {
+              response.complete(Objects.requireNonNull(message));
+            } else {
+              response.completeExceptionally(status.asRuntimeException(trailers));
+            }
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(request);
+    call.halfClose();
+    await(response, Long.MAX_VALUE);
+    if (response.isCompletedExceptionally()) {
+      throw (RuntimeException) response.exceptionNow();
+    }
+    return response.resultNow();
+  }
+
+  @Override
+  public long nanoTime() {
+    return world.world().time().toNanos() * CLOCK_PER_MILLE / 1000;
+  }
+
+  @Override
+  public Deadline deadlineAfter(long nanos) {
+    return Deadline.after(nanos, TimeUnit.NANOSECONDS, ticker);
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+}

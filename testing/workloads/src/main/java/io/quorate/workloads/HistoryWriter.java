@@ -1,0 +1,176 @@
+package io.quorate.workloads;
+
+import io.quorate.checker.Verdict;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Outcome;
+import io.quorate.histories.FileVerdict;
+import java.io.BufferedWriter;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Writes what clients do to a file that `quorate check` reads, in the order in which it happens.
+///
+/// Thread-safe.
+public final class HistoryWriter implements Closeable {
+  private static final JsonMapper JSON = JsonMapper.builder().build();
+
+  private final Optional<Path> file;
+  private final ByteArrayOutputStream memory = new ByteArrayOutputStream();
+  private final BufferedWriter out;
+  private final Clock clock;
+  private long processes;
+  private long answers;
+  private long unknown;
+
+  /// @param file without one, the history stays in memory
+  public HistoryWriter(Optional<Path> file, Clock clock) {
+    this.file = file;
+    this.clock = clock;
+    try {
+      this.out =
+          file.isPresent()
+              ? Files.newBufferedWriter(file.get())
+              : new BufferedWriter(new OutputStreamWriter(memory, StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Checks the closed history, as `quorate check` would. The report of an undecided one names a
+  /// copy of its file, since the next round overwrites that.
+  FileVerdict check(String model, Optional<Object> initial) {
+    try (InputStream in =
+        file.isPresent()
+            ? Files.newInputStream(file.get())
+            : new ByteArrayInputStream(memory.toByteArray())) {
+      FileVerdict found =
+          FileVerdict.of(file.map(Path::toString).orElse("history"), in, model, initial);
+      return file.isPresent() && found.verdict() instanceof Verdict.Undecided
+          ? new FileVerdict(
+              found.verdict(),
+              "%sThe history stays in %s. With more time, quorate check may decide it."
+                  .formatted(found.report(), keep(file.get())))
+          : found;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the history", e);
+    }
+  }
+
+  private static Path keep(Path file) {
+    for (int number = 1; ; number++) {
+      try {
+        return Files.copy(
+            file, file.resolveSibling("undecided-%d-%s".formatted(number, file.getFileName())));
+      } catch (FileAlreadyExistsException _) {
+        // It is that of an earlier round.
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot copy the history", e);
+      }
+    }
+  }
+
+  /// A new process number. A client takes another one after a request with an unknown outcome.
+  public synchronized long newProcess() {
+    return processes++;
+  }
+
+  /// A client sends a request.
+  public void call(long process, String name, @Nullable Object value) {
+    write(process, "invoke", name, value);
+  }
+
+  /// The request succeeded.
+  public void ok(long process, String name, @Nullable Object value) {
+    write(process, "ok", name, value);
+  }
+
+  /// The request had no effect and never will.
+  public void failed(long process, String name) {
+    write(process, "fail", name, null);
+  }
+
+  /// The request may have been executed, may be executed later, or never.
+  private void unknown(long process, String name) {
+    write(process, "info", name, null);
+  }
+
+  /// Sends a read, and writes its call and its end. Without an answer it has failed, since a read
+  /// has no effect.
+  ///
+  /// @return whether it was answered
+  boolean read(long process, Object argument, Supplier<@Nullable Object> request) {
+    call(process, "read", argument);
+    try {
+      ok(process, "read", request.get());
+      return true;
+    } catch (EtcdException _) {
+      failed(process, "read");
+      return false;
+    }
+  }
+
+  /// Writes how a request ended.
+  ///
+  /// @param value what a successful request did
+  /// @return the process for the client's next request
+  public long ended(long process, String name, Outcome<?> outcome, @Nullable Object value) {
+    switch (outcome) {
+      case Outcome.Done<?> _ -> ok(process, name, value);
+      case Outcome.Failed<?> _ -> failed(process, name);
+      case Outcome.Unknown<?> _ -> {
+        unknown(process, name);
+        return newProcess();
+      }
+    }
+    return process;
+  }
+
+  private synchronized void write(long process, String type, String name, @Nullable Object value) {
+    answers += type.equals("ok") ? 1 : 0;
+    unknown += type.equals("info") ? 1 : 0;
+    Map<String, @Nullable Object> event = new LinkedHashMap<>();
+    event.put("process", process);
+    event.put("type", type);
+    event.put("f", name);
+    event.put("value", value);
+    event.put("time", clock.millis());
+    try {
+      out.write(JSON.writeValueAsString(event));
+      out.newLine();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the history", e);
+    }
+  }
+
+  synchronized long answers() {
+    return answers;
+  }
+
+  synchronized long unknown() {
+    return unknown;
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      out.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the history", e);
+    }
+  }
+}

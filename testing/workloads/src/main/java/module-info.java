@@ -1,0 +1,15 @@
+/// Clients whose answers are checked, for real and for simulated servers.
+@org.jspecify.annotations.NullMarked
+module io.quorate.workloads {
+  requires static transitive org.jspecify;
+  requires transitive io.quorate.client;
+  requires io.quorate.histories;
+  requires io.quorate.testkit;
+
+  exports io.quorate.workloads to
+      io.quorate.serversimulator,
+      io.quorate.verify;
+
+  opens io.quorate.workloads to
+      tools.jackson.databind;
+}
