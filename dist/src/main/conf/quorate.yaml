@@ -199,12 +199,59 @@
 # a line. Nobody can if empty.
 #zookeeper-sasl-users-file: ''
 
-# Largest size of a request or an answer of ZooKeeper's clients in bytes, up to 32 MiB. The clients
-# have the same setting, jute.maxbuffer.
+# Largest size of a request of ZooKeeper's clients in bytes, up to 32 MiB. Java's client has the
+# same limit for answers, jute.maxbuffer.
 #zookeeper-jute-maxbuffer: 1048575
 
 # The commands of four letters that ZooKeeper's port answers, such as ruok and mntr; * for all.
 #zookeeper-4lw-commands-whitelist: srvr
+
+# A zoo.cfg whose settings for clients apply, unless their flags are given. The log names each
+# setting that is ignored.
+#zookeeper-config: ''
+
+# Shortest timeout that a session of ZooKeeper's clients gets, at least 2s.
+#zookeeper-min-session-timeout: 4s
+
+# Longest timeout that a session of ZooKeeper's clients gets.
+#zookeeper-max-session-timeout: 1m0s
+
+# Largest number of connections from one IP address to ZooKeeper's ports. With 0, only the limits
+# for all clients apply.
+#zookeeper-max-client-cnxns: 0
+
+# Lets a member without a majority serve reads to ZooKeeper's clients that accept a read-only
+# server.
+#zookeeper-read-only-mode: false
+
+# ZooKeeper's clients must authenticate with one of these schemes: sasl, digest, x509. Off if
+# empty.
+#zookeeper-require-auth: ''
+
+# Lets all of ZooKeeper's clients do everything, whatever the ACLs say.
+#zookeeper-skip-acl: false
+
+# The SASL users who may do everything on ZooKeeper's ports.
+#zookeeper-sasl-superusers: ''
+
+# The subject of the certificate whose client may do everything on ZooKeeper's TLS port.
+#zookeeper-x509-superuser: ''
+
+# Keytab with the principals SERVICE/HOST of this server, for logins with Kerberos (GSSAPI) on
+# ZooKeeper's ports. Off if empty.
+#zookeeper-kerberos-keytab: ''
+
+# The SERVICE in the principals of the keytab.
+#zookeeper-kerberos-service: zookeeper
+
+# Leaves the host out of the names of clients from the default realm, as they are in ACLs.
+#zookeeper-kerberos-remove-host: false
+
+# Leaves the default realm out of the names of clients, as they are in ACLs.
+#zookeeper-kerberos-remove-realm: false
+
+# Where each change by ZooKeeper's clients is logged: a file, stderr or stdout. Off if empty.
+#zookeeper-audit-log: ''
 
 #client-transport-security:
 

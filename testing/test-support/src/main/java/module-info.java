@@ -5,4 +5,5 @@ module io.quorate.testsupport {
   requires transitive org.junit.jupiter.api;
 
   exports io.quorate.testsupport;
+  exports io.quorate.testsupport.defect;
 }

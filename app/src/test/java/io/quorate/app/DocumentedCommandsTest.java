@@ -45,7 +45,8 @@ class DocumentedCommandsTest {
   private static final String COMPLETE = "quorate [a-z]+ [^A-Z ]+ [^A-Z]+";
 
   /// What documents write for an argument of the reader.
-  private static final Map<String, String> EXAMPLES = Map.of("ID", "1", "FILE", "/dev/null");
+  private static final Map<String, String> EXAMPLES =
+      Map.of("ID", "1", "FILE", "/dev/null", "/etc/zookeeper/zoo.cfg", "/dev/null");
 
   private final CommandLine quorate = QuorateCommand.commandLine();
 

@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  quorate restore backup.db --data-dir /var/lib/quorate",
       "  quorate restore /var/lib/etcd --data-dir /var/lib/quorate --bump-revision 0",
-      "  quorate restore --from-zookeeper /var/lib/zookeeper --data-dir /var/lib/quorate",
+      "  quorate restore --from-zookeeper /var/lib/zookeeper --data-dir n1.quorate",
       "  quorate restore backup.db --keyspace zookeeper=nodes.db --data-dir n1.quorate",
       "  quorate restore backup.db --data-dir n1.quorate --name n1 \\",
       "    --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 \\",

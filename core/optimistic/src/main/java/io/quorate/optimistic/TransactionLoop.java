@@ -102,10 +102,16 @@ public final class TransactionLoop {
         if (failure.kind() != RequestFailure.Kind.UNKNOWN) {
           throw unknown.orElse(failure); // an earlier attempt may have been committed
         }
-        if (!sleep(PAUSE_MAX.toNanos())) {
+        long halfOfRest = Math.max((end - clock.nanoTime()) / 2, PAUSE_MIN.toNanos());
+        if (!sleep(Math.min(halfOfRest, PAUSE_MAX.toNanos()))) {
           throw failure;
         }
         unknown = Optional.of(failure);
+      } catch (RuntimeException e) {
+        // The body must not make its caller believe that nothing was done.
+        RequestFailure failure = unknown.orElseThrow(() -> e);
+        failure.exception().addSuppressed(e);
+        throw failure;
       }
     }
   }

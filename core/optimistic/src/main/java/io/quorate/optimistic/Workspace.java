@@ -70,6 +70,10 @@ public final class Workspace {
 
   private @Nullable RequestFailure failure;
 
+  /// Counts as thrown by the body, even if that ignores it. The bounds of the range may follow from
+  /// values of different moments.
+  private @Nullable IllegalArgumentException tooLong;
+
   Workspace(Store store, TransactionLoop.Clock clock, boolean allowsOldValues) {
     this.store = store;
     this.clock = clock;
@@ -119,6 +123,13 @@ public final class Workspace {
       } catch (RequestFailure e) {
         throw e.exception();
       }
+      if (found.count() > Store.RANGE_KEYS_MAX) {
+        tooLong =
+            new IllegalArgumentException(
+                "a range of %d keys; at most %d are allowed in a transaction"
+                    .formatted(found.count(), Store.RANGE_KEYS_MAX));
+        throw tooLong;
+      }
       accesses.origin = found.origin();
       accesses.reads.put(range, found);
       keysRead += Math.max(1, found.count());
@@ -135,11 +146,6 @@ public final class Workspace {
         prefetched == null ? store.read(keyspace, range, mayBeOld) : prefetched.make();
     if (!accesses.reads.isEmpty() && !found.origin().equals(accesses.origin)) {
       throw store.otherOrigin(keyspace);
-    }
-    if (found.count() > Store.RANGE_KEYS_MAX) {
-      throw new IllegalArgumentException(
-          "a range of %d keys; at most %d are allowed in a transaction"
-              .formatted(found.count(), Store.RANGE_KEYS_MAX));
     }
     return found;
   }
@@ -182,6 +188,9 @@ public final class Workspace {
     A result;
     try {
       result = body.apply(this);
+      if (tooLong != null) {
+        throw tooLong;
+      }
     } catch (RuntimeException | Error thrown) {
       endBody();
       if (keysRead > 0 || reservation != 0) {
@@ -197,11 +206,11 @@ public final class Workspace {
   }
 
   private void endBody() throws RequestFailure {
-    hasOutlastedReservation =
-        reservation != 0 && clock.nanoTime() - bodyBegun > Store.RESERVATION_MAX.toNanos();
     if (failure != null) {
       throw failure;
     }
+    hasOutlastedReservation =
+        reservation != 0 && clock.nanoTime() - bodyBegun > Store.RESERVATION_MAX.toNanos();
   }
 
   private SortedMap<String, Store.Part> parts() {

@@ -48,7 +48,7 @@ public final class Transactions {
     try {
       return loop().run(workspace -> body.run(new Attempt(workspace)));
     } catch (RequestFailure e) {
-      throw e.exception();
+      throw exception(e);
     }
   }
 
@@ -66,8 +66,18 @@ public final class Transactions {
     try {
       return loop().runOnce(keyspace, key, workspace -> body.run(new Attempt(workspace)));
     } catch (RequestFailure e) {
-      throw e.exception();
+      throw exception(e);
     }
+  }
+
+  private static RuntimeException exception(RequestFailure failure) {
+    return switch (failure.kind()) {
+      case CONFLICT, UNAVAILABLE ->
+          Thread.currentThread().isInterrupted()
+              ? new IllegalStateException("interrupted", failure.exception())
+              : failure.exception();
+      case REFUSED, UNKNOWN -> failure.exception();
+    };
   }
 
   private TransactionLoop loop() {

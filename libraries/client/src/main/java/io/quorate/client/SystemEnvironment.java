@@ -59,6 +59,12 @@ enum SystemEnvironment implements Environment {
     }
   }
 
+  /// A thread of the common pool would run other tasks while it waits for a future.
+  @Override
+  public void sleep(long nanos) throws InterruptedException {
+    TimeUnit.NANOSECONDS.sleep(nanos);
+  }
+
   @Override
   public RandomGenerator random() {
     return ThreadLocalRandom.current();

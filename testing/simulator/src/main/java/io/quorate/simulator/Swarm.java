@@ -2,6 +2,7 @@ package io.quorate.simulator;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.multipaxos.Quorums;
+import io.quorate.simulator.event.RandomStreams;
 import io.quorate.simulator.fault.DiskFault;
 import io.quorate.simulator.fault.Fault;
 import io.quorate.simulator.fault.FaultKind;
@@ -124,31 +125,31 @@ public record Swarm(
   }
 
   private Scenario ofGroups(long seed) {
-    SplittableRandom random = new SplittableRandom(~seed);
-    SplittableRandom shape = random.split();
+    RandomStreams random = new RandomStreams(seed);
+    SplittableRandom shape = random.next("shape");
     int size = nodes.orElse(3 + 2 * shape.nextInt(2));
     int count = clients.orElse(CLIENTS_LEAST + shape.nextInt(CLIENTS_LEAST));
     int perSecond = requestsPerSecond.orElse(200 << shape.nextInt(4));
     Workload.Kind kind = workload.orElse(pick(WORKLOADS, shape));
     long millis = durationMillis.orElse(5_000L + shape.nextInt(15_000));
     Settings bounds = settings.orElse(count > CLIENTS_MOST ? Settings.ORDINARY : settings(shape));
-    List<ScheduledFault> faults = new ArrayList<>(drawFaults(random.split(), size, millis));
-    List<ExtraGroup> groups = others(random.split(), size, millis);
-    Quorums drawn = quorums(random.split(), size);
+    List<ScheduledFault> faults = new ArrayList<>(drawFaults(random.next("faults"), size, millis));
+    List<ExtraGroup> groups = others(random.next("groups"), size, millis);
+    Quorums drawn = quorums(random.next("quorums"), size);
     if (settings.isEmpty() && this.faults.equals(FaultKind.defaults())) {
-      faults.addAll(longCommands(random.split(), size, millis));
+      faults.addAll(longCommands(random.next("long commands"), size, millis));
       if (workload.isEmpty()) {
         kind =
-            switch (random.split().nextInt(OTHER_WORKLOADS)) {
+            switch (random.next("workload").nextInt(OTHER_WORKLOADS)) {
               case 0 -> Workload.Kind.SESSIONS;
               case 1 -> Workload.Kind.REVISIONS;
               default -> kind;
             };
       }
-      faults.addAll(following(faults, this.faults, random.split()));
-      switch (random.split().nextInt(SEQUENCE_RUNS)) {
-        case 0 -> faults = sequences(random.split(), size, millis);
-        case 1 -> faults.addAll(sequences(random.split(), size, millis));
+      faults.addAll(following(faults, this.faults, random.next("following faults")));
+      switch (random.next("with sequences").nextInt(SEQUENCE_RUNS)) {
+        case 0 -> faults = sequences(random.next("sequences"), size, millis);
+        case 1 -> faults.addAll(sequences(random.next("sequences"), size, millis));
         default -> {}
       }
     }
@@ -169,12 +170,13 @@ public record Swarm(
   /// Whole servers. Their clients depend only on the workload. Members change anyway, and a server
   /// that has lost its disk needs an operator.
   private Scenario ofServers(long seed, Workload.Kind kind) {
-    SplittableRandom shape = new SplittableRandom(seed);
-    int founders = founders(shape);
+    RandomStreams random = new RandomStreams(seed);
+    SplittableRandom shape = random.next("shape of servers");
+    int founders = founders(seed);
     int size = nodes.orElse(Math.max(2, founders + shape.nextInt(SPARE_SERVERS_MOST + 1)));
     EngineName drawn = shape.nextInt(3) == 0 ? EngineName.MULTI_PAXOS : engine;
     Settings bounds = settings.orElseGet(() -> serverSettings(kind, shape)).withEngine(drawn);
-    SplittableRandom chance = new SplittableRandom(~seed);
+    SplittableRandom chance = random.next("times of servers");
     long millis = durationMillis.orElse(4_000L + chance.nextInt(8_000));
     Set<FaultKind> possible = new TreeSet<>(faults);
     possible.remove(FaultKind.WIPE);
@@ -203,17 +205,15 @@ public record Swarm(
                 .filter(
                     each -> !(each.fault() instanceof DiskFault.Damage(_, var spares)) || spares)
                 .toList());
-    drawnFaults.addAll(following(drawnFaults, possible, chance.split()));
+    drawnFaults.addAll(
+        following(drawnFaults, possible, random.next("following faults of servers")));
     return new Scenario(
         seed, size, SERVER_CLIENTS, 1, kind, millis, bounds, drawnFaults, List.of());
   }
 
   /// The number of servers that found the cluster of a seed.
   public static int founders(long seed) {
-    return founders(new SplittableRandom(seed));
-  }
-
-  private static int founders(RandomGenerator shape) {
+    RandomGenerator shape = new RandomStreams(seed).next("founders");
     return shape.nextBoolean() ? FOUNDERS_MOST : 1 + shape.nextInt(FOUNDERS_MOST);
   }
 

@@ -1,17 +1,18 @@
 package io.quorate.server.auth;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimNames;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.SignedJWT;
 import io.grpc.Status;
 import io.quorate.server.flags.LoginOptions;
 import java.text.ParseException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Date;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ final class JsonWebTokens implements Tokens {
 
   private static final int REMEMBERED_MAX = 10_000;
 
+  /// Nimbus would skip other characters.
+  private static final Pattern COMPACT_FORM = Pattern.compile("[A-Za-z0-9_=.-]+");
+
   private final JwtKey key;
   private final Duration lifetime;
   private final InstantSource clock;
@@ -46,7 +50,9 @@ final class JsonWebTokens implements Tokens {
     this.clock = clock;
   }
 
-  private record Claims(String user, long authRevision, Instant notBefore, Instant expiry) {}
+  /// @param notBefore in seconds since 1970
+  /// @param expiry in seconds since 1970
+  private record Claims(String user, long authRevision, double notBefore, double expiry) {}
 
   private record Issued(JWTClaimsSet claims, String token) {}
 
@@ -73,9 +79,9 @@ final class JsonWebTokens implements Tokens {
 
   @Override
   public Optional<Caller> verify(String token, AuthState state) {
-    Instant now = clock.instant();
+    double now = clock.millis() / 1000.0;
     return claims(token)
-        .filter(claims -> !now.isBefore(claims.notBefore) && now.isBefore(claims.expiry))
+        .filter(claims -> now >= claims.notBefore && now < claims.expiry)
         .map(claims -> new Caller(claims.user, claims.authRevision));
   }
 
@@ -97,27 +103,27 @@ final class JsonWebTokens implements Tokens {
   }
 
   private @Nullable Claims authentic(String token) {
-    JWTClaimsSet claims;
+    Map<String, Object> claims;
     try {
-      SignedJWT signed = SignedJWT.parse(token);
-      if (!key.verifies(signed)) {
+      JWSObject signed = JWSObject.parse(token);
+      if (!COMPACT_FORM.matcher(token).matches() || !key.verifies(signed)) {
         return null;
       }
-      claims = signed.getJWTClaimsSet();
+      // Not as a set of claims, which would check the types of those that etcd ignores.
+      claims = JSONObjectUtils.parse(signed.getPayload().toString());
     } catch (ParseException | JOSEException | RuntimeException e) {
       // Nimbus throws unchecked exceptions for some malformed headers.
       LOG.debug("a token is not a JSON web token: {}", e.toString());
       return null;
     }
-    if (!(claims.getClaim("username") instanceof String user)
-        || !(claims.getClaim("revision") instanceof Number revision)) {
-      LOG.warn("a JSON web token has no claims username and revision");
-      return null;
+    if (claims != null
+        && claims.get("username") instanceof String user
+        && claims.get("revision") instanceof Number revision
+        && claims.getOrDefault("nbf", Double.NEGATIVE_INFINITY) instanceof Number notBefore
+        && claims.getOrDefault("exp", Double.POSITIVE_INFINITY) instanceof Number expiry) {
+      return new Claims(user, revision.longValue(), notBefore.doubleValue(), expiry.doubleValue());
     }
-    return new Claims(
-        user,
-        revision.longValue(),
-        Optional.ofNullable(claims.getNotBeforeTime()).map(Date::toInstant).orElse(Instant.MIN),
-        Optional.ofNullable(claims.getExpirationTime()).map(Date::toInstant).orElse(Instant.MAX));
+    LOG.warn("a JSON web token lacks the claim username or revision, or its times are no numbers");
+    return null;
   }
 }

@@ -11,7 +11,6 @@ import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -41,7 +40,6 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
             new WatchLimits(limits.watchBytesMax()),
             workers.memory(),
             RequestLimits.messageBytesMax(limits.requestBytesMax()));
-    SecureRandom random = new SecureRandom();
     Function<Keyspace, LockQueue> queues =
         each ->
             new LockQueue(
@@ -49,7 +47,6 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
                 watches.dispatcher(each),
                 keyspaces.leaseSupport(),
                 workers.reads(),
-                random,
                 keyspaces.scheduler());
     AuthService auth =
         new AuthService(
@@ -58,7 +55,9 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
         Stream.<List<? extends ApiMethod>>of(
                 KvService.methods(selector, limits, workers),
                 List.of(watches.method()),
-                new LeaseService(selector, keyspaces.leaseSupport(), electionTimeout).methods(),
+                new LeaseService(
+                        selector, keyspaces.leaseSupport(), keyspaces.scheduler(), electionTimeout)
+                    .methods(),
                 new ClusterService(keyspace, membership).methods(),
                 auth.methods(),
                 new MaintenanceService(keyspace, membership, alarms, workers).methods(),

@@ -32,7 +32,7 @@ import io.quorate.server.rpc.ResponseMapper;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
-import java.security.SecureRandom;
+import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -57,10 +57,15 @@ final class LeaseService {
   private final KeyspaceSelector selector;
   private final FeatureSupport support;
   private final long ttlMin;
-  private final SecureRandom random = new SecureRandom();
+  private final Scheduler scheduler;
 
   /// @param electionTimeout shorter leases would end when a leader fails
-  LeaseService(KeyspaceSelector selector, FeatureSupport support, Duration electionTimeout) {
+  LeaseService(
+      KeyspaceSelector selector,
+      FeatureSupport support,
+      Scheduler scheduler,
+      Duration electionTimeout) {
+    this.scheduler = scheduler;
     this.selector = selector;
     this.support = support;
     this.ttlMin = Math.ceilDiv(electionTimeout.toMillis() * 3 / 2, 1000);
@@ -85,7 +90,7 @@ final class LeaseService {
       reply.fail(TTL_TOO_LARGE);
       return;
     }
-    long id = request.getID() == 0 ? random.nextLong(1, Long.MAX_VALUE) : request.getID();
+    long id = request.getID() == 0 ? newId(scheduler) : request.getID();
     long ttl = Math.max(ttlMin, request.getTTL());
     grant(
         keyspace,
@@ -295,5 +300,10 @@ final class LeaseService {
     public synchronized void cancel() {
       hasEnded = true;
     }
+  }
+
+  /// For a lease whose client has not chosen one.
+  static long newId(Scheduler scheduler) {
+    return 1 + scheduler.random(Long.MAX_VALUE - 1);
   }
 }

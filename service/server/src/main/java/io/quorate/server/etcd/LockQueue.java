@@ -19,7 +19,6 @@ import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.Scheduler;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +49,6 @@ final class LockQueue {
   private final WatchDispatcher<byte[]> changes;
   private final FeatureSupport leases;
   private final Executor reads;
-  private final SecureRandom random;
   private final Scheduler scheduler;
 
   /// @param reads waits for values that are not in memory
@@ -59,13 +57,11 @@ final class LockQueue {
       WatchDispatcher<byte[]> changes,
       FeatureSupport leases,
       Executor reads,
-      SecureRandom random,
       Scheduler scheduler) {
     this.keyspace = keyspace;
     this.changes = changes;
     this.leases = leases;
     this.reads = reads;
-    this.random = random;
     this.scheduler = scheduler;
   }
 
@@ -76,7 +72,7 @@ final class LockQueue {
   /// client leaves the queue, unless it has called again meanwhile. See [Turn].
   void enter(Bytes name, long lease, Bytes value, OpenCall reply, Consumer<Place> done) {
     if (lease == 0) {
-      long granted = random.nextLong(1, Long.MAX_VALUE);
+      long granted = LeaseService.newId(scheduler);
       LeaseService.grant(
           keyspace,
           leases,

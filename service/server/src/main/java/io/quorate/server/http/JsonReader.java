@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /// Reads JSON (RFC 8259) from UTF-8 bytes, value by value. It does not build a tree, so it needs
-/// little memory in addition to the text.
+/// little memory in addition to the text. Jackson's parser would allocate four times the length of
+/// a string, more than the memory budget counts, and accepts only one alphabet of base64 at a time.
 ///
 /// Objects and arrays are read in loops:
 ///

@@ -224,6 +224,25 @@ class JsonWebTokensTest {
     return content + "." + base64.encodeToString(mac.doFinal(content.getBytes(US_ASCII)));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "exp":null                | false
+          "nbf":null                | false
+          "exp":9223372036854775807 | true
+          "exp":1800000000.5        | true
+          "jti":7,"iat":"today"     | true
+          """)
+  void times_are_numbers_and_other_claims_are_ignored(String more, boolean isValid)
+      throws Exception {
+    String token = signed("{\"username\":\"eve\",\"revision\":7,%s}".formatted(more));
+
+    assertThat(withSecret("x").verify(token, STATE).isPresent()).isEqualTo(isValid);
+    assertThat(withSecret("x").verify(token + "!", STATE)).isEmpty();
+  }
+
   @Test
   void a_token_does_not_choose_its_algorithm() throws Exception {
     String claims = "{\"username\":\"eve\",\"revision\":7}";

@@ -20,6 +20,14 @@ class GroupReconcilerTest {
         .isEqualTo(of(1).withLearners(ids(3)));
   }
 
+  /// A server that has just joined has not heard from the group yet.
+  @Test
+  void a_group_with_unknown_members_is_not_complete() {
+    assertThat(GroupReconciler.isComplete(Configuration.UNKNOWN, List.of())).isFalse();
+    assertThat(GroupReconciler.isComplete(Configuration.UNKNOWN, voters(1))).isFalse();
+    assertThat(GroupReconciler.isComplete(of(1), voters(1))).isTrue();
+  }
+
   @Test
   void removed_members_leave_the_group() {
     assertThat(next(of(1, 2, 3).withLearners(ids(4)), voters(1, 3))).isEqualTo(of(1, 3));

@@ -18,7 +18,6 @@ import io.quorate.server.rpc.Reply;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +86,6 @@ class LockQueueTest {
               changes,
               new FeatureSupport(() -> true, new NodeScheduler(node)),
               Runnable::run,
-              new SecureRandom(),
               new NodeScheduler(node));
     }
 

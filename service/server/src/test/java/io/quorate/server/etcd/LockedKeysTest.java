@@ -35,7 +35,6 @@ import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -222,7 +221,6 @@ class LockedKeysTest {
             changes,
             new FeatureSupport(() -> true, new NodeScheduler(node)),
             Runnable::run,
-            new SecureRandom(),
             new NodeScheduler(node));
     Bytes name = Bytes.utf8("lock");
     CompletableFuture<Status> failed = new CompletableFuture<>();

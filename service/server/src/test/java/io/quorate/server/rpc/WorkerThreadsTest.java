@@ -65,7 +65,7 @@ class WorkerThreadsTest {
               ((Readers) workers.hashes()).threads(),
               workers.answers(),
               workers.large(),
-              workers.monitoring(),
+              ((Readers) workers.monitoring()).threads(),
               workers.watches());
       assertThat(all)
           .allSatisfy(each -> {

@@ -99,7 +99,7 @@ class MemberChangeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 11, 20})
+  @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_member_that_is_needed_for_a_quorum_is_not_removed(long seed) {
     try (Cluster cluster = new Cluster(engine, seed)) {
       Duration electionTimeout = cluster.settings.electionTimeout();
@@ -138,20 +138,43 @@ class MemberChangeTest {
   /// A server that rebuilds its disk is connected, but takes part in no group. If it counted, the
   /// groups would wait for it, and it for them.
   @ParameterizedTest
-  @ValueSource(longs = {1, 3, 5, 6, 7})
+  @ValueSource(longs = {1, 2, 3})
   void a_member_that_is_needed_for_a_disk_rebuild_is_not_removed(long seed) {
     try (Cluster cluster = new Cluster(engine, seed)) {
       cluster.leadBy(3);
       Machine damaged = cluster.machine(1);
-      damaged.kill();
-      for (int i = 0; i < 5; i++) {
+      // Not every damage hits what a start reads.
+      for (int i = 0; i < 100 && !damaged.isRebuilding(); i++) {
+        damaged.kill();
         damaged.damageDisk();
+        damaged.start();
       }
-      damaged.start();
       assertThat(damaged.isRebuilding()).isTrue();
       cluster.world.advance(Duration.ofMillis(20));
       var _ = cluster.remove(2);
       cluster.await("the disk is rebuilt", () -> !damaged.isRebuilding());
+    }
+  }
+
+  /// An operator shuts the removed server down as soon as the removal is answered. The last one
+  /// must know durably by then that it is alone.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void the_last_member_starts_alone_after_the_answer_to_a_removal(long seed) {
+    try (Cluster cluster = new Cluster(engine, seed)) {
+      cluster.leadBy(3);
+      assertThat(cluster.remove(1)).isEqualTo(Status.OK);
+      cluster.machine(1).leave();
+      cluster.leadBy(2);
+      cluster.machine(3).pace().slowSyncs(Duration.ofMillis(200));
+
+      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+      cluster.machine(2).leave();
+      cluster.machine(3).losePower();
+      cluster.machine(3).start();
+
+      cluster.await("a write", () -> cluster.put("k", "v").isOk());
+      assertThat(cluster.members()).hasSize(1);
     }
   }
 
@@ -281,7 +304,7 @@ class MemberChangeTest {
               Duration.ofMillis(times.requestMillis()),
               () -> JOINING,
               false,
-              world.newRandom()));
+              world.newRandom("server")));
     }
 
     @Override

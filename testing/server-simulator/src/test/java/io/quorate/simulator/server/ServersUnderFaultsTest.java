@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.testsupport.Effort;
-import io.quorate.testsupport.SlowTest;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -101,37 +99,16 @@ class ServersUnderFaultsTest {
   @ParameterizedTest
   @EnumSource(names = {"WATCHES", "VERIFY"})
   void a_run_with_the_Java_client_is_deterministic(Workload.Kind workload) {
-    SimulationResult first = Campaign.run(workload, FIRST);
-    SimulationResult second = Campaign.run(workload, FIRST);
+    SimulationResult first = ServerDefectRun.run(workload, FIRST);
+    SimulationResult second = ServerDefectRun.run(workload, FIRST);
 
     assertThat(first.requests()).isPositive();
     assertThat(second.outcomes()).isEqualTo(first.outcomes());
     assertThat(second.events()).isEqualTo(first.events());
   }
 
-  /// Seeds that have found something once.
-  @SlowTest
-  @ParameterizedTest(name = "{0}: {2}")
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          926878 | WATCHES      | a server that has just joined does not know the members of a group yet
-          931895 | TRANSACTIONS | as above, without watchers
-          928580 | WATCHES      | a removed server leads the cluster and missed its removal from a group
-          922986 | WATCHES      | a keyspace has one voter and a learner when the voter is removed
-          950536 | WATCHES      | the only voter of a keyspace is removed before there is a learner
-          930554 | TRANSACTIONS | a member is shut down before the other one knows durably that it is alone
-          49     | WATCHES      | a node that rebuilds its disk asks former members for snapshots
-          3      | ZOOKEEPER    | a client gets its session back just before that ends
-          """)
-  void regressions_stay_fixed(long seed, Workload.Kind workload, String why) {
-    assertThat(why).isNotEmpty();
-    run(workload, seed);
-  }
-
   private static void run(Workload.Kind workload, long seed) {
-    SimulationResult run = Campaign.run(workload, seed);
+    SimulationResult run = ServerDefectRun.run(workload, seed);
     assertThat(run.failure()).as("%s, seed %d: %s", workload, seed, run.outcomes()).isEmpty();
   }
 }

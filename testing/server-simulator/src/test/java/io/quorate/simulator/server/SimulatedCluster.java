@@ -40,7 +40,7 @@ final class SimulatedCluster implements Application {
             Duration.ofSeconds(7),
             () -> 9,
             false,
-            world.newRandom()));
+            world.newRandom("server")));
   }
 
   @Override

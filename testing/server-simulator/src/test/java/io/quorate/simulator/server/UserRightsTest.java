@@ -26,6 +26,7 @@ import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.simulator.event.Link;
+import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
@@ -188,6 +189,7 @@ class UserRightsTest {
   @Test
   void a_watch_that_began_without_a_leader_ends_if_the_users_have_changed() {
     askRoot(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    world.advance(SECOND); // until all members know it
     SimulatedServer admin = leader(1);
     SimulatedServer alone = other(admin, leader(2));
     List<String> unchanged = watchAlone(alone, admin, () -> {});
@@ -207,13 +209,17 @@ class UserRightsTest {
     cut(alone, admin);
     cut(alone, third);
     world.advance(SECOND.multipliedBy(5));
-    List<WatchResponse> responses = new ArrayList<>();
+    List<Metadata> beginnings = new ArrayList<>();
     List<String> ends = new ArrayList<>();
     ClientCall.Listener<WatchResponse> listener =
         new ClientCall.Listener<>() {
           @Override
+          public void onHeaders(Metadata headers) {
+            beginnings.add(headers);
+          }
+
+          @Override
           public void onMessage(WatchResponse response) {
-            responses.add(response);
             if (response.getCanceled()) {
               ends.add("ABORTED");
             }
@@ -224,14 +230,16 @@ class UserRightsTest {
             ends.add(status.getCode().name());
           }
         };
+    Metadata headers = new Metadata();
+    headers.put(InProcessServer.KEYSPACE, "default");
     WatchRequest watch =
         WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
             .build();
-    alone.execute(() ->
-        alone.services().open(WatchGrpc.getWatchMethod(), new Metadata(), listener).send(watch));
+    alone.execute(
+        () -> alone.services().open(WatchGrpc.getWatchMethod(), headers, listener).send(watch));
     world.advance(SECOND);
-    assertThat(responses).as("the watch has begun").hasSize(1);
+    assertThat(beginnings).as("the watch has begun").hasSize(1);
     change.run();
     world.heal();
     world.advance(SECOND.multipliedBy(5));

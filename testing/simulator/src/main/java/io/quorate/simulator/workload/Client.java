@@ -80,7 +80,7 @@ final class Client {
     this.behaviour = behaviour;
     this.pauseNanosMax = pauseNanosMax;
     this.all = all;
-    this.random = world.newRandom();
+    this.random = world.newRandom("client");
     this.session =
         random.nextInt(3) == 0
             ? Optional.of(all.session(random.nextInt(SHARED_SESSIONS) == 0))

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -43,14 +42,12 @@ public final class World {
   private static final long OTHER_GROUPS = 1000;
 
   private final Settings settings;
-  private final SplittableRandom seeds;
   private final RandomStreams streams;
   private final EventQueue queue = new EventQueue();
   private final Trace trace;
   private final Observers observers;
   private final Configuration members;
   private final Network network;
-  private final SplittableRandom processSeeds;
   private final List<Machine> machines = new ArrayList<>();
   private final List<ReplicatedGroup> groups = new ArrayList<>();
   private final Optional<Application> application;
@@ -84,17 +81,22 @@ public final class World {
       Optional<Application> application) {
     this.application = application;
     this.settings = settings;
-    this.seeds = new SplittableRandom(seed);
     this.streams = new RandomStreams(seed);
     this.trace = new Trace(queue, complete);
     this.observers = new Observers(observers);
-    this.processSeeds = seeds.split();
-    this.network = new Network(queue, trace, seeds.split(), this.observers);
+    this.network = new Network(queue, trace, streams.next("network"), this.observers);
     this.members =
         Configuration.of(LongStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList());
     for (NodeId id : members.voters()) {
       Machine machine =
-          new Machine(id, queue, trace, seeds.split(), network, this::startProcess, this.observers);
+          new Machine(
+              id,
+              queue,
+              trace,
+              streams.next("machine " + id),
+              network,
+              this::startProcess,
+              this.observers);
       machines.add(machine);
     }
     network.linkAll(machines);
@@ -247,11 +249,6 @@ public final class World {
   }
 
   /// Creates another independent source of random numbers.
-  public RandomGenerator newRandom() {
-    return seeds.split();
-  }
-
-  /// Creates another independent source of random numbers.
   public RandomGenerator newRandom(String name) {
     return streams.next(name);
   }
@@ -363,7 +360,10 @@ public final class World {
   private SimulatedProcess startProcess(Machine machine, BackgroundWork work) {
     Disk disk = work.disk();
     Identity identity =
-        new Identity(CLUSTER, machine.id().value(), Wal.exists(disk) ? 0 : processSeeds.nextLong());
+        new Identity(
+            CLUSTER,
+            machine.id().value(),
+            Wal.exists(disk) ? 0 : streams.next("disk " + machine.id()).nextLong());
     Map<Long, List<NodeRecord>> records = new HashMap<>();
     try {
       return switch (Storage.open(
@@ -400,7 +400,7 @@ public final class World {
         settings,
         groups,
         (to, frame) -> network.send(machine, to, frame),
-        processSeeds.split(),
+        streams.next("process " + machine.id()),
         work,
         found.snapshots(),
         found.wal(),
@@ -427,6 +427,6 @@ public final class World {
         snapshots,
         group -> application.flatMap(its -> its.stateMachine(group)),
         (to, frame) -> network.send(machine, to, frame),
-        processSeeds.nextLong());
+        streams.next("rebuild " + machine.id()).nextLong());
   }
 }

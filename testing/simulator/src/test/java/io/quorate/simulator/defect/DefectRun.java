@@ -14,6 +14,7 @@ import io.quorate.simulator.commit.CommitVerdict;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.defect.DefectSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +24,8 @@ import java.util.stream.Collectors;
 /// Runs the simulation of a seed and returns the name of the rule that was broken, or of the
 /// exception that was thrown; an empty text if there was none.
 ///
-/// This class runs inside a [PatchedProduct]. Only types of the JDK cross that boundary, since all
-/// other classes exist twice.
+/// This class runs inside a copy of the product. Only types of the JDK cross that boundary, since
+/// all other classes exist twice.
 public final class DefectRun implements LongFunction<String> {
   private static final int CLIENTS = 8;
   private static final long DURATION_MILLIS = 10_000;

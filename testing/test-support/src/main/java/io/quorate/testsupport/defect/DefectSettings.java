@@ -1,4 +1,4 @@
-package io.quorate.simulator.defect;
+package io.quorate.testsupport.defect;
 
 import java.util.List;
 import java.util.Map;
@@ -23,10 +23,10 @@ import java.util.TreeMap;
 /// | `sessions` | 1 for clients that read at all consistency levels | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster | 0 |
-/// | `servers` | 1 to 11 to simulate whole servers, with a test in `server-simulator` (docs/planted-defects.md) | 0 |
+/// | `servers` | 1 to 13 to simulate whole servers, with a test in `server-simulator` (docs/planted-defects.md) | 0 |
 ///
 /// @param changed the settings that are not at their default
-record DefectSettings(Map<String, Integer> changed) {
+public record DefectSettings(Map<String, Integer> changed) {
   private static final Map<String, Integer> DEFAULTS =
       Map.ofEntries(
           Map.entry("default", 0),
@@ -49,7 +49,7 @@ record DefectSettings(Map<String, Integer> changed) {
 
   private static final String NONE = "usual";
 
-  DefectSettings {
+  public DefectSettings {
     changed = new TreeMap<>(changed);
     for (String name : changed.keySet()) {
       if (!DEFAULTS.containsKey(name)) {
@@ -59,7 +59,7 @@ record DefectSettings(Map<String, Integer> changed) {
   }
 
   /// Reads what [#toString] returns.
-  static DefectSettings of(String text) {
+  public static DefectSettings of(String text) {
     Map<String, Integer> changed = new TreeMap<>();
     for (String each : text.equals(NONE) ? List.<String>of() : List.of(text.split(", "))) {
       String[] parts = each.split(" ", 2);
@@ -68,11 +68,11 @@ record DefectSettings(Map<String, Integer> changed) {
     return new DefectSettings(changed);
   }
 
-  int get(String name) {
+  public int get(String name) {
     return changed.getOrDefault(name, DEFAULTS.getOrDefault(name, 0));
   }
 
-  boolean is(String name) {
+  public boolean is(String name) {
     return get(name) == 1;
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.simulator.defect;
+package io.quorate.testsupport.defect;
 
 import io.quorate.testsupport.Checkout;
 import java.io.IOException;
@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /// source: the file, from the root of the project
 /// faults: the kinds of fault that reveal it, or all
 /// world: the settings that differ from the default (DefectSettings)
-/// seed: one that finds it
+/// seed: one that has found it, which is tried first
 /// caught by: the rule that is broken, or the exception that is thrown
-/// seeds: how many it takes to find it, a median
+/// seeds: how many it took to find it
 /// ---- instead of
 /// the lines of the source, which must be there exactly once
 /// ---- stands
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 ///
 /// @param faults nothing for all default kinds
 /// @param seeds a number, or "more than" one
-record PlantedDefect(
+public record PlantedDefect(
     String name,
     String title,
     String rule,
@@ -39,7 +39,7 @@ record PlantedDefect(
     String seeds,
     String instead,
     String stands) {
-  static final Path ROOT = Checkout.ROOT;
+  private static final Path ROOT = Checkout.ROOT;
 
   private static final Path FOLDER = ROOT.resolve("testing/simulator/src/test/resources/defects");
   private static final String ALL = "all";
@@ -47,7 +47,7 @@ record PlantedDefect(
   private static final String STANDS = "---- stands\n";
 
   /// All defects, sorted by name.
-  static List<PlantedDefect> all() {
+  public static List<PlantedDefect> all() {
     try (Stream<Path> files = Files.list(FOLDER)) {
       return files.sorted().map(PlantedDefect::read).toList();
     } catch (IOException e) {
@@ -67,7 +67,7 @@ record PlantedDefect(
     List<String> head = text.substring(0, instead).lines().toList();
     return new PlantedDefect(
         file.getFileName().toString().replace(".txt", ""),
-        head.getFirst(),
+        head.get(0),
         fact("rule", head),
         ROOT.resolve(fact("source", head)),
         faults(fact("faults", head)),
@@ -88,7 +88,7 @@ record PlantedDefect(
   }
 
   /// The row of this defect in the table of the documentation.
-  String row() {
+  public String row() {
     String under = settings.changed().isEmpty() ? faultNames() : faultNames() + "; " + settings;
     return "| %s (`%s`) | %s | %s | %s | `%s` |\n"
         .formatted(title, name, rule, under, seeds, caughtBy);
@@ -100,6 +100,11 @@ record PlantedDefect(
         .findFirst()
         .map(line -> line.substring(name.length() + 2))
         .orElseThrow(() -> new AssertionError("no %s in %s".formatted(name, head)));
+  }
+
+  /// How many seeds a search may try: many more than it took.
+  int seedsMax() {
+    return 200 + 20 * Integer.parseInt(seeds.replace("more than ", ""));
   }
 
   /// A copy with the results of a search.
@@ -130,7 +135,7 @@ record PlantedDefect(
   /// The source file with the defect.
   ///
   /// @throws AssertionError if the lines are not there, or more than once
-  String patchedSource() throws IOException {
+  public String patchedSource() throws IOException {
     String text = Files.readString(source);
     int at = text.indexOf(instead);
     if (at < 0 || text.indexOf(instead, at + 1) >= 0) {

@@ -1,4 +1,4 @@
-package io.quorate.simulator.defect;
+package io.quorate.testsupport.defect;
 
 import java.io.File;
 import java.io.IOException;
@@ -22,8 +22,9 @@ final class PatchedProduct implements AutoCloseable {
   private final LongFunction<String> run;
 
   /// @param folder for the compiled class, empty
-  @SuppressWarnings("unchecked") // see DefectRun
-  PatchedProduct(PlantedDefect defect, Path folder)
+  /// @param simulation as for [DefectSearch]
+  PatchedProduct(
+      PlantedDefect defect, Class<? extends LongFunction<String>> simulation, Path folder)
       throws IOException, ReflectiveOperationException {
     List<Path> product = product();
     compile(defect, product, folder);
@@ -33,12 +34,16 @@ final class PatchedProduct implements AutoCloseable {
     }
     this.classes =
         new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    this.run =
-        (LongFunction<String>)
-            classes
-                .loadClass(DefectRun.class.getName())
-                .getConstructor(List.class, String.class)
-                .newInstance(defect.faults(), defect.settings().toString());
+    this.run = instance(classes.loadClass(simulation.getName()), defect);
+  }
+
+  @SuppressWarnings("unchecked") // only types of the JDK are shared
+  static LongFunction<String> instance(Class<?> simulation, PlantedDefect defect)
+      throws ReflectiveOperationException {
+    return (LongFunction<String>)
+        simulation
+            .getConstructor(List.class, String.class)
+            .newInstance(defect.faults(), defect.settings().toString());
   }
 
   /// The class path of this test.
