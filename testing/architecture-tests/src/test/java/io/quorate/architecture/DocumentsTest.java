@@ -17,6 +17,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Links, quotes and names in the documents are valid.
 class DocumentsTest {
+  /// An example that needs a broker and two databases, which the tests of its module start.
+  private static final String MESSAGE_BANK =
+      "libraries/jta/src/test/java/io/quorate/jta/bank/MessageBank.java";
+
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
   private static final Pattern QUOTE =
       Pattern.compile("```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
@@ -150,7 +154,7 @@ class DocumentsTest {
   /// Blocks of Java and XML that are no part of an example, however far they are indented.
   private static List<String> unquotedBlocks(String text) {
     List<String> examples =
-        Stream.of("examples/src", "examples/projects")
+        Stream.of("examples/src", "examples/projects", MESSAGE_BANK)
             .flatMap(folder -> Project.files(Project.ROOT.resolve(folder), "").stream())
             .filter(file -> file.toString().matches(".*(\\.java|/pom\\.xml)"))
             .map(file -> unindented(Project.text(file)))

@@ -31,7 +31,7 @@ class PackageCyclesTest {
           Set.of("server.auth", "server.cluster"),
           // A released package has both the types that its implementation uses, and the class that
           // creates the implementation.
-          Set.of("jta", "jta.cluster", "jta.commit", "jta.database"),
+          Set.of("jta", "jta.cluster", "jta.commit", "jta.database", "jta.xa"),
           Set.of("kv", "kv.mvcc", "kv.tree"),
           Set.of(
               "runtime",

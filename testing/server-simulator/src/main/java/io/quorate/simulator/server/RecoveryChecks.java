@@ -165,7 +165,10 @@ final class RecoveryChecks {
     servers.forEach(server -> ask(server, left, last, request, keyspace, condition));
     try {
       world.world().await(rule, atMost, left::isEmpty);
-    } catch (Violation _) {
+    } catch (Violation violation) {
+      if (!violation.rule().equals(rule)) {
+        throw violation;
+      }
       throw new Rule(rule)
           .broken(
               "%s in %s, servers %s: %s"

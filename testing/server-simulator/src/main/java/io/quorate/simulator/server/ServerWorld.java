@@ -486,7 +486,10 @@ final class ServerWorld implements Application {
           ALL_REQUESTS_END.name(),
           atMost,
           () -> clients.stream().noneMatch(KeyspaceClient::waiting));
-    } catch (Violation _) {
+    } catch (Violation violation) {
+      if (!violation.rule().equals(ALL_REQUESTS_END.name())) {
+        throw violation;
+      }
       List<String> left =
           clients.stream()
               .filter(KeyspaceClient::waiting)
