@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.optimistic.RequestFailure.Kind;
-/// The loop with a scripted store, in virtual time.
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
+/// The loop with a scripted store, in virtual time.
 class TransactionLoopTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Bytes LONG_RANGE = Bytes.utf8("long");

@@ -1,10 +1,10 @@
 package io.quorate.workloads;
 
 import io.quorate.client.Environment;
-/// Where the clients of workloads run: in this JVM with its threads and sockets, or in a
-/// simulation.
 import java.time.Duration;
 
+/// Where the clients of workloads run: in this JVM with its threads and sockets, or in a
+/// simulation.
 public interface ClientProcess {
   ClientProcess SYSTEM =
       new ClientProcess() {

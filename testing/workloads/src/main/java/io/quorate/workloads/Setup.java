@@ -2,13 +2,6 @@ package io.quorate.workloads;
 
 import io.quorate.client.Endpoint;
 import io.quorate.client.Environment;
-/// What a workload gets.
-///
-/// @param name of the workload
-/// @param id of the trial, which no other one has
-/// @param connections one to each node. They are closed after the workload
-/// @param cluster a client that asks any node, which is closed likewise
-/// @param folder where histories are written; without one they stay in memory
 import io.quorate.client.EtcdClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
+/// What a workload gets.
+///
+/// @param name of the workload
+/// @param id of the trial, which no other one has
+/// @param connections one to each node. They are closed after the workload
+/// @param cluster a client that asks any node, which is closed likewise
+/// @param folder where histories are written; without one they stay in memory
 public record Setup(
     String name,
     String id,

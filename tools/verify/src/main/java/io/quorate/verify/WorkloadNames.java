@@ -3,12 +3,12 @@ package io.quorate.verify;
 import io.quorate.client.Endpoint;
 import io.quorate.workloads.Setup;
 import io.quorate.workloads.WorkloadKind;
-/// The workloads of `--workloads`: those of the library, and two of ZooKeeper's protocol.
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+/// The workloads of `--workloads`: those of the library, and two of ZooKeeper's protocol.
 final class WorkloadNames {
   private static final String TREE_WRITES = "zk-writes";
   private static final String TREE_READS = "zk-reads";

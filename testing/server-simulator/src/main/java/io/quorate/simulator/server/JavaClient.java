@@ -1,7 +1,6 @@
 package io.quorate.simulator.server;
 
 import io.grpc.Metadata;
-/// A program that uses the Java client. Its actions block.
 import io.quorate.client.Endpoint;
 import io.quorate.client.Failure;
 import io.quorate.client.Outcome;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+/// A program that uses the Java client. Its actions block.
 abstract class JavaClient extends KeyspaceClient implements Wiretap {
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 

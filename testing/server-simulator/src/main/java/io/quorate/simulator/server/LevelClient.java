@@ -11,9 +11,9 @@ import io.quorate.client.SessionState;
 import io.quorate.client.Written;
 import io.quorate.simulator.server.KeyspaceHistory.Cell;
 import io.quorate.simulator.workload.ReadLevel;
-/// A session whose reads have one consistency level. It sends each request to any server.
 import java.util.Optional;
 
+/// A session whose reads have one consistency level. It sends each request to any server.
 final class LevelClient extends JavaClient {
   private static final int KEYS = 3;
 

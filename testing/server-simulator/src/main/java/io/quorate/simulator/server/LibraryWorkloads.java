@@ -7,11 +7,11 @@ import io.quorate.workloads.Judgement;
 import io.quorate.workloads.Workload;
 import io.quorate.workloads.WorkloadKind;
 import io.quorate.workloads.Workloads;
-/// Runs workloads that also run on real servers, with the same checks.
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+/// Runs workloads that also run on real servers, with the same checks.
 final class LibraryWorkloads extends JavaClient {
   private static final Rule PROMISES = new Rule("WorkloadsKeepTheirPromises");
 

@@ -2,8 +2,6 @@ package io.quorate.simulator.server;
 
 import io.grpc.Metadata;
 import io.quorate.api.session.OpenResponse;
-/// Writes in sessions, from several threads at a time. A write that has failed must never take
-/// effect, and any other one at most once.
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
@@ -20,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+/// Writes in sessions, from several threads at a time. A write that has failed must never take
+/// effect, and any other one at most once.
 final class SessionClient extends JavaClient {
   /// One of this number of writes is delayed, so that its keyspace may have been dropped and
   /// created again.

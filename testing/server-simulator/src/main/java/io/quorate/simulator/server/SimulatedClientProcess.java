@@ -14,8 +14,6 @@ import io.quorate.protocol.NodeId;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.world.Coroutine;
 import io.quorate.workloads.ClientProcess;
-/// A process of programs that use the Java client, in virtual time. Its threads are coroutines: one
-/// runs at a time, from one event of the simulation until it blocks.
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
+/// A process of programs that use the Java client, in virtual time. Its threads are coroutines: one
+/// runs at a time, from one event of the simulation until it blocks.
 final class SimulatedClientProcess implements ClientProcess, Environment {
   /// Its clock is as fast as that of any server may be, as the promise of a lease requires.
   private static final long CLOCK_PER_MILLE = 1000 + FaultKind.DRIFT_PER_MILLE_MAX;

@@ -77,7 +77,7 @@ final class SimulatedConnection extends ManagedChannel {
 
   @Override
   public ManagedChannel shutdownNow() {
-    List.copyOf(open).forEach(call -> call.abort(BROKEN));
+    List.copyOf(open).forEach(Call::lose);
     return shutdown();
   }
 
@@ -132,7 +132,7 @@ final class SimulatedConnection extends ManagedChannel {
     private final List<ClientStreamTracer> tracers = new ArrayList<>();
     private final ArrayDeque<Runnable> sent = new ArrayDeque<>();
     private final ArrayDeque<R> arrived = new ArrayDeque<>();
-    private final Runnable lost = () -> abort(BROKEN);
+    private final Runnable lost = this::lose;
     private Listener<R> listener = new Listener<>() {};
     private Optional<SimulatedServer> server = Optional.empty();
     private Optional<InProcessServer.Call<Q>> served = Optional.empty();
@@ -219,6 +219,10 @@ final class SimulatedConnection extends ManagedChannel {
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
       abort(Status.CANCELLED.withDescription(message).withCause(cause));
+    }
+
+    private void lose() {
+      abort(BROKEN);
     }
 
     /// The server may learn of it much later, and still gets what was sent before.

@@ -3,7 +3,6 @@ package io.quorate.simulator.server;
 import io.grpc.Metadata;
 import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.transaction.CommitRequest;
-/// Reads two keys, of one or two keyspaces, and then mostly writes them, in one transaction.
 import io.quorate.api.transaction.CommitResponse;
 import io.quorate.api.transaction.Part;
 import io.quorate.bytes.Bytes;
@@ -20,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
+/// Reads two keys, of one or two keyspaces, and then mostly writes them, in one transaction.
 final class TransactionClient extends JavaClient {
   private static final Rule REACHED = new Rule("TransactionsReadWhatExists");
   private static final Rule SAME_CLUSTER = new Rule("TransactionsStayInTheirCluster");

@@ -3,8 +3,6 @@ package io.quorate.simulator.server.inprocess;
 import io.grpc.Attributes;
 import io.grpc.ClientCall;
 import io.grpc.Drainable;
-/// The services of a server without ports. All methods must be called on the thread of its node,
-/// and replies arrive there. There are none after the process has died.
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -23,6 +21,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+/// The services of a server without ports. All methods must be called on the thread of its node,
+/// and replies arrive there. There are none after the process has died.
 public final class InProcessServer {
   public static final Metadata.Key<String> KEYSPACE =
       Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER);
