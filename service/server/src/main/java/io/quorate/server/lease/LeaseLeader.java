@@ -88,6 +88,7 @@ final class LeaseLeader {
       if (repetition.isDue(now)) {
         messages.forEach(replica::tell);
       }
+      endRoundIfStored(); // a member that does not answer may have been removed
     } else if (sendsAll
         || isAnyReady()
         || (replica.store().hasLeases() && now - roundBegun >= ROUND_NANOS)) {

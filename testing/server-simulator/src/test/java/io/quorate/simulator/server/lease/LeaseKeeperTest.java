@@ -95,6 +95,25 @@ class LeaseKeeperTest {
     }
   }
 
+  /// The others acknowledge their removal, and are shut down before they answer a round.
+  @Test
+  void the_last_member_renews_leases_although_a_round_has_waited_for_removed_ones() {
+    LeaseWorld world = new LeaseWorld(1);
+    world.grant(0, 1, 20);
+    world.run(SECOND);
+    world.losesNotices = true;
+    world.run(SECOND);
+    world.change(List.of(0), List.of());
+    world.run(SECOND);
+    assertThat(world.members.getFirst().status().configuration().members()).hasSize(1);
+    long promised = world.promised.getOrDefault(1L, 0L);
+
+    world.renew(0, 1);
+    world.run(SECOND);
+
+    assertThat(world.promised.get(1L)).isGreaterThan(promised);
+  }
+
   @Test
   void a_new_leader_does_not_prolong_leases() {
     LeaseWorld world = new LeaseWorld(3);

@@ -73,6 +73,9 @@ final class LeaseWorld {
   /// How many renewals nobody has answered in time.
   int givenUp;
 
+  /// Whether messages about leases are lost, while those of the log arrive.
+  boolean losesNotices;
+
   /// The committed commands by their index.
   private final Map<Long, Bytes> log = new HashMap<>();
 
@@ -310,7 +313,9 @@ final class LeaseWorld {
     public void tell(NodeId member, Bytes notice) {
       assertThat(LeaseKeeper.isForLeases(notice)).isTrue();
       longest = Math.max(longest, notice.length());
-      send(member, target -> target.keeper.receive(id(index), notice));
+      if (!losesNotices) {
+        send(member, target -> target.keeper.receive(id(index), notice));
+      }
     }
 
     /// A member that does not lead forwards the command.
