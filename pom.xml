@@ -121,6 +121,8 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Password hashes of etcd's users. -->
     <bcrypt.version>0.10.2</bcrypt.version>
+    <!-- For the JSON of protocol buffers; the version that gRPC uses. -->
+    <gson.version>2.14.0</gson.version>
     <!-- JSON web tokens of etcd's users. -->
     <nimbus.version>10.10</nimbus.version>
     <!-- The command line. -->

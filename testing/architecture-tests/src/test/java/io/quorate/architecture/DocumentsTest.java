@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Links, quotes and names in the documents are valid.
 class DocumentsTest {
   /// An example that needs a broker and two databases, which the tests of its module start.
-  private static final String MESSAGE_BANK =
-      "libraries/jta/src/test/java/io/quorate/jta/bank/MessageBank.java";
+  private static final String MESSAGE_BANK = "libraries/jta/src/test/java/io/quorate/jta/bank";
 
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
   private static final Pattern QUOTE =

@@ -16,6 +16,8 @@ import io.quorate.api.lock.LockRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Found;
 import io.quorate.client.ReadLevel;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
@@ -77,13 +79,23 @@ class ClientMemoryProcessTest {
     try (LocalCluster _ = cluster;
         EtcdClient client = EtcdClient.of(server.endpoint(), Duration.ofSeconds(30))) {
       assertThat(server.isAlive()).as(server.lastLogLines()).isTrue();
-      assertThat(client.get(Bytes.utf8("none"), ReadLevel.LINEARIZABLE).keyValues()).isEmpty();
+      assertThat(LocalCluster.await("a read", () -> read(client)).keyValues()).isEmpty();
       assertThat(Files.readString(server.log())).doesNotContain("OutOfMemoryError");
     } finally {
       channels.forEach(ManagedChannel::shutdownNow);
       for (Socket socket : sockets) {
         socket.close();
       }
+    }
+  }
+
+  /// While the requests of a test still arrive, the server may ask to try again.
+  private static Optional<Found> read(EtcdClient client) {
+    try {
+      return Optional.of(client.get(Bytes.utf8("none"), ReadLevel.LINEARIZABLE));
+    } catch (EtcdException e) {
+      assertThat(e).hasMessageContaining("too many requests");
+      return Optional.empty();
     }
   }
 
@@ -107,6 +119,7 @@ class ClientMemoryProcessTest {
       sockets.add(send("POST /v3/lease/keepalive", renewal));
     }
 
+    sockets.getLast().setSoTimeout(60_000);
     assertThat(sockets.getLast().getInputStream().read())
         .as("an answer or a refusal")
         .isIn(-1, (int) 'H');

@@ -87,7 +87,7 @@ public final class DefectSearch {
     for (long seed = 1; seed <= defect.seedsMax(); seed++) {
       Optional<String> rule = product.brokenRule(seed);
       if (rule.isPresent()) {
-        PlantedDefect found = defect.found(seed, rule.get(), String.valueOf(seed));
+        PlantedDefect found = defect.found(seed, rule.get());
         if (rule.get().equals(defect.caughtBy())) {
           return found;
         }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// world: the settings that differ from the default (DefectSettings)
 /// seed: one that has found it, which is tried first
 /// caught by: the rule that is broken, or the exception that is thrown
-/// seeds: how many it took to find it
+/// seeds: the most that a search has needed
 /// ---- instead of
 /// the lines of the source, which must be there exactly once
 /// ---- stands
@@ -104,11 +104,16 @@ public record PlantedDefect(
 
   /// How many seeds a search may try: many more than it took.
   int seedsMax() {
-    return 200 + 20 * Integer.parseInt(seeds.replace("more than ", ""));
+    return 200 + 20 * seedCount();
   }
 
-  /// A copy with the results of a search.
-  PlantedDefect found(long byTheSeed, String by, String afterSeeds) {
+  private int seedCount() {
+    return Integer.parseInt(seeds.replace("more than ", ""));
+  }
+
+  /// A copy with the results of a search from seed 1 on.
+  PlantedDefect found(long byTheSeed, String by) {
+    String afterSeeds = byTheSeed > seedCount() ? String.valueOf(byTheSeed) : seeds;
     return new PlantedDefect(
         name, title, rule, source, faults, settings, byTheSeed, by, afterSeeds, instead, stands);
   }
