@@ -9,6 +9,7 @@ import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,8 +46,7 @@ class DocumentedCommandsTest {
   private static final String COMPLETE = "quorate [a-z]+ [^A-Z ]+ [^A-Z]+";
 
   /// What documents write for an argument of the reader.
-  private static final Map<String, String> EXAMPLES =
-      Map.of("ID", "1", "FILE", "/dev/null", "/etc/zookeeper/zoo.cfg", "/dev/null");
+  private static final Map<String, String> EXAMPLES = Map.of("ID", "1", "FILE", "/dev/null");
 
   private final CommandLine quorate = QuorateCommand.commandLine();
 
@@ -94,9 +94,20 @@ class DocumentedCommandsTest {
     return mistakes;
   }
 
+  /// A server reads ZooKeeper's configuration with its flags.
+  private String example(String word) {
+    try {
+      return word.endsWith("/zoo.cfg")
+          ? Files.writeString(folder.resolve("zoo.cfg"), "clientPort=2181\n").toString()
+          : EXAMPLES.getOrDefault(word, word);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /// @param partial whether arguments may be missing
   private Stream<String> mistake(List<String> call, boolean partial) {
-    List<String> words = call.stream().map(word -> EXAMPLES.getOrDefault(word, word)).toList();
+    List<String> words = call.stream().map(this::example).toList();
     try {
       if (!words.isEmpty() && words.getFirst().equals(ServerCommand.NAME)) {
         FlagParser.parse(words.subList(1, words.size()), Map.of());

@@ -93,7 +93,8 @@ class SimulateCommandTest {
     assertThat(runUnder(NobodyDies::new, "--faults", "kill", "--trace", file.toString()))
         .isEqualTo(1);
     assertThat(err.toString())
-        .contains("seed 1 failed: NobodyDies: node ", "still fails with 1 faults, 3 nodes, ");
+        .contains("seed 1 failed: NobodyDies: node ")
+        .containsPattern("still fails with 1 faults, \\d nodes, 1 groups, 1 clients");
     assertThat(out.toString())
         .startsWith("1 runs, ")
         .contains(" ms Kill[", "! Kill[", "\nNobodyDies: node ")
