@@ -7,14 +7,13 @@ import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.server.lease.RandomLeases;
 import io.quorate.simulator.workload.Workload;
-import io.quorate.testsupport.defect.DefectSearch;
 import io.quorate.testsupport.defect.DefectSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// Simulates whole servers for a [DefectSearch].
+/// Simulates whole servers to find a planted defect.
 public final class ServerDefectRun implements LongFunction<String> {
   /// By the setting `servers`. With another number, only leases are simulated.
   private static final Map<Integer, Workload.Kind> WORKLOADS =
