@@ -79,9 +79,13 @@ class HostNamesTest {
       assertThat(client.put(KEY, KEY)).isInstanceOf(Outcome.Done.class);
       serve("up", node);
       before.shutdownNow().awaitTermination();
-      // This one may meet the end of the old connection.
-      client.put(KEY, KEY);
-      assertThat(client.put(KEY, KEY)).isInstanceOf(Outcome.Done.class);
+      // gRPC resolves the name again in the background, when it has noticed the end.
+      long end = System.nanoTime() + TIMEOUT.toNanos();
+      Outcome<Written> outcome = client.put(KEY, KEY);
+      while (!(outcome instanceof Outcome.Done) && System.nanoTime() - end < 0) {
+        outcome = client.put(KEY, KEY);
+      }
+      assertThat(outcome).isInstanceOf(Outcome.Done.class);
     }
   }
 
