@@ -1,6 +1,7 @@
 package io.quorate.workloads;
 
 import io.quorate.client.Environment;
+import io.quorate.testkit.wire.Daemons;
 import java.time.Duration;
 
 /// Where the clients of workloads run: in this JVM with its threads and sockets, or in a
@@ -15,7 +16,7 @@ public interface ClientProcess {
 
         @Override
         public void startThread(Runnable work) {
-          Thread.ofPlatform().daemon().start(work);
+          Daemons.start(work);
         }
       };
 

@@ -14,7 +14,6 @@ public record WorkloadKind(String name, Function<Setup, Workload> create) {
   public static final WorkloadKind TRANSFERS = new WorkloadKind("transfers", Transfers::new);
   public static final WorkloadKind LOCKS =
       new WorkloadKind("locks", setup -> new Locks(setup, true));
-  public static final WorkloadKind ELECTIONS = new WorkloadKind("elections", Elections::new);
   public static final WorkloadKind LEASES = new WorkloadKind("leases", Leases::new);
 
   /// Discards the history that others may need.
@@ -34,7 +33,7 @@ public record WorkloadKind(String name, Function<Setup, Workload> create) {
           TRANSACTIONS,
           TRANSFERS,
           LOCKS,
-          ELECTIONS,
+          new WorkloadKind("elections", Elections::new),
           LEASES,
           new WorkloadKind("watches", Watches::new),
           new WorkloadKind(

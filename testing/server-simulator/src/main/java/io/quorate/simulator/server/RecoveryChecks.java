@@ -9,7 +9,6 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
-import io.quorate.simulator.world.Violation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Checks that the servers recover when all faults have ended.
 final class RecoveryChecks {
@@ -163,21 +163,15 @@ final class RecoveryChecks {
     List<SimulatedServer> left = new ArrayList<>(servers);
     List<String> last = new ArrayList<>();
     servers.forEach(server -> ask(server, left, last, request, keyspace, condition));
-    try {
-      world.world().await(rule, atMost, left::isEmpty);
-    } catch (Violation violation) {
-      if (!violation.rule().equals(rule)) {
-        throw violation;
-      }
-      throw new Rule(rule)
-          .broken(
-              "%s in %s, servers %s: %s"
-                  .formatted(
-                      request,
-                      keyspace,
-                      left.stream().map(server -> server.life().id()).toList(),
-                      last.isEmpty() ? "no answer" : last.getLast()));
-    }
+    Supplier<String> missing =
+        () ->
+            "%s in %s, servers %s: %s"
+                .formatted(
+                    request,
+                    keyspace,
+                    left.stream().map(server -> server.life().id()).toList(),
+                    last.isEmpty() ? "no answer" : last.getLast());
+    world.world().await(rule, atMost, left::isEmpty, missing);
   }
 
   private <A> void ask(

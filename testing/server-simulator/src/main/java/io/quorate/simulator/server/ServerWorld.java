@@ -46,7 +46,6 @@ import java.util.stream.LongStream;
 /// keyspaces, while keyspaces are created and dropped, members are added and removed, and faults
 /// occur. Then all faults end, and the servers have to recover.
 final class ServerWorld implements Application {
-  private static final Rule ALL_REQUESTS_END = new Rule("AllRequestsEnd");
   private static final Rule DAMAGED_DISKS_ARE_REBUILT = new Rule("DamagedDisksAreRebuilt");
 
   private static final int CLIENTS = 6;
@@ -481,22 +480,18 @@ final class ServerWorld implements Application {
   }
 
   private void awaitRequests(Duration atMost) {
-    try {
-      world.await(
-          ALL_REQUESTS_END.name(),
-          atMost,
-          () -> clients.stream().noneMatch(KeyspaceClient::waiting));
-    } catch (Violation violation) {
-      if (!violation.rule().equals(ALL_REQUESTS_END.name())) {
-        throw violation;
-      }
-      List<String> left =
-          clients.stream()
-              .filter(KeyspaceClient::waiting)
-              .map(client -> client.getClass().getSimpleName())
-              .toList();
-      throw ALL_REQUESTS_END.broken("%s still wait after %s".formatted(left, atMost));
-    }
+    world.await(
+        "AllRequestsEnd",
+        atMost,
+        () -> clients.stream().noneMatch(KeyspaceClient::waiting),
+        () -> "%s still wait after %s".formatted(waitingClients(), atMost));
+  }
+
+  private List<String> waitingClients() {
+    return clients.stream()
+        .filter(KeyspaceClient::waiting)
+        .map(client -> client.getClass().getSimpleName())
+        .toList();
   }
 
   /// Waits until damaged disks are rebuilt.

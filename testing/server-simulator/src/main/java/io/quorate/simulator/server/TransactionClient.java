@@ -31,7 +31,7 @@ final class TransactionClient extends JavaClient {
 
   private static final int COMMIT_DELAY_MILLIS_MAX = 1000;
 
-  /// Who has answered the last read of a keyspace.
+  /// The cluster and the group that have answered the last read of a keyspace.
   private record Source(KeyspaceHistory cluster, long group, boolean namesHistory) {}
 
   private final Map<String, Source> sources = new HashMap<>();

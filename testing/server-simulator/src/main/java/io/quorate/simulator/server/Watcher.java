@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// servers by itself, and misses nothing. All watchers see the same changes.
 ///
 /// A watch of a dropped keyspace gets an error, and never continues in the next keyspace with the
-/// same name. If the cluster is replaced, the watcher is told that its history is gone.
+/// same name. If the cluster is replaced, the watcher gets a compaction.
 
 final class Watcher extends JavaClient {
   private static final Rule ALL_CHANGES = new Rule("WatchersSeeAllChanges");

@@ -5,8 +5,6 @@ import io.grpc.Metadata;
 /// Sees the calls of a Java client. So checks know more than the client tells its program.
 
 interface Wiretap {
-  Wiretap NONE = new Wiretap() {};
-
   /// May change the headers of a call, as a proxy could.
   default void begins(Metadata headers) {}
 

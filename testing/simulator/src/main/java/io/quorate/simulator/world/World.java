@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
@@ -235,10 +236,19 @@ public final class World {
   ///
   /// @param what the name of the rule that is broken if it does not hold in time
   public void await(String what, Duration atMost, BooleanSupplier condition) {
-    Rule rule = new Rule(what);
+    await(what, atMost, condition, () -> "the condition did not hold within " + atMost);
+  }
+
+  /// As [#await(String, Duration, BooleanSupplier)].
+  ///
+  /// @param missing says what has not happened, when the time is up
+  public void await(
+      String what, Duration atMost, BooleanSupplier condition, Supplier<String> missing) {
     long deadline = queue.now() + atMost.toNanos();
     while (!condition.getAsBoolean()) {
-      rule.require(queue.now() < deadline, "the condition did not hold within %s", atMost);
+      if (queue.now() >= deadline) {
+        throw new Rule(what).broken(missing.get());
+      }
       advance(Duration.ofMillis(1));
     }
   }
