@@ -143,6 +143,27 @@ class StoreMemoryTest {
   }
 
   @Test
+  void a_full_store_frees_deleted_keys_although_a_write_came_before_the_compaction() {
+    replaceServer(TestServer.TIGHT.withStoreBytesMax(4 << 20));
+    int written = 0;
+    while (true) {
+      PutRequest next = put(written++ + "k".repeat(50_000));
+      if (catchThrowable(() -> kv("default").put(next)) != null) {
+        break;
+      }
+    }
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    var first = DeleteRangeRequest.newBuilder().setKey(TestServer.bytes("1")).setRangeEnd(all);
+    long revision = kv("default").deleteRange(first.build()).getHeader().getRevision();
+    var _ = kv("default").deleteRange(first.setKey(all).build());
+    var _ = kv("default").compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    var maintenance = MaintenanceGrpc.newBlockingStub(channel);
+    server.await(
+        "free space",
+        () -> maintenance.status(StatusRequest.getDefaultInstance()).getDbSizeInUse() < 100_000);
+  }
+
+  @Test
   void history_after_a_compaction_stays_although_it_has_large_deletions() {
     replaceServer(TestServer.TIGHT);
     for (int i = 0; i < 80; i++) {

@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -116,13 +117,15 @@ class SmallHeapProcessTest {
         var deleted = (Outcome.Done<Deleted>) client.delete(KeyRange.prefix(Bytes.utf8("key")));
         assertThat(client.compactPhysically(deleted.value().revision()))
             .isInstanceOf(Outcome.Done.class);
-        var _ =
-            LocalCluster.await(
-                "room for keys",
-                () ->
-                    Optional.of(client.put(key(0), key(0))).filter(Outcome.Done.class::isInstance));
       }
-      assertThat(fill(server, 0)).isGreaterThan(written / 2);
+      // The keys are freed in the background.
+      AtomicInteger again = new AtomicInteger();
+      var _ =
+          LocalCluster.await(
+              "room for half as many keys",
+              () ->
+                  Optional.of(again.addAndGet(fill(server, again.get())))
+                      .filter(count -> count > written / 2));
     }
   }
 

@@ -19,8 +19,8 @@ final class KeptDeletions {
 
   private final KvGroup keys;
 
-  /// The compaction after which this has asked for the next revision, and the one that it has made
-  /// itself. History that a client has kept stays.
+  /// The compaction whose deletions this frees, and the one that it has made itself. History that a
+  /// client has kept stays.
   private long followed;
 
   private long own;
@@ -35,16 +35,22 @@ final class KeptDeletions {
   }
 
   /// To be called regularly by the leader.
-  void free() {
+  ///
+  /// @param isNearLimit whether the room is needed. Then they are also freed if another write came
+  ///   after the deletion, as a small one can at any time.
+  void free(boolean isNearLimit) {
     KvStore store = keys.replica().store();
     long compacted = store.compactRevision();
-    if (store.revision() == compacted
-        && areLarge(store)
+    if (store.keptDeletions() >= BYTES_MIN
+        && (store.revision() == compacted || isNearLimit)
         && compacted != followed
         && compacted != own) {
       followed = compacted;
-      submit(Cleanup.nextRevision(store), () -> followed = 0);
-    } else if (compacted == followed && store.revision() > compacted && own != compacted + 1) {
+      if (store.revision() == compacted) {
+        submit(Cleanup.nextRevision(store), () -> followed = 0);
+      }
+    }
+    if (compacted == followed && store.revision() > compacted && own != compacted + 1) {
       own = compacted + 1;
       submit(new Command.Compact(own, false), () -> own = 0);
     }

@@ -196,7 +196,7 @@ public final class Keyspace {
     history.maintain(ids);
     compactIfDue(compaction);
     if (status().engine().leads()) {
-      deletions.free();
+      deletions.free(size.isNearLimit());
       ownHistory.limit();
     }
   }
