@@ -15,6 +15,8 @@ module io.quorate.protocol {
   exports io.quorate.protocol.paxos to
       io.quorate.runtime,
       io.quorate.simulator;
+  exports io.quorate.protocol.repair to
+      io.quorate.runtime;
   exports io.quorate.protocol.scenario to
       io.quorate.simulator;
   exports io.quorate.protocol.zab to

@@ -98,7 +98,7 @@ public final class Inbox {
       case PeerMessage.ChangeCheckResponse(_, var number, var objection) ->
           replica.requests.leaderRequests.answered(number, objection);
       case PeerMessage.StatePartRequest request ->
-          replica.snapshots.parts().requested(from, request);
+          replica.snapshots.parts().sender().requested(from, request);
       case PeerMessage.StatePart part -> replica.snapshots.parts().arrived(from, part);
       case PeerMessage.RejoinRequest(_, var number) -> replica.rejoinRequested(from, number);
       case PeerMessage.Notice(_, var content) -> replica.notices.received(from, content);

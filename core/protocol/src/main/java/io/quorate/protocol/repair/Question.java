@@ -1,0 +1,16 @@
+package io.quorate.protocol.repair;
+
+import io.quorate.bytes.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/// Stands for a question where many are remembered, since each may be long.
+public record Question(Bytes digest) {
+  public static Question of(Bytes text) {
+    try {
+      return new Question(Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(text.toArray())));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM has SHA-256", e);
+    }
+  }
+}
