@@ -102,7 +102,8 @@ final class PaxosGroupLog implements GroupLog {
     List<Configuration> all = new ArrayList<>();
     all.add(head.configuration());
     for (Accepted accepted : memory.state().accepted()) {
-      if (accepted.value().content() instanceof Content.Membership(_, var configuration)) {
+      if (accepted.slot() > head.index()
+          && accepted.value().content() instanceof Content.Membership(_, var configuration)) {
         all.add(configuration);
       }
     }

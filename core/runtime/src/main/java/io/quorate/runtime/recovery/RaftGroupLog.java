@@ -198,8 +198,8 @@ final class RaftGroupLog implements GroupLog {
   public List<Configuration> configurations() {
     List<Configuration> all = new ArrayList<>();
     all.add(head.configuration());
-    for (Entry entry : state().entries()) {
-      if (entry.content() instanceof Content.Membership(_, var configuration)) {
+    for (Content content : contents()) {
+      if (content instanceof Content.Membership(_, var configuration)) {
         all.add(configuration);
       }
     }

@@ -194,6 +194,28 @@ public final class FaultyDisk {
     return new String(bytes, from, to - from, ISO_8859_1);
   }
 
+  /// Alters a byte of this text wherever a state file has it.
+  ///
+  /// @return what makes these bytes readable again, as far as their files still exist
+  Runnable damageText(String text) {
+    Map<ByteLocation, Byte> before = new LinkedHashMap<>();
+    for (String file : content.list()) {
+      byte[] bytes = ProcessDisk.isStateFile(file) ? content.content(file) : new byte[0];
+      int at = new String(bytes, ISO_8859_1).indexOf(text);
+      if (at >= 0) {
+        before.put(new ByteLocation(file, at), bytes[at]);
+      }
+    }
+    before.keySet().forEach(this::damage);
+    return () ->
+        before.forEach((place, intact) -> {
+          Byte altered = damagedValues.remove(place);
+          if (altered != null && isThere(place, altered)) {
+            put(place, intact);
+          }
+        });
+  }
+
   /// Alters a random byte of the log or a snapshot, and returns which.
   ///
   /// Bytes that are zero stay so, and no byte becomes zero: sectors of zeros mean that nothing was

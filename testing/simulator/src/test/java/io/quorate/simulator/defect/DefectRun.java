@@ -13,6 +13,7 @@ import io.quorate.simulator.commit.CommitSwarm;
 import io.quorate.simulator.commit.CommitVerdict;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.workload.Workload;
+import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.defect.DefectSettings;
 import java.util.List;
@@ -36,10 +37,15 @@ public final class DefectRun implements LongFunction<String> {
   /// @param settings see [DefectSettings]
   public DefectRun(List<String> faults, String settings) {
     DefectSettings numbers = DefectSettings.of(settings);
-    this.simulation =
-        numbers.is("e3pc")
-            ? DefectRun::transaction
-            : numbers.is("zab") ? DefectRun::broadcast : cluster(swarm(faults, numbers));
+    if (numbers.is("e3pc")) {
+      this.simulation = DefectRun::transaction;
+    } else if (numbers.is("zab")) {
+      this.simulation = DefectRun::broadcast;
+    } else if (numbers.is("lost")) {
+      this.simulation = seed -> LostValues.run(seed).failure().map(Failure::kind).orElse("");
+    } else {
+      this.simulation = cluster(swarm(faults, numbers));
+    }
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 /// | `election`, `heartbeat` | milliseconds | 150, 30 |
 /// | `e3pc` | 1 to simulate one transaction by that protocol instead of a cluster | 0 |
 /// | `lease` | with reads by lease, the clock drift that is allowed for, in per mille | 0 |
+/// | `lost` | 1 to simulate a group whose members lose all copies of values | 0 |
 /// | `multi-paxos` | 1 to use that engine | 0 |
 /// | `quiesces` | 1 to let idle groups quiesce | 0 |
 /// | `sessions` | 1 for clients that read at all consistency levels | 0 |
@@ -40,6 +41,7 @@ public record DefectSettings(Map<String, Integer> changed) {
           Map.entry("heartbeat", 30),
           Map.entry("e3pc", 0),
           Map.entry("lease", 0),
+          Map.entry("lost", 0),
           Map.entry("multi-paxos", 0),
           Map.entry("quiesces", 0),
           Map.entry("sessions", 0),

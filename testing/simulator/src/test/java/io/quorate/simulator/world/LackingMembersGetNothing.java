@@ -1,0 +1,37 @@
+package io.quorate.simulator.world;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.store.StoreStatus;
+import java.util.HashMap;
+import java.util.Map;
+
+/// A member that has said that it lacks a value for good loads no snapshot that had begun to arrive
+/// before. That may have the value, although its source has lost it since.
+final class LackingMembersGetNothing implements Observer.OnSend {
+  private static final Rule RULE = Rule.of(LackingMembersGetNothing.class);
+
+  /// The members that have asked for further blocks of a snapshot, and whether they have said so
+  /// since.
+  private final Map<Member, Boolean> hasLacked = new HashMap<>();
+
+  @Override
+  public void onSend(Member member, NodeId to, PeerMessage message) {
+    switch (message) {
+      case PeerMessage.SnapshotRequest request when request.offset() > 0 ->
+          hasLacked.putIfAbsent(member, false);
+      case PeerMessage.SnapshotRequest _ -> hasLacked.remove(member);
+      case PeerMessage.StatePart part when part.content().isEmpty() && part.appliedIndex() > 0 ->
+          hasLacked.replace(member, true);
+      default -> {}
+    }
+  }
+
+  @Override
+  public void onLoaded(Member member, boolean starts, StoreStatus loaded) {
+    RULE.require(
+        !Boolean.TRUE.equals(hasLacked.remove(member)) || starts,
+        "node %s loads a snapshot that was arriving when it said that it lacks a value",
+        member.id());
+  }
+}

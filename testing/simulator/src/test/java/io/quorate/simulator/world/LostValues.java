@@ -1,0 +1,259 @@
+package io.quorate.simulator.world;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.kv.Command;
+import io.quorate.kv.Compare;
+import io.quorate.kv.KvError;
+import io.quorate.kv.KvResult;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Outcome;
+import io.quorate.simulator.Failure;
+import io.quorate.simulator.event.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/// A simulation in which all members of a group lose their copies of a value, while commands
+/// compare it. Afterwards something happens that could bring the value back to one of them. All
+/// replicas must get the same results, and must go on.
+///
+/// Members restart one after the other. If all restarted at once, they could repeat a command
+/// without the value that they have executed with it.
+public final class LostValues {
+  private static final Rule SAME_RESULTS = new Rule("MembersGetTheSameResults");
+  private static final int EPISODES = 3;
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  /// @param losses how many comparisons have found their value lost
+  public record Result(Optional<Failure> failure, int losses, List<String> trace) {}
+
+  private final World world;
+  private final ReplicatedGroup group;
+  private final RandomGenerator random;
+  private final List<Machine> members;
+
+  /// The machine that is no member. If it was one, it still has its state.
+  private Machine outsider;
+
+  private boolean hasOutsiderState;
+  private final Map<Long, KvResult> results = new HashMap<>();
+  private int written;
+
+  private int losses;
+
+  private LostValues(long seed) {
+    Settings.Sizes tight = Settings.TIGHT.sizes();
+    Settings settings =
+        new Settings(
+            seed % 4 == 0 ? EngineName.MULTI_PAXOS : EngineName.RAFT,
+            Settings.TIGHT.quorums(),
+            Settings.TIGHT.times(),
+            new Settings.Sizes(
+                tight.requestsMax(),
+                tight.sessionsMax(),
+                tight.appendBytes(),
+                tight.windowBytes(),
+                tight.segmentBytes(),
+                seed % 3 == 0 ? tight.snapshotBytes() : 256 << 10),
+            0,
+            false);
+    this.world = new World(seed, 4, settings, false, List.of());
+    Observer.OnApply sameResults = this::applied;
+    this.group =
+        world.create(settings.engine(), 3, List.of(sameResults, new LackingMembersGetNothing()));
+    this.random = world.newRandom("lost values");
+    this.members = new ArrayList<>(world.machines().subList(0, 3));
+    this.outsider = world.machine(4);
+  }
+
+  public static Result run(long seed) {
+    return new LostValues(seed).run();
+  }
+
+  private Result run() {
+    Optional<Failure> failure = Optional.empty();
+    try {
+      world.start();
+      for (int i = 0; i < EPISODES; i++) {
+        loseValue();
+      }
+    } catch (RuntimeException | Violation e) {
+      failure = Optional.of(Failure.of(e, world.time()));
+    } finally {
+      world.discard();
+    }
+    return new Result(
+        failure, losses, world.trace().events().stream().map(Object::toString).toList());
+  }
+
+  private void loseValue() {
+    int victim = written;
+    write(random.nextInt(40, 70)); // so that it is in no cache
+    if (random.nextInt(3) == 0) {
+      replaceMember();
+    }
+    List<Runnable> sectors = new ArrayList<>();
+    for (Machine member : members) {
+      sectors.add(member.disk().damageText(value(victim)));
+    }
+    if (random.nextBoolean()) {
+      delayLinks();
+    }
+    compare(victim, random.nextInt(1, 4));
+    world.network().heal();
+    awaitAgreement();
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        sectors.forEach(Runnable::run);
+        restart(anyMember(), () -> {});
+      }
+      case 1 -> replaceMember();
+      default -> {
+        Machine damaged = anyMember();
+        restart(damaged, () -> damaged.disk().damageSnapshots(group));
+      }
+    }
+    compare(victim, 1);
+    awaitAgreement();
+  }
+
+  // ---- commands
+
+  private static Bytes key(int number) {
+    return Bytes.utf8("key" + number);
+  }
+
+  private static String value(int number) {
+    return "#%06d#%s".formatted(number, "-".repeat(150));
+  }
+
+  private void write(int count) {
+    for (int i = 0; i < count; i++) {
+      execute(List.of(), new Command.Put(key(written), Bytes.utf8(value(written++))));
+    }
+    awaitAgreement();
+  }
+
+  private void compare(int number, int times) {
+    Compare isThere =
+        new Compare(
+            key(number),
+            Compare.Relation.EQUAL,
+            new Compare.Operand.Value(Bytes.utf8(value(number))));
+    Command.Put witness = new Command.Put(Bytes.utf8("seen"), key(number));
+    for (int i = 0; i < times; i++) {
+      KvResult result = execute(List.of(isThere), witness);
+      losses += result == KvError.VALUE_LOST ? 1 : 0;
+    }
+  }
+
+  /// Repeats a txn at any member until one answers.
+  private KvResult execute(List<Compare> compares, Command.Put put) {
+    Duration deadline = world.time().plus(SOON);
+    while (world.time().compareTo(deadline) < 0) {
+      Optional<KvReplica> replica = group.member(anyMember()).replica();
+      if (replica.isPresent()) {
+        var outcome =
+            replica.get().group().submit(new Command.Txn(compares, List.of(put), List.of()));
+        world.await("AllRequestsEnd", SOON, outcome::isDone);
+        if (outcome.join() instanceof Outcome.Done<KvResult>(var result, _)) {
+          return result;
+        }
+      }
+      world.advance(Duration.ofMillis(200));
+    }
+    throw new Rule("AllNodesServe").broken("no member executes " + put);
+  }
+
+  /// A removed member may get some more entries, and its state does not matter.
+  private void applied(Member member, long index, Bytes command, KvResult result) {
+    if (members.contains(member.machine())) {
+      KvResult first = results.computeIfAbsent(index, _ -> result);
+      SAME_RESULTS.require(
+          first.equals(result), "node %s gets %s at %d, not %s", member.id(), result, index, first);
+    }
+  }
+
+  private void awaitAgreement() {
+    world.await(
+        "ReplicasCatchUp",
+        SOON,
+        () -> {
+          Optional<Long> end = group.leader().flatMap(Member::status).map(it -> it.lastIndex());
+          return end.isPresent() && members.stream().allMatch(it -> appliedIndex(it).equals(end));
+        });
+  }
+
+  private Optional<Long> appliedIndex(Machine machine) {
+    return group.member(machine).hosted().map(replica -> replica.status().appliedIndex());
+  }
+
+  // ---- faults
+
+  private Machine anyMember() {
+    return members.get(random.nextInt(members.size()));
+  }
+
+  private void restart(Machine machine, Runnable meanwhile) {
+    machine.losePower();
+    meanwhile.run();
+    machine.start();
+    awaitAgreement();
+  }
+
+  /// Everything to one member is slow, or is lost for a while.
+  private void delayLinks() {
+    Machine slow = anyMember();
+    for (Machine other : members) {
+      if (other != slow) {
+        Link link = new Link(other.id(), slow.id());
+        world.network().setExtraDelay(link, random.nextLong(400_000_000));
+      }
+    }
+  }
+
+  /// The outsider takes the place of a member. That is down meanwhile, so it does not learn of it.
+  private void replaceMember() {
+    if (hasOutsiderState) {
+      return; // a removed member never returns
+    }
+    Machine leaving = anyMember();
+    members.add(outsider);
+    changeMembers();
+    leaving.kill();
+    members.remove(leaving);
+    changeMembers();
+    leaving.start();
+    outsider = leaving;
+    hasOutsiderState = true;
+  }
+
+  private void changeMembers() {
+    List<NodeId> ids = members.stream().map(Machine::id).toList();
+    Configuration target = Configuration.of(ids);
+    world.await(
+        "HealthyNodesAreMembers",
+        SOON,
+        () -> {
+          boolean isDone =
+              group.hasAppliedMembers()
+                  && group
+                      .leader()
+                      .flatMap(Member::status)
+                      .orElseThrow()
+                      .configuration()
+                      .equals(target);
+          if (!isDone) {
+            group.changeMembers(target);
+          }
+          return isDone;
+        });
+    awaitAgreement();
+  }
+}
