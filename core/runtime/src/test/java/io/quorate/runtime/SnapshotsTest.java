@@ -857,9 +857,26 @@ class SnapshotsTest {
       node.pass(Duration.ofMinutes(1));
       node.receive(TWO, new InstallSnapshot(4, TWO, 30));
     }
-    node.pass(EVERY_TEN.engineOptions().electionTimeout().multipliedBy(65));
+    assertRequestedAgainWithin(65, lost, node);
+  }
+
+  private static void assertRequestedAgainWithin(
+      int timeouts, SnapshotRequest lost, TestNode node) {
+    int before = node.sentTo(TWO, SnapshotRequest.class).size();
+    node.pass(EVERY_TEN.engineOptions().electionTimeout().multipliedBy(timeouts));
     node.receive(TWO, new InstallSnapshot(4, TWO, 30));
-    assertThat(lastRequest(node)).isEqualTo(lost);
+    assertThat(node.sentTo(TWO, SnapshotRequest.class)).hasSizeGreaterThan(before).endsWith(lost);
+  }
+
+  @Test
+  void a_block_is_requested_again_soon_when_its_source_has_connected_anew() throws IOException {
+    TestNode node = fetching();
+    SnapshotRequest lost = lastRequest(node);
+    for (int i = 0; i < 10; i++) {
+      node.pass(Duration.ofMinutes(2));
+      node.receive(TWO, new InstallSnapshot(4, TWO, 30));
+    }
+    assertRequestedAgainWithin(2, lost, node.connect(TWO));
   }
 
   @Test

@@ -198,6 +198,7 @@ public final class DiskRebuild {
     versions.connected(peer);
     peers.connected(peer);
     intact.connected(peer);
+    snapshots.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
 

@@ -112,6 +112,10 @@ final class SnapshotFetcher {
     return source;
   }
 
+  void connected(NodeId peer) {
+    current.filter(fetch -> fetch.source.equals(peer)).ifPresent(it -> it.blocks.reconnected());
+  }
+
   void arrived(NodeId from, PeerMessage.SnapshotBlock block) {
     current.ifPresent(fetch -> fetch.arrived(from, block));
   }

@@ -470,6 +470,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// leader of a quiescent group does not look for new members, and a node without a vote cannot
   /// wake the group by an election. So this sends a request.
   public void connected(NodeId peer) {
+    snapshots.connected(peer);
     if (!leader.isKnown() && !engine.status().configuration().isVoter(node.self)) {
       node.outbox.send(peer, new PeerMessage.WakeRequest(group));
     }

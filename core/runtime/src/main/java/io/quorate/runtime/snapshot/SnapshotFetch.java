@@ -183,6 +183,12 @@ public final class SnapshotFetch {
     }
   }
 
+  /// A new connection with the source has opened. The request may be lost with the old one, and the
+  /// time that it has taken says nothing about this one.
+  public void reconnected() {
+    repeatAfterNanos = repeatAfterMinNanos;
+  }
+
   private void ask(long now) {
     askAt = Long.MAX_VALUE;
     askedAt = now;

@@ -489,6 +489,10 @@ public final class Snapshots implements SnapshotFetch.Client {
     fetch.ifPresent(current -> current.askAgain(now));
   }
 
+  public void connected(NodeId peer) {
+    fetch.filter(current -> current.isFrom(peer)).ifPresent(SnapshotFetch::reconnected);
+  }
+
   public void arrived(NodeId from, PeerMessage.SnapshotBlock block) {
     fetch.filter(current -> current.isFrom(from)).ifPresent(current -> current.arrived(block));
   }

@@ -15,6 +15,13 @@ final class LackingMembersGetNothing implements Observer.OnSend {
   /// since.
   private final Map<Member, Boolean> hasLacked = new HashMap<>();
 
+  private int loaded;
+
+  /// How many snapshots of other members were loaded.
+  int loaded() {
+    return loaded;
+  }
+
   @Override
   public void onSend(Member member, NodeId to, PeerMessage message) {
     switch (message) {
@@ -29,6 +36,7 @@ final class LackingMembersGetNothing implements Observer.OnSend {
 
   @Override
   public void onLoaded(Member member, boolean starts, StoreStatus loaded) {
+    this.loaded += starts ? 0 : 1;
     RULE.require(
         !Boolean.TRUE.equals(hasLacked.remove(member)) || starts,
         "node %s loads a snapshot that was arriving when it said that it lacks a value",

@@ -27,12 +27,15 @@ import java.util.random.RandomGenerator;
 /// without the value that they have executed with it.
 public final class LostValues {
   private static final Rule SAME_RESULTS = new Rule("MembersGetTheSameResults");
+  private static final Rule NO_SNAPSHOTS = new Rule("WaitingMembersGoOnByThemselves");
   private static final int EPISODES = 3;
+  private static final int LONG_LOG = 256 << 10;
   private static final Duration SOON = Duration.ofSeconds(60);
 
   /// @param losses how many comparisons have found their value lost
   public record Result(Optional<Failure> failure, int losses, List<String> trace) {}
 
+  private final LackingMembersGetNothing lacking = new LackingMembersGetNothing();
   private final World world;
   private final ReplicatedGroup group;
   private final RandomGenerator random;
@@ -60,13 +63,12 @@ public final class LostValues {
                 tight.appendBytes(),
                 tight.windowBytes(),
                 tight.segmentBytes(),
-                seed % 3 == 0 ? tight.snapshotBytes() : 256 << 10),
+                seed % 3 == 0 ? tight.snapshotBytes() : LONG_LOG),
             0,
             false);
     this.world = new World(seed, 4, settings, false, List.of());
     Observer.OnApply sameResults = this::applied;
-    this.group =
-        world.create(settings.engine(), 3, List.of(sameResults, new LackingMembersGetNothing()));
+    this.group = world.create(settings.engine(), 3, List.of(sameResults, lacking));
     this.random = world.newRandom("lost values");
     this.members = new ArrayList<>(world.machines().subList(0, 3));
     this.outsider = world.machine(4);
@@ -93,21 +95,32 @@ public final class LostValues {
   }
 
   private void loseValue() {
-    int victim = written;
-    write(random.nextInt(40, 70)); // so that it is in no cache
+    List<Integer> victims =
+        random.nextBoolean() ? List.of(written) : List.of(written, written + 25);
+    write(random.nextInt(65, 90)); // so that they are in no cache
     if (random.nextInt(3) == 0) {
       replaceMember();
     }
     List<Runnable> sectors = new ArrayList<>();
     for (Machine member : members) {
-      sectors.add(member.disk().damageText(value(victim)));
+      victims.forEach(victim -> sectors.add(member.disk().damageText(value(victim))));
     }
-    if (random.nextBoolean()) {
+    boolean isSlow = random.nextBoolean();
+    if (isSlow) {
       delayLinks();
     }
-    compare(victim, random.nextInt(1, 4));
+    boolean mayFallBehind =
+        isSlow || victims.size() > 1 || world.settings().sizes().snapshotBytes() < LONG_LOG;
+    long executedBefore = executed();
+    int loadedBefore = lacking.loaded();
+    victims.forEach(victim -> compare(victim, random.nextInt(1, 4)));
     world.network().heal();
     awaitAgreement();
+    // One member may still have had the value in memory.
+    mayFallBehind |= executed() > executedBefore;
+    NO_SNAPSHOTS.require(
+        mayFallBehind || lacking.loaded() < loadedBefore + 2,
+        "all members but the first have gone on with a snapshot");
     switch (random.nextInt(3)) {
       case 0 -> {
         sectors.forEach(Runnable::run);
@@ -119,7 +132,7 @@ public final class LostValues {
         restart(damaged, () -> damaged.disk().damageSnapshots(group));
       }
     }
-    compare(victim, 1);
+    victims.forEach(victim -> compare(victim, 1));
     awaitAgreement();
   }
 
@@ -178,6 +191,11 @@ public final class LostValues {
       SAME_RESULTS.require(
           first.equals(result), "node %s gets %s at %d, not %s", member.id(), result, index, first);
     }
+  }
+
+  /// How many commands have not needed a lost value.
+  private long executed() {
+    return results.values().stream().filter(result -> result != KvError.VALUE_LOST).count();
   }
 
   private void awaitAgreement() {
