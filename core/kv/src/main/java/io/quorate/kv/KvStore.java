@@ -2,6 +2,8 @@ package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
+import io.quorate.kv.mvcc.Checkpoint;
+import io.quorate.kv.mvcc.ColdNodes;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.MemoryChangeLog;
 import io.quorate.kv.tree.Tree;
@@ -96,6 +98,9 @@ public final class KvStore {
             keys, log::view, version -> log.isInMemory(version.revision(), version.sub()));
     this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
     if (writer.hasTree()) {
+      keys.pin();
+
+      keys.visit(Bytes.EMPTY, Bytes.EMPTY, _ -> true);
       leases.findPartlyEnded();
       hasNodeQuotas = writer.hasQuotas();
     }
@@ -131,13 +136,14 @@ public final class KvStore {
     KeyTree read(long compactRevision) throws E;
   }
 
-  /// Finishes the last compaction of a store that was just restored.
+  /// Goes on with the last compaction of a store that was just restored, as far as its keys are in
+  /// memory.
   void dropObsoleteVersions() {
     if (compactRevision() > 0) {
       obsolete.add();
-      while (!obsolete.isEmpty()) {
+      do {
         obsolete.drop(STEPS_PER_COMMAND_MAX, compactRevision());
-      }
+      } while (obsolete.canProceed());
     }
   }
 
@@ -164,9 +170,13 @@ public final class KvStore {
     return keys.footprint() + preparedTransactions.footprint() + leases.footprint();
   }
 
-  /// About how much memory the store takes. Most values may be in files. Takes constant time.
+  /// About how much memory the store takes apart from caches, and needs to end its largest lease.
+  /// Most keys and values may be in files.
   public long memoryInUse() {
-    return keys.memory() + log.memory() + preparedTransactions.footprint() + leases.footprint();
+    return keys.neededMemory(leases.mostKeys())
+        + log.memory()
+        + preparedTransactions.footprint()
+        + leases.footprint();
   }
 
   /// What long readers of views hold in addition to [#memoryInUse]. They have to register there.
@@ -280,7 +290,7 @@ public final class KvStore {
   /// Drops some obsolete versions. To be called regularly, between commands. It has no visible
   /// effect.
   ///
-  /// @return whether some are left
+  /// @return whether some are left, and no [#coldNodes] are needed for them
   public boolean continueCompaction() {
     if (!obsolete.isEmpty()) {
       obsolete.drop(STEPS_AT_A_TIME, compactRevision());
@@ -289,7 +299,31 @@ public final class KvStore {
     if (log.maintain(keys)) {
       view = null;
     }
-    return !obsolete.isEmpty();
+    return obsolete.canProceed();
+  }
+
+  /// What another thread has to read before the compaction can go on.
+  @SuppressWarnings("exports") // for the module that keeps the keys in files
+  public Optional<ColdNodes> coldNodes() {
+    return obsolete.coldNodes(compactRevision());
+  }
+
+  /// Drops the obsolete versions of nodes that were read.
+  @SuppressWarnings("exports") // as above
+  public void compact(ColdNodes read) {
+    obsolete.drop(read.keep(), compactRevision());
+    view = null;
+  }
+
+  /// Begins to write the keys to files.
+  @SuppressWarnings("exports") // as above
+  public Checkpoint checkpoint() {
+    return keys.checkpoint();
+  }
+
+  /// Whether the keys of a request can be found without a disk.
+  public boolean hasKeysInMemory(KvOperation request) {
+    return longCommands.areInMemory(request);
   }
 
   /// About how much memory the keys take that were deleted at exactly the revision of the last

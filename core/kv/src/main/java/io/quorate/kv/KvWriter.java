@@ -121,6 +121,7 @@ final class KvWriter implements TxnPlan.Target {
     revisions.changed();
     if (kv.key().equals(Tree.MARKER)) {
       hasTree = !kv.isDeletion();
+      keys.pin();
     } else if (kv.key().startsWith(Tree.QUOTAS)) {
       quotas += kv.isDeletion() ? -1 : kv.version() == 1 ? 1 : 0;
     }

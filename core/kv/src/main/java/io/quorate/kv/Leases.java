@@ -40,6 +40,9 @@ final class Leases {
 
   private long attachedKeys;
 
+  /// The lease that had most keys when it last got one.
+  private long largest;
+
   /// The lease that the current command ends.
   private @Nullable Lease ended;
 
@@ -153,7 +156,11 @@ final class Leases {
     }
     if (after != 0) {
       // A copy, because the key may share the array of its command.
-      keys.computeIfAbsent(after, _ -> new TreeSet<>()).add(Bytes.wrap(key.toArray()));
+      NavigableSet<Bytes> attached = keys.computeIfAbsent(after, _ -> new TreeSet<>());
+      attached.add(Bytes.wrap(key.toArray()));
+      if (attached.size() > keyCount(largest)) {
+        largest = after;
+      }
       keyBytes += KEY_BYTES + key.length();
       attachedKeys++;
     }
@@ -166,17 +173,13 @@ final class Leases {
     if (!restored.hadLeases()) {
       return;
     }
-    restored.visitLiving(
-        Bytes.EMPTY,
-        Bytes.EMPTY,
-        version -> {
-          if (isValid(version.lease())) {
-            changed(version.key(), 0, version.lease());
-          } else {
-            unattached.accept(version);
-          }
-          return true;
-        });
+    restored.visitLeased(version -> {
+      if (isValid(version.lease())) {
+        changed(version.key(), 0, version.lease());
+      } else {
+        unattached.accept(version);
+      }
+    });
   }
 
   private void detach(Bytes key, long lease) {
@@ -193,6 +196,11 @@ final class Leases {
   /// The number of keys of all leases.
   long keyCount() {
     return attachedKeys;
+  }
+
+  /// About how many keys the largest lease has.
+  int mostKeys() {
+    return largest == 0 ? 0 : keyCount(largest);
   }
 
   int keyCount(long lease) {

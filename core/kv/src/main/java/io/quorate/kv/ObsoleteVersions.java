@@ -2,7 +2,9 @@ package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
+import io.quorate.kv.mvcc.ColdNodes;
 import io.quorate.kv.mvcc.KeyTree;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Versions that compactions have made invisible but that are still stored.
@@ -53,6 +55,9 @@ final class ObsoleteVersions {
     long before = keys.footprint();
     for (int i = 0; next != null && i < steps; i++) {
       next = keys.compact(next, compacted);
+      if (keys.waitsForNodes()) {
+        break;
+      }
       i += (int) ((before - keys.footprint()) / BYTES_PER_STEP);
     }
     dropped += before - keys.footprint();
@@ -67,6 +72,17 @@ final class ObsoleteVersions {
     } else if (next == null && isPassing) {
       keptDeletions = keys.keptDeletions() - keptBefore;
     }
+  }
+
+  /// What has to be read before the pass can go on.
+  Optional<ColdNodes> coldNodes(long compacted) {
+    return next != null && keys.waitsForNodes()
+        ? Optional.of(new ColdNodes(keys.view(), next, compacted))
+        : Optional.empty();
+  }
+
+  boolean canProceed() {
+    return next != null && !keys.waitsForNodes();
   }
 
   boolean isEmpty() {

@@ -45,6 +45,13 @@ public interface StateFiles {
   ///   it
   boolean damaged(StateFile file, IOException why);
 
+  /// The state cannot go on without a damaged part, and nothing can repair that. This node stops.
+  /// If there are other members, its next start fetches their state. May be called by any thread.
+  ///
+  /// @param mayPass whether the disk may read it again, so that the next start keeps the state
+  @API(status = API.Status.INTERNAL)
+  default void unusable(IOException why, boolean mayPass) {}
+
   /// Whether this node alone decides about the state, as in [#damaged]. So no other one may have
   /// it. May be called by any thread.
   default boolean isOnlyCopy() {

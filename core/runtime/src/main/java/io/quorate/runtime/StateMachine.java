@@ -161,5 +161,11 @@ public interface StateMachine<R> {
     default void saveTo(OutputStream out) throws IOException {
       writeTo(out);
     }
+
+    /// The same state for a member whose release of Quorate has an earlier format of state files.
+    @API(status = API.Status.INTERNAL)
+    default View inFormerFormat() throws IOException {
+      return this;
+    }
   }
 }

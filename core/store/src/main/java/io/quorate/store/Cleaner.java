@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces files that are mostly obsolete, or damaged, by new ones that have only the needed
@@ -31,15 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// It runs when compactions have dropped a quarter of the log, and when damaged pages were repaired
 /// in memory. A view of the keys tells what is needed: what is obsolete there stays obsolete.
 /// Neighbours with little content become one file.
-///
-/// A start reads the changes after a [copy of the keys][KeyFile]. So a deletion that is later than
-/// the older copy is copied, too, although it is obsolete. Otherwise the key could come back: an
-/// older change of it may still be in a file that is not replaced, or in the copy of the keys.
-///
-/// | change | needed | at a start without the deletion |
-/// | --- | --- | --- |
-/// | 10: put `a` | no, but its file has much else | `a` exists |
-/// | 50: delete `a` | no, after a compaction at 60 | |
 final class Cleaner {
   /// About how many bytes a change takes in a page besides its key and value.
   private static final int CHANGE_BYTES = 20;
@@ -90,7 +80,8 @@ final class Cleaner {
     if (isCleaning || log.isClosed() || !keys.copies().isEmpty()) {
       return;
     }
-    if (hasRepaired && canReplaceRepaired()) {
+    hasRepaired = hasRepaired && log.segments().stream().anyMatch(Segment::isFileDamaged);
+    if (hasRepaired) {
       clean(log.segments().stream().filter(Segment::isSealed).toList(), keys);
       return;
     }
@@ -117,37 +108,16 @@ final class Cleaner {
     hasRepaired = true;
   }
 
-  /// Whether all repaired segments can be replaced. If not, the keys are copied soon.
-  private boolean canReplaceRepaired() {
-    if (log.segments().stream().noneMatch(Segment::isFileDamaged)) {
-      hasRepaired = false;
-      return false;
-    }
-    boolean canReplace = log.segments().stream().noneMatch(this::hasToStay);
-    if (!canReplace) {
-      log.wantCopyOfKeys();
-    }
-    return canReplace;
-  }
-
-  /// Whether a repaired segment is not covered by each copy of the keys. A start reads the changes
-  /// after such a copy, and repaired pages lack obsolete deletions. So the damaged file stays, and
-  /// a start finds the damage again.
-  private boolean hasToStay(Segment segment) {
-    return segment.isFileDamaged() && log.copiedKeysRevision() < log.revisionAfter(segment);
-  }
-
   private void clean(List<Segment> stored, KeyTree keys) {
     isCleaning = true;
-    Set<Segment> staying = stored.stream().filter(this::hasToStay).collect(Collectors.toSet());
-    hasRepaired = !staying.isEmpty();
+    hasRepaired = false;
     long dropped = droppedBytes;
     droppedBytes = 0;
     KeyTreeView view = keys.view();
-    long copied = log.copiedKeysRevision();
+
     long number = view.number();
     keys.copies().hold(number);
-    Cleaning cleaning = new Cleaning(stored, staying, view, copied);
+    Cleaning cleaning = new Cleaning(stored, view);
     files.background(
         cleaning::run,
         result -> {
@@ -213,36 +183,33 @@ final class Cleaner {
     private final long[] oldestNeeded;
 
     private final KeyTreeView keys;
-    private final long copiedKeysRevision;
+
     private final Pace pace = new Pace(options.copiedBytesPerSecond());
     private final List<StateFile> unfinished = new ArrayList<>();
 
     /// Segments that are not replaced. Those with a damaged page that is not repaired are added,
     /// and those for which there is no room.
-    private final Set<Segment> staying;
+    private final Set<Segment> staying = new HashSet<>();
 
     private final Map<DamagedPage.Id, List<Remnant>> remnants = log.remnants();
     private boolean isFull;
     private Optional<Copy> copy = Optional.empty();
 
-    Cleaning(
-        List<Segment> segments, Set<Segment> staying, KeyTreeView keys, long copiedKeysRevision) {
+    Cleaning(List<Segment> segments, KeyTreeView keys) {
       this.segments = segments;
       this.changes = new LogView(segments, segments.getLast().count(), null);
       this.oldestNeeded = new long[segments.size()];
-      this.staying = new HashSet<>(staying);
+
       this.keys = keys;
-      this.copiedKeysRevision = copiedKeysRevision;
     }
 
     private boolean isNeeded(LoggedChange change) {
       KeyValue kv = change.kv();
       int segment = changes.segment(kv.modRevision(), change.sub());
-      if (!kv.isDeletion() && kv.modRevision() < oldestNeeded[segment]) {
+      if (kv.modRevision() < oldestNeeded[segment]) {
         return false; // without a search
       }
-      return (kv.isDeletion() && kv.modRevision() > copiedKeysRevision)
-          || keys.contains(kv.key(), kv.modRevision(), change.sub());
+      return keys.contains(kv.key(), kv.modRevision(), change.sub());
     }
 
     /// If the disk is full, only segments are replaced of which nothing is needed.

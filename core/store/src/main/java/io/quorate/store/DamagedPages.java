@@ -1,8 +1,6 @@
 package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.kv.LostValueException;
-import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.KeyTreeView;
@@ -271,9 +269,7 @@ final class DamagedPages implements MissingChanges.Listener {
         damages.remove(next.id); // only earlier views have it
         continue;
       }
-      if (log.copiedKeysRevision() < log.revisionAfter(segment)) {
-        log.wantCopyOfKeys();
-      }
+
       next.found(segment.inMemoryIfThere(next.id.at()));
       pages.put(next.id, next);
     }

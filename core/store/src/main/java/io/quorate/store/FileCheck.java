@@ -19,11 +19,6 @@ final class FileCheck {
   /// Less than for copies, because nobody waits for it.
   private static final int SLOWER_THAN_COPIES = 8;
 
-  /// @param damagedSegments those of which something else than a page is damaged in the file
-  /// @param isKeyLogDamaged whether that is so for a file of the [KeyLog]
-  private record Result(
-      List<Segment> damagedSegments, List<KeyFile.Copy> damagedKeys, boolean isKeyLogDamaged) {}
-
   private final StoredChangeLog log;
   private final StoreOptions options;
   private final StateFiles files;
@@ -61,13 +56,12 @@ final class FileCheck {
     isChecking = true;
     files.requestSnapshot();
     List<Segment> segments = log.segments();
-    List<KeyFile.Copy> keys = log.keyFile().copies();
-    List<StateFile.Part> keyLog = log.keyLog().parts();
+    List<KeyFile.Durable> keys = log.keyFiles().files();
     bytes = segments.stream().mapToLong(Segment::storedBytes).sum();
     checkedBytes.set(0);
     files.background(
         () -> {
-          Result result = check(segments, keys, keyLog, new Pace(rate()), true);
+          List<Segment> result = check(segments, keys, new Pace(rate()), true);
           lastCheck = log.isClosed() ? lastCheck : Instant.now();
           return result;
         },
@@ -80,15 +74,12 @@ final class FileCheck {
   /// Reads one file, of which it is known that it is damaged.
   void read(String file) {
     List<Segment> segments = log.segments().stream().filter(segment -> segment.isIn(file)).toList();
-    List<KeyFile.Copy> keys =
-        log.keyFile().copies().stream()
-            .filter(copy -> copy.part().file().name().equals(file))
+    List<KeyFile.Durable> keys =
+        log.keyFiles().files().stream()
+            .filter(each -> each.parts().stream().anyMatch(it -> it.file().name().equals(file)))
             .toList();
-    List<StateFile.Part> keyLog =
-        log.keyLog().parts().stream().filter(part -> part.file().name().equals(file)).toList();
     files.background(
-        () -> check(segments, keys, keyLog, new Pace(options.copiedBytesPerSecond()), false),
-        this::ended);
+        () -> check(segments, keys, new Pace(options.copiedBytesPerSecond()), false), this::ended);
   }
 
   /// Reads all pages as fast as files are copied, unless that is under way.
@@ -101,7 +92,7 @@ final class FileCheck {
     files.background(
         () -> {
           Pace pace = new Pace(options.copiedBytesPerSecond());
-          return check(segments, List.of(), List.of(), pace, false);
+          return check(segments, List.of(), pace, false);
         },
         result -> {
           isReadingPages = false;
@@ -114,25 +105,16 @@ final class FileCheck {
     return options.copiedBytesPerSecond() / SLOWER_THAN_COPIES;
   }
 
-  private void ended(Result result) {
+  private void ended(List<Segment> damaged) {
     if (!log.isClosed()) {
-      result.damagedSegments.forEach(log::replaceFile);
-      result.damagedKeys.forEach(log.keyFile()::replace);
-      if (result.isKeyLogDamaged) {
-        log.keyFile().wantBoth();
-      }
+      damaged.forEach(log::replaceFile);
     }
   }
 
-  private Result check(
-      List<Segment> segments,
-      List<KeyFile.Copy> keys,
-      List<StateFile.Part> keyLog,
-      Pace pace,
-      boolean isCounted) {
+  /// Returns the segments of which something else than a page is damaged in the file.
+  private List<Segment> check(
+      List<Segment> segments, List<KeyFile.Durable> keys, Pace pace, boolean isCounted) {
     List<Segment> damagedSegments = new ArrayList<>();
-    List<KeyFile.Copy> damagedKeys = new ArrayList<>();
-    boolean isKeyLogDamaged = false;
     try {
       for (Segment segment : segments) {
         boolean isRestIntact =
@@ -145,32 +127,35 @@ final class FileCheck {
           damagedSegments.add(segment);
         }
       }
-      for (KeyFile.Copy copy : keys) {
-        if (!log.isClosed() && !isIntact(copy.part().file(), () -> copy.check(pace))) {
-          damagedKeys.add(copy);
+      for (KeyFile.Durable file : keys) {
+        for (StateFile.Part part : file.parts()) {
+          check(file.file(), part, pace);
         }
-      }
-      for (StateFile.Part part : keyLog) {
-        isKeyLogDamaged |=
-            !log.isClosed() && !isIntact(part.file(), () -> part.check(0, part.length()));
       }
     } catch (IOException _) {
       // The node is being closed.
     }
-    return new Result(damagedSegments, damagedKeys, isKeyLogDamaged);
+    return damagedSegments;
   }
 
-  private interface Reading {
-    void run() throws IOException;
-  }
-
-  private boolean isIntact(StateFile file, Reading reading) throws IOException {
-    try {
-      reading.run();
-      return true;
-    } catch (DamagedSnapshotException e) {
-      var _ = files.damaged(file, e);
-      return false;
+  private void check(KeyFile keys, StateFile.Part part, Pace pace) throws IOException {
+    if (log.isClosed()) {
+      return;
+    }
+    long[] gap = {Long.MAX_VALUE};
+    long end =
+        part.salvage((offset, page, endOfLast) -> {
+          gap[0] = offset > endOfLast ? Math.min(gap[0], endOfLast) : gap[0];
+          pace.await(page.length());
+        });
+    long damage = Math.min(gap[0], end);
+    if (damage < part.length()) {
+      String path = part.file().toString();
+      log.keyFiles()
+          .damaged(
+              keys,
+              part.file(),
+              new DamagedSnapshotException(path, damage, "no intact page begins here"));
     }
   }
 }

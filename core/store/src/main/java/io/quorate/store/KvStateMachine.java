@@ -14,6 +14,7 @@ import io.quorate.kv.LostValueException;
 import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
+import io.quorate.kv.mvcc.ColdNodes;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.runtime.Execution;
 import io.quorate.runtime.StateFiles;
@@ -28,14 +29,16 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The state machine of a keyspace with etcd's keys. The keys are in memory and their values in
-/// files. Servers, embedded nodes and the simulator all run this class, and follow it with a
-/// [Listener]. [KvGroup] is a client's handle on it.
+/// The state machine of a keyspace with etcd's keys. Its keys and values are in files. Servers,
+/// embedded nodes and the simulator all run this class, and follow it with a [Listener]. [KvGroup]
+/// is a client's handle on it.
 ///
 /// Until a store has some data ([StoreOptions#writeBytes]) it has no files.
 public final class KvStateMachine implements StateMachine<KvResult> {
@@ -69,11 +72,15 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   private final StoreOptions optionsWithFiles;
   private final PageCache cache;
   private final Listener listener;
+  private final Queue<StateFile> unneeded = new ConcurrentLinkedQueue<>();
   private StoreOptions options = StoreOptions.IN_MEMORY;
   private StateFiles files = new NoFiles();
   private volatile StoredChangeLog log;
   private KvStore store;
   private int damageOutcomes;
+
+  /// Whether keys are being read for a compaction.
+  private boolean isReadingKeys;
 
   // Read by any thread.
   private volatile boolean hasPrepared;
@@ -122,7 +129,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   /// An empty keyspace with sessions, to read what a node has stored while it does not run.
   public static StateMachine<?> ofStoredKeyspace() {
-    return new KvStateMachine(StoreOptions.DEFAULT, new PageCache(0)).withSessions();
+    return new KvStateMachine(StoreOptions.DEFAULT, new PageCache(0, PageCache.DEFAULT_BYTES))
+        .withSessions();
   }
 
   /// The state machine that a node hosts: this one behind a table of sessions.
@@ -141,8 +149,12 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   public void useFiles(StateFiles given) {
     files = given;
     options = optionsWithFiles;
-    log = new StoredChangeLog(options, cache, files);
+    log = newLog();
     store = new KvStore(log);
+  }
+
+  private StoredChangeLog newLog() {
+    return new StoredChangeLog(options, cache, files, unneeded);
   }
 
   /// To be used on the node's thread. Each loaded state has another one.
@@ -261,12 +273,40 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   @Override
   public boolean runMaintenance() {
     boolean isMore = store.continueCompaction();
+    readKeysToCompact();
     publish();
     int outcomes = log.damageOutcomes();
     boolean hasOutcomes = outcomes != damageOutcomes;
     damageOutcomes = outcomes;
     listener.onMaintained(this, hasOutcomes);
     return isMore;
+  }
+
+  private void readKeysToCompact() {
+    if (isReadingKeys || log.keyFiles().isBehind()) {
+      return;
+    }
+    KvStore compacted = store;
+    compacted
+        .coldNodes()
+        .ifPresent(nodes -> {
+          isReadingKeys = true;
+          files.background(
+              () -> unlessUnreadable(nodes),
+              read -> {
+                isReadingKeys = false;
+                read.filter(_ -> store == compacted).ifPresent(compacted::compact);
+              });
+        });
+  }
+
+  /// If they are unreadable, this node stops or has another state already.
+  private static Optional<ColdNodes> unlessUnreadable(ColdNodes nodes) {
+    try {
+      return Optional.of(nodes.read());
+    } catch (UncheckedIOException _) {
+      return Optional.empty();
+    }
   }
 
   // ---- damaged files
@@ -290,7 +330,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public View view() {
-    return new StateView(store.snapshot(), log.save());
+    return new StateView(store, log);
   }
 
   @Override
@@ -303,14 +343,14 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   public Runnable load(InputStream in, List<StateFile.Part> parts) throws IOException {
     listener.onLoading();
     try {
-      StoredChangeLog loadedLog =
-          parts.isEmpty()
-              ? new StoredChangeLog(options, cache, files)
-              : SavedLog.read(in, parts, options, cache, files);
-      KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), loadedLog::readKeys, loadedLog);
+      StoredChangeLog loadedLog = newLog();
+      KvStore.StoredKeys<IOException> keys =
+          parts.isEmpty() ? _ -> new KeyTree() : SavedLog.read(in, parts, loadedLog);
+      KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), keys, loadedLog);
       loadedLog.restored(loaded);
       return () -> {
         log.close();
+        loadedLog.install();
         log = loadedLog;
         store = loaded;
         publish();
@@ -341,15 +381,17 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   ///
   /// @throws IOException if the history cannot be read, or is invalid
   public void load(History history) throws IOException {
-    StoredChangeLog loadedLog = new StoredChangeLog(options, cache, files);
-    KeyTree keys = new KeyTree();
+    StoredChangeLog loadedLog = newLog();
+    loadedLog.writeKeysAtOnce(true);
     try {
-      store = history.passTo(new HistoryLoader(keys, loadedLog));
+      store = history.passTo(new HistoryLoader(new KeyTree(), loadedLog));
     } catch (MalformedSnapshotException e) {
       throw new IOException(e.getMessage(), e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
+    loadedLog.writeKeysAtOnce(false);
     log = loadedLog;
-    log.copyKeys(keys);
     publish();
   }
 

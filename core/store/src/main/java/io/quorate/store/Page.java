@@ -7,7 +7,6 @@ import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,19 +120,6 @@ final class Page {
       changes.add(cursor.next());
     }
     return changes;
-  }
-
-  /// The same page with the length of the value in place of each value.
-  ///
-  /// @param out is cleared first; the result is valid until it is used again
-  ByteBuffer withoutValues(Encoder out) {
-    out.clear();
-    out.u64(firstRevision());
-    Cursor cursor = cursor();
-    while (cursor.hasNext()) {
-      cursor.copyWithoutValue(out);
-    }
-    return out.asBuffer();
   }
 
   /// Goes through the changes.

@@ -28,12 +28,24 @@ public final class PageCache {
   public static final long DEFAULT_BYTES = 16 << 20;
 
   private final long bytesMax;
+  private final KeyCache keys;
   private final AtomicLong bytes = new AtomicLong();
   private final ConcurrentLinkedQueue<Entry> added = new ConcurrentLinkedQueue<>();
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
+  /// With twice as much for keys.
   public PageCache(long bytesMax) {
+    this(bytesMax, 2 * bytesMax);
+  }
+
+  /// @param keyBytesMax for keys that are also in files
+  public PageCache(long bytesMax, long keyBytesMax) {
     this.bytesMax = bytesMax;
+    this.keys = new KeyCache(keyBytesMax);
+  }
+
+  KeyCache keys() {
+    return keys;
   }
 
   /// Whether a page that was read may be added. The node's thread may not [#trim] for a while.
@@ -48,6 +60,7 @@ public final class PageCache {
   }
 
   void trim() {
+    keys.trim();
     for (Entry next = added.poll(); next != null; next = added.poll()) {
       entries.add(next);
     }

@@ -17,13 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// If the disk is full, the pages stay in memory until some more have come. Then they are written
 /// to another file: what the failed write has left in the first one is not known.
 final class PageWriter {
-  /// @param keys what the [KeyLog] has now
+
   /// @param created the files that were made for it
-  private record Written(
-      List<Place> places,
-      Optional<Stored> stored,
-      Optional<StateFile.Part> keys,
-      List<StateFile> created) {}
+  private record Written(List<Place> places, Optional<Stored> stored, List<StateFile> created) {}
 
   private final StoredChangeLog log;
   private final StoreOptions options;
@@ -90,18 +86,11 @@ final class PageWriter {
     List<Page> pages = segment.unwritten();
     Optional<PageIndex> index =
         isComplete ? Optional.of(segment.index().range(0, segment.count())) : Optional.empty();
-    Optional<StateFile> keys = log.keyLog().begin();
-    long revision = log.lastRevision();
     files.background(
-        () -> write(before, pages, index, keys),
-        written -> written(segment, pages, revision, written));
+        () -> write(before, pages, index), written -> written(segment, pages, written));
   }
 
-  private Written write(
-      @Nullable Stored before,
-      List<Page> pages,
-      Optional<PageIndex> index,
-      Optional<StateFile> keys)
+  private Written write(@Nullable Stored before, List<Page> pages, Optional<PageIndex> index)
       throws IOException {
     List<StateFile> created = new ArrayList<>();
     try {
@@ -120,11 +109,9 @@ final class PageWriter {
         ofIndex = Place.append(file, index.get().encode(count));
       }
       Stored stored = new Stored(file.sync(), count, ofIndex);
-      StateFile ofKeys = keys.isPresent() ? keys.get() : create(created);
-      return new Written(
-          places, Optional.of(stored), Optional.of(KeyLog.append(ofKeys, pages)), created);
+      return new Written(places, Optional.of(stored), created);
     } catch (DiskFullException _) {
-      return new Written(List.of(), Optional.empty(), Optional.empty(), created);
+      return new Written(List.of(), Optional.empty(), created);
     }
   }
 
@@ -134,13 +121,13 @@ final class PageWriter {
     return file;
   }
 
-  private void written(Segment segment, List<Page> pages, long revision, Written written) {
+  private void written(Segment segment, List<Page> pages, Written written) {
     isWriting = false;
     if (log.isClosed()) {
       written.created().forEach(files::release);
       return;
     }
-    log.keyLog().ended(written.keys, revision);
+
     if (written.stored().isPresent()) {
       segment.written(written.places(), written.stored().get());
       pages.forEach(page -> unwrittenBytes -= page.content().length());

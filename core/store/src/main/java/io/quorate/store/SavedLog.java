@@ -2,8 +2,10 @@ package io.quorate.store;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
-import io.quorate.runtime.StateFiles;
+import io.quorate.kv.mvcc.Checkpoint;
+import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.store.Segment.Place;
 import io.quorate.store.Segment.Stored;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
@@ -21,33 +23,26 @@ import org.slf4j.LoggerFactory;
 /// A log as a snapshot has it: the names of its files, and the pages that are in no file yet.
 ///
 /// ```
-/// log     = format (u8, 1), number of segments, segments, number of pages, pages, [keys]
+/// log     = format (u8, 2), number of segments, segments, number of pages, pages, keys
 /// segment = number of pages, offset and length of the index in its file;
 ///           if the length is 0, the index follows with its length
 /// page    = length, content
-/// keys    = 2 + number of files of the [KeyLog], revision, offset and length of the list of pages;
-///           0 if there is no copy of the keys; earlier releases write 1, and have no [KeyLog]
+/// keys    = revision of the last change, number of the first [KeyFile], size of all versions,
+///           their memory, whether there were leases (u8), the root as a child in `NodePages`
 /// ```
 ///
-/// All numbers but the format are varints. The files of the snapshot are those of the segments, in
-/// the same order, the copy of the keys before the last one, if there is one, the files of the
-/// [KeyLog], and the last copy of the keys. Earlier releases need only the first and the last ones.
-///
-/// @param keyLog empty if it is not complete
-record SavedLog(
-    List<SavedSegment> segments,
-    List<Page> pages,
-    List<KeyFile.Copy> keys,
-    Optional<List<StateFile.Part>> keyLog) {
+/// All other numbers are varints. The files of the snapshot are those of the segments, in the same
+/// order, and then both halves of each [KeyFile]. Format 1 has [FormerKeys] instead.
+record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
   private static final Logger LOG = LoggerFactory.getLogger(SavedLog.class);
 
-  private static final int FORMAT = 1;
+  static final int FORMER_FORMAT = 1;
+  static final int FORMAT = 2;
 
   /// @param index of a segment whose file has none
   private record SavedSegment(Stored stored, Optional<PageIndex> index) {}
 
-  static SavedLog of(
-      List<Segment> segments, @Nullable Page open, List<KeyFile.Copy> keys, KeyLog keyLog) {
+  static SavedLog of(List<Segment> segments, @Nullable Page open, long revision) {
     List<SavedSegment> saved = new ArrayList<>();
     List<Page> pages = new ArrayList<>();
     for (Segment segment : segments) {
@@ -62,22 +57,30 @@ record SavedLog(
     if (open != null) {
       pages.add(open);
     }
-    return new SavedLog(
-        saved, pages, keys, keyLog.isComplete() ? Optional.of(keyLog.parts()) : Optional.empty());
+    return new SavedLog(saved, pages, revision);
   }
 
+  /// The files with the values.
   List<StateFile.Part> files() {
-    List<StateFile.Part> files = new ArrayList<>();
-    segments.forEach(segment -> files.add(segment.stored.part()));
-    keys.stream().limit(Math.max(0, keys.size() - 1)).forEach(copy -> files.add(copy.part()));
-    keyLog.ifPresent(files::addAll);
-    keys.stream().skip(Math.max(0, keys.size() - 1)).forEach(copy -> files.add(copy.part()));
-    return files;
+    return segments.stream().map(segment -> segment.stored.part()).toList();
   }
 
-  void writeTo(OutputStream out) throws IOException {
+  void writeTo(OutputStream out, KeyFiles.Saved keys) throws IOException {
+    Encoder rest = writeValues(out, FORMAT);
+    keys.root()
+        .encode(rest.varint(keys.revision()).varint(keys.files().getFirst().file().number()));
+    rest.writeTo(out);
+  }
+
+  void writeTo(OutputStream out, KeyCopy keys) throws IOException {
+    Encoder rest = writeValues(out, FORMER_FORMAT);
+    encode(rest.varint(1).varint(keys.revision()), keys.index());
+    rest.writeTo(out);
+  }
+
+  private Encoder writeValues(OutputStream out, int format) throws IOException {
     Encoder head = new Encoder();
-    head.u8(FORMAT).varint(segments.size());
+    head.u8(format).varint(segments.size());
     for (SavedSegment segment : segments) {
       head.varint(segment.stored.pages());
       if (segment.index.isPresent()) {
@@ -90,11 +93,7 @@ record SavedLog(
     for (Page page : pages) {
       head.bytes(page.content()).writeTo(out);
     }
-    head.varint(keys.isEmpty() ? 0 : keyLog.map(files -> 2 + files.size()).orElse(1));
-    if (!keys.isEmpty()) {
-      encode(head.varint(keys.getLast().revision()), keys.getLast().index());
-    }
-    head.writeTo(out);
+    return head;
   }
 
   private static void encode(Encoder out, @Nullable Place place) {
@@ -104,22 +103,17 @@ record SavedLog(
     out.varint(place.offset()).varint(place.length());
   }
 
-  /// Reads a log that [#writeTo] has written.
+  /// Fills an empty log with what was written.
   ///
-  /// @param parts what [#files] has returned
-  static StoredChangeLog read(
-      InputStream from,
-      List<StateFile.Part> parts,
-      StoreOptions options,
-      PageCache cache,
-      StateFiles files)
-      throws IOException {
+  /// @return how to get the keys
+  static KvStore.StoredKeys<IOException> read(
+      InputStream from, List<StateFile.Part> parts, StoredChangeLog log) throws IOException {
     Decoder<IOException> in = Decoder.of(from);
     int format = in.u8();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMER_FORMAT) {
       throw new IOException("unknown format %d of a stored log".formatted(format));
     }
-    StoredChangeLog log = new StoredChangeLog(options, cache, files);
+
     List<Segment> segments = new ArrayList<>();
     for (long left = in.varint(); left > 0; left--) {
       StateFile.Part part = parts.get(segments.size());
@@ -139,12 +133,18 @@ record SavedLog(
       pages.add(new Page(in.raw(Math.toIntExact(in.varint()))));
     }
     log.restore(segments);
-    readKeys(in, parts.subList(segments.size(), parts.size()), log);
+
     for (Page page : pages) {
       LoggedChange first = page.cursor().next();
       log.add(page, first.kv().modRevision(), first.sub());
     }
-    return log;
+    List<StateFile.Part> ofKeys = parts.subList(segments.size(), parts.size());
+    if (format == FORMER_FORMAT) {
+      FormerKeys former = FormerKeys.decode(in, ofKeys);
+      return compacted -> log.migrate(former.read(log.view(), compacted), ofKeys);
+    }
+    KeyTree keys = readKeys(in, ofKeys, log);
+    return _ -> keys;
   }
 
   /// Reads the index of a segment, or restores it if it is damaged. What is missing then is lost
@@ -171,25 +171,17 @@ record SavedLog(
   }
 
   /// @param parts those that are not of segments
-  private static void readKeys(
+  private static KeyTree readKeys(
       Decoder<IOException> in, List<StateFile.Part> parts, StoredChangeLog log) throws IOException {
-    int keys = Math.toIntExact(in.varint());
-    if (keys == 0) {
-      if (parts.isEmpty() && !log.segments().isEmpty()) {
-        log.keyLog().restoreNothing();
-      }
-      log.keyLog().restore(parts);
-      return;
+    long revision = in.varint();
+    log.endsAt(revision);
+    long number = in.varint();
+    List<KeyFile.Durable> files = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i += 2) {
+      files.add(log.keyFiles().restore(files, number++, parts.get(i), parts.get(i + 1)));
     }
-    int last = parts.size() - 1;
-    int ofKeyLog = Math.max(0, keys - 2);
-    Optional<StateFile.Part> before =
-        last > ofKeyLog ? Optional.of(parts.getFirst()) : Optional.empty();
-    log.keyFile().restore(new KeyFile.Copy(parts.get(last), in.varint(), place(in)), before);
-    log.keyLog().restore(parts.subList(last - ofKeyLog, last));
-    if (keys == 1) {
-      log.keyLog().restoreNothing();
-    }
+    Checkpoint.Root root = Checkpoint.Root.decode(in, files.getFirst().file());
+    return log.keyFiles().restore(new KeyFiles.Saved(List.copyOf(files), root, revision));
   }
 
   private static Place place(Decoder<IOException> in) throws IOException {

@@ -7,7 +7,6 @@ import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -271,7 +270,7 @@ final class Segment {
   /// @param keys where the keys of damaged pages are
   /// @param end the first change after this segment
   /// @throws RuntimeException as [#page], if the keys are missing, too
-  void visitKeys(long from, KeyLog.Reader keys, ChangeId end, Consumer<LoggedChange> visitor)
+  void visitKeys(long from, KeyLog keys, ChangeId end, Consumer<LoggedChange> visitor)
       throws IOException {
     for (int i = find(from, 0, count); i < count; i++) {
       if (i < writtenPages() && index.isLost(i)) {

@@ -7,26 +7,25 @@ package io.quorate.store;
 /// @param writeBytes pages are written to a file when they have this size together. A smaller store
 ///   has no files
 /// @param segmentBytes of a file
-/// @param keyFileBytes the keys are copied to a file when the log has grown by this much, or by
-///   twice the length of the last copy
+/// @param changedKeyBytes a snapshot writes the keys when those that have changed take so much
+///   memory, or as much as their cache
 /// @param copiedBytesPerSecond how fast files are copied in the background at most; 0 for no limit
 public record StoreOptions(
     int pageBytes,
     int writeBytes,
     long segmentBytes,
-    long keyFileBytes,
+    long changedKeyBytes,
     long copiedBytesPerSecond) {
   public static final StoreOptions DEFAULT =
-      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 64 << 20, 64 << 20);
+      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 32 << 20, 64 << 20);
 
   /// For trials of real servers, which must write and replace files within seconds.
   private static final StoreOptions SMALL =
       new StoreOptions(4 << 10, 16 << 10, 1 << 20, 256 << 10, 64 << 20);
 
-  /// For a store that is created from a history, while nobody else needs the disk. The keys are
-  /// copied once, at the end.
+  /// For a store that is created from a history, while nobody else needs the disk.
   public static final StoreOptions LOADING =
-      new StoreOptions(4 << 10, 1 << 20, 64 << 20, Long.MAX_VALUE, 0);
+      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 32 << 20, 0);
 
   /// Nothing is ever written.
   static final StoreOptions IN_MEMORY =

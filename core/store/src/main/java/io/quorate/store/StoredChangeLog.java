@@ -6,12 +6,16 @@ import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
+import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of a keyspace in pages: one that is being written, some in memory, and most of them
@@ -22,15 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class StoredChangeLog implements ChangeLog {
   private static final int PAGE_MEMORY = 20;
 
-  /// While the keys are restored, less growth is not worth a pass over them.
-  private static final long GROWTH_MIN = 1 << 20;
-
   private final StoreOptions options;
   private final PageCache cache;
   private final StateFiles files;
   private final PageWriter writer;
-  private final KeyFile keyFile;
-  private final KeyLog keyLog;
+  private final KeyFiles keyFiles;
+  private final Queue<StateFile> unneeded;
   private final Cleaner cleaner;
   private final DamagedPages damagedPages;
   private final FileCheck fileCheck;
@@ -53,17 +54,30 @@ final class StoredChangeLog implements ChangeLog {
   private volatile boolean isClosed;
   private int cleanedFiles;
   private int dividedFiles;
+  private boolean writesKeysAtOnce;
+
+  /// Whether the keys came from [FormerKeys], and no snapshot was requested yet.
+  private boolean isMigrated;
+
+  private List<StateFile.Part> formerFiles = List.of();
 
   /// An empty log.
   StoredChangeLog(StoreOptions options, PageCache cache, StateFiles files) {
+    this(options, cache, files, new ConcurrentLinkedQueue<>());
+  }
+
+  /// @param unneeded files that other threads have left to release. The next log takes it over
+  StoredChangeLog(
+      StoreOptions options, PageCache cache, StateFiles files, Queue<StateFile> unneeded) {
+    this.unneeded = unneeded;
     this.options = options;
     this.cache = cache;
     this.files = files;
     this.segments = List.of();
     this.damagedPages = new DamagedPages(this, files);
-    this.keyLog = new KeyLog(files);
+
     this.writer = new PageWriter(this, options, files);
-    this.keyFile = new KeyFile(this, options, files);
+    this.keyFiles = new KeyFiles(options, cache.keys(), files, unneeded);
     this.cleaner = new Cleaner(this, options, files);
     this.fileCheck = new FileCheck(this, options, files);
   }
@@ -121,7 +135,6 @@ final class StoredChangeLog implements ChangeLog {
     last.add(page, revision, sub);
     loggedBytes += page.content().length();
     writer.added(page);
-    keyFile.added(page.content().length());
   }
 
   @Override
@@ -156,7 +169,6 @@ final class StoredChangeLog implements ChangeLog {
   @Override
   public void dropped(long bytes, KeyTree keys) {
     cleaner.dropped(bytes);
-    keyFile.dropped();
   }
 
   @Override
@@ -165,7 +177,11 @@ final class StoredChangeLog implements ChangeLog {
     writer.proceed();
     damagedPages.proceed(keys);
     cleaner.proceed(keys);
-    keyFile.proceed(keys); // last, because the others may want a copy
+    releaseUnneeded();
+    if (hasFiles() && (keyFiles.proceed(keys) || isMigrated)) {
+      isMigrated = false;
+      writeKeys(keys);
+    }
     boolean haveViewsReplaced = hasReplaced;
     hasReplaced = false;
     return haveViewsReplaced;
@@ -176,86 +192,61 @@ final class StoredChangeLog implements ChangeLog {
     return lastRevision;
   }
 
-  /// Restores the keys from their last copy and the changes after it.
-  ///
-  /// The changes may be many times what the keys ever took at once. So obsolete versions are
-  /// dropped on the way, whenever the keys have grown by an eighth.
-  ///
-  /// @throws IOException if they cannot be read
-  KeyTree readKeys(long compactRevision) throws IOException {
-    KeyTree keys = keyFile.read();
-    long copied = keyFile.lastRevision();
-    lastRevision = copied;
-    LogView log = view();
-    int first = segments.isEmpty() ? 0 : log.segment(copied + 1, 0);
-    KeyLog.Reader lostKeys = keyLog.reader();
-    long[] kept = {keys.memory()};
-    for (int i = first; i < segments.size(); i++) {
-      boolean isLast = i + 1 == segments.size();
-      segments
-          .get(i)
-          .visitKeys(
-              copied + 1,
-              lostKeys,
-              isLast ? ChangeId.LAST : segments.get(i + 1).first(0),
-              change -> {
-                if (compactRevision > 0
-                    && keys.memory() - kept[0] > Math.max(GROWTH_MIN, kept[0] / 8)) {
-                  // The last revision may have more changes.
-                  keys.compactAll(Math.min(compactRevision, lastRevision - 1));
-                  kept[0] = keys.memory();
-                }
-                var restored = keys.restore(change.kv(), change.sub());
-                keyFile.added(restored.length());
-                lastRevision = restored.revision();
-              });
-    }
-    keyLog.restored(lastRevision);
-    keyFile.restored(keyLog);
-    return keys;
+  /// The last change of a log that is being restored.
+  void endsAt(long revision) {
+    lastRevision = revision;
+  }
+
+  /// @param former the files that the keys came from
+  KeyTree migrate(FormerKeys.Restored keys, List<StateFile.Part> former) {
+    endsAt(keys.revision());
+    isMigrated = true;
+    formerFiles = former;
+    return keys.keys();
+  }
+
+  /// This log has become that of the present state.
+  void install() {
+    formerFiles.forEach(part -> files.release(part.file()));
+    formerFiles = List.of();
   }
 
   /// The store is complete. What earlier runs have dropped may still be in the files.
   void restored(KvStore store) {
     cleaner.hasObsolete(loggedBytes - store.bytesInUse());
-    keyFile.dropped();
   }
 
-  /// Both copies of the keys were replaced, so the log needs none of the deletions before them.
-  void deletionsBecameObsolete(KeyTree keys) {
-    cleaner.hasObsolete(loggedBytes - keys.footprint());
+  KeyFiles keyFiles() {
+    return keyFiles;
   }
 
-  /// Copies the keys to a file at once, so that the next start does not have to read the log. A log
-  /// without files needs no copy.
-  void copyKeys(KeyTree keys) {
-    if (segments.stream().anyMatch(segment -> segment.stored() != null)) {
-      keyFile.copy(keys);
+  /// A small store has none, and its snapshots contain everything.
+  boolean hasFiles() {
+    return !keyFiles.files().isEmpty()
+        || (!segments.isEmpty() && segments.getFirst().stored() != null);
+  }
+
+  /// A store that is created from a history has no snapshots yet.
+  void writeKeysAtOnce(boolean isAtOnce) {
+    writesKeysAtOnce = isAtOnce;
+  }
+
+  private void writeKeys(KeyTree keys) {
+    if (!writesKeysAtOnce) {
+      files.requestSnapshot();
+      return;
+    }
+    try {
+      var _ = keyFiles.write(keys.checkpoint(), lastRevision);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  KeyFile keyFile() {
-    return keyFile;
-  }
-
-  KeyLog keyLog() {
-    return keyLog;
-  }
-
-  /// See [KeyFile#firstRevision].
-  long copiedKeysRevision() {
-    return keyFile.firstRevision();
-  }
-
-  /// A start must not need some damaged pages: copies the keys soon.
-  void wantCopyOfKeys() {
-    keyFile.want();
-  }
-
-  /// The first revision after a segment, or the last one of the log.
-  long revisionAfter(Segment segment) {
-    int next = segments.indexOf(segment) + 1;
-    return next < segments.size() ? segments.get(next).firstRevision() : lastRevision;
+  void releaseUnneeded() {
+    for (StateFile file = unneeded.poll(); file != null; file = unneeded.poll()) {
+      files.release(file);
+    }
   }
 
   // ---- its files
@@ -313,7 +304,7 @@ final class StoredChangeLog implements ChangeLog {
   /// may fill the disk for a moment.
   private void roomMayBeFree() {
     cleaner.repaired();
-    keyFile.roomMayBeFree();
+    keyFiles.roomMayBeFree();
   }
 
   /// See [io.quorate.runtime.StateMachine#checkFiles].
@@ -389,12 +380,12 @@ final class StoredChangeLog implements ChangeLog {
     for (Segment segment : segments) {
       stored += segment.stored() == null ? 0 : 1;
     }
-    return new StoreStatus(stored, keyFile.lastRevision(), cleanedFiles, dividedFiles);
+    return new StoreStatus(stored, keyFiles.revision(), cleanedFiles, dividedFiles);
   }
 
   /// Returns what a snapshot needs. Takes time proportional to the number of files.
   SavedLog save() {
-    return SavedLog.of(segments, open == null ? null : open.page(), keyFile.copies(), keyLog);
+    return SavedLog.of(segments, open == null ? null : open.page(), lastRevision);
   }
 
   /// Another state has replaced that of this log: releases all files.
@@ -402,8 +393,8 @@ final class StoredChangeLog implements ChangeLog {
     isClosed = true;
     damagedPages.missing().clear();
     releaseFiles(segments);
-    keyFile.release();
-    keyLog.release();
+    keyFiles.close();
+    releaseUnneeded();
   }
 
   /// Releases the files of segments that are not in the log any more.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.bytes.Encoder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvOperation;
@@ -19,12 +18,8 @@ import io.quorate.wal.snapshot.StateFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,17 +47,7 @@ class DamagedStartTest {
 
   @BeforeEach
   void write() throws IOException {
-    copyKeysAndSave(write(options));
-  }
-
-  private void copyKeysAndSave(KvStateMachine state) throws IOException {
-    // A start needs the changes after the last copy of the keys.
-    while (state.status().copiedKeysRevision() < state.store().revision() - 10) {
-      state.store().apply(new Command.Put(key(0), Bytes.wrap(new byte[100])));
-      state.store().continueCompaction();
-      files.finish();
-    }
-    save(state);
+    save(write(options));
   }
 
   private KvStateMachine write(StoreOptions options) throws IOException {
@@ -91,6 +76,8 @@ class DamagedStartTest {
   }
 
   private void save(KvStateMachine state) throws IOException {
+    state.store().continueCompaction();
+    files.finish();
     view = state.view();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     view.saveTo(out);
@@ -149,45 +136,11 @@ class DamagedStartTest {
     }
   }
 
-  /// Until a snapshot names another copy, each start depends on the only intact one.
-  @Test
-  void a_start_without_the_last_copy_of_the_keys_requests_a_snapshot_with_another()
-      throws IOException {
-    String last = view.files().getLast().file().name();
-    disk.put(last, flipped(disk.content(last), 0));
-    KvStateMachine state = start();
-    do {
-      while (state.store().continueCompaction()) {}
-    } while (files.proceed());
-    assertThat(files.requestedSnapshots).isPositive();
-    assertThat(state.view().files()).extracting(part -> part.file().name()).doesNotContain(last);
-  }
-
-  /// The files of the last copy and of the one before it.
-  private List<String> copiesOfKeys() throws IOException {
-    List<StateFile.Part> named = view.files();
-    return List.of(named.get(segments).file().name(), named.getLast().file().name());
-  }
-
-  @Test
-  void nothing_is_lost_with_a_byte_of_each_copy_of_the_keys() throws IOException {
-    SplittableRandom random = new SplittableRandom(8);
-    List<String> copies = copiesOfKeys();
-    List<byte[]> contents = copies.stream().map(disk::content).toList();
-    for (int i = 0; i < 300; i++) {
-      for (int copy = 0; copy < 2; copy++) {
-        byte[] content = contents.get(copy).clone();
-        disk.put(copies.get(copy), flipped(content, random.nextInt(content.length)));
-      }
-      assertThat(lostAfterStart()).isZero();
-    }
-  }
-
   /// The log may lack deletions, and their keys must not come back.
   @Test
   void a_start_without_a_copy_of_the_keys_fails() throws IOException {
-    for (String copy : copiesOfKeys()) {
-      disk.put(copy, new byte[0]);
+    for (StateFile.Part copy : view.files().subList(segments, view.files().size())) {
+      disk.put(copy.file().name(), new byte[0]);
     }
     assertThatThrownBy(this::start).isInstanceOf(IOException.class).hasMessageContaining("damaged");
   }
@@ -274,7 +227,7 @@ class DamagedStartTest {
     for (int i = 0; i < 100; i++) { // more than a file
       state.store().apply(new Command.Put(key(2), Bytes.wrap(new byte[100])));
     }
-    copyKeysAndSave(state);
+    save(state);
     int file = 0;
     while (disk.content(view.files().get(file).file().name()).length < value.length) {
       file++;
@@ -284,100 +237,10 @@ class DamagedStartTest {
     assertThat(lostAfter(file, ofValueAndIndex)).isBetween(1, 10);
   }
 
-  /// Nobody has found the damage before, so no copy of the keys has followed.
-  @Test
-  void one_page_is_lost_after_the_last_copy_of_the_keys() throws IOException {
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0)));
-    SplittableRandom random = new SplittableRandom(3);
-    int lost = 0;
-    for (int i = 0; i < 200; i++) {
-      int file = random.nextInt(view.files().size());
-      int lostNow = lostAfter(file, content -> flipped(content, random.nextInt(content.length)));
-      assertThat(lostNow).isLessThan(10);
-      lost += lostNow;
-    }
-    assertThat(lost).isPositive();
-  }
-
-  /// A start fails only if both lack the same keys.
-  @Test
-  void the_keys_of_a_damaged_page_are_found_although_others_are_damaged() throws IOException {
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0)));
-    String keyLog = view.files().getLast().file().name();
-    byte[] intact = disk.content(keyLog);
-    SplittableRandom random = new SplittableRandom(7);
-    int failures = 0;
-    for (int i = 0; i < 200; i++) {
-      disk.put(keyLog, flipped(intact.clone(), random.nextInt(intact.length)));
-      int file = random.nextInt(segments);
-      try {
-        lostAfter(file, content -> flipped(content, random.nextInt(content.length)));
-      } catch (IOException _) {
-        failures++;
-      }
-    }
-    assertThat(failures).isLessThan(10);
-  }
-
-  @Test
-  void a_server_of_66f3b49_finds_the_keys_in_the_files_of_the_pages() throws IOException {
-    KvStateMachine state = write(new StoreOptions(300, 600, 4000, 1 << 20, 0));
-    List<StateFile.Part> parts = new ArrayList<>();
-    for (Segment segment : state.log().segments()) {
-      Encoder pages = new Encoder();
-      for (int i = 0; i < segment.writtenPages(); i++) {
-        ByteBuffer keys = segment.page(i).withoutValues(new Encoder());
-        pages.bytes(Bytes.copyOf(keys, keys.remaining()));
-      }
-      Bytes content = pages.toBytes();
-      StateFile file = Objects.requireNonNull(segment.stored()).part().file();
-      file.append(
-          new Encoder().u64(0).u32(12 + content.length()).raw(content).toBytes().asBuffer());
-      parts.add(file.sync());
-    }
-    state.log().keyLog().restoreNothing();
-    save(state);
-    parts.addAll(view.files().subList(parts.size(), view.files().size()));
-    view = new FilesOf(view, parts);
-    int lost = 0;
-    for (int file = 0; file < segments; file++) {
-      lost += lostAfter(file, content -> flipped(content, content.length / 3));
-    }
-    assertThat(lost).isPositive();
-  }
-
-  private record FilesOf(StateMachine.View view, List<StateFile.Part> files)
-      implements StateMachine.View {
-    @Override
-    public void writeTo(OutputStream out) throws IOException {
-      view.writeTo(out);
-    }
-
-    @Override
-    public void saveTo(OutputStream out) throws IOException {
-      view.saveTo(out);
-    }
-  }
-
-  /// It has written its files while there were others.
-  @Test
-  void one_page_is_lost_after_the_other_members_are_gone() throws IOException {
-    files = new TestFiles(disk);
-    files.areOnlyCopy = false;
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0), files));
-    files.areOnlyCopy = true;
-    SplittableRandom random = new SplittableRandom(3);
-    for (int i = 0; i < 200; i++) {
-      int file = random.nextInt(view.files().size());
-      assertThat(lostAfter(file, content -> flipped(content, random.nextInt(content.length))))
-          .isLessThan(10);
-    }
-  }
-
   /// Their keys are in another file.
   @Test
   void only_values_are_lost_with_any_missing_file() throws IOException {
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0)));
+
     int lost = 0;
     for (int file = 0; file < view.files().size(); file++) {
       lost += lostAfter(file, _ -> new byte[0]);
@@ -388,7 +251,7 @@ class DamagedStartTest {
   /// It can have several pages, but not with their keys.
   @Test
   void only_values_are_lost_with_a_sector() throws IOException {
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0)));
+
     int lost = 0;
     for (int file = 0; file < view.files().size(); file++) {
       int length = disk.content(view.files().get(file).file().name()).length;
@@ -418,40 +281,6 @@ class DamagedStartTest {
     }
   }
 
-  @Test
-  void one_page_is_lost_with_the_index_after_the_last_copy_of_the_keys() throws IOException {
-    save(write(new StoreOptions(300, 600, 4000, 1 << 20, 0)));
-    SplittableRandom random = new SplittableRandom(6);
-    int lost = 0;
-    for (int i = 0; i < 200; i++) {
-      int file = random.nextInt(segments - 1); // the last one has no index yet
-      Damage ofPageAndIndex =
-          content -> flipped(flipped(content, random.nextInt(content.length)), content.length - 5);
-      int lostNow = lostAfter(file, ofPageAndIndex);
-      assertThat(lostNow).isLessThan(10);
-      lost += lostNow;
-    }
-    assertThat(lost).isPositive();
-  }
-
-  /// A start then reads a page that the last copy of the keys covers.
-  @Test
-  void one_page_is_lost_before_changes_that_were_cleaned_away() throws IOException {
-    KvStateMachine state = write(options);
-    SplittableRandom random = new SplittableRandom(4);
-    for (int i = 0; i < 100; i++) {
-      state.store().apply(new Command.Put(key(0), Bytes.wrap(new byte[100])));
-      state.store().apply(new Command.Compact(state.store().revision(), false));
-      while (state.store().continueCompaction()) {}
-      files.finish();
-      save(state);
-      for (int file = 0; file < view.files().size(); file++) {
-        assertThat(lostAfter(file, content -> flipped(content, random.nextInt(content.length))))
-            .isLessThan(10);
-      }
-    }
-  }
-
   /// The new member cannot get a damaged file. It asks again and again.
   @Test
   void each_damaged_file_is_replaced_when_a_new_member_needs_it() throws IOException {
@@ -471,6 +300,7 @@ class DamagedStartTest {
         do {
           while (state.store().continueCompaction()) {}
         } while (files.proceed());
+        var _ = state.view().files();
       }
       assertThat(files.released).as("damaged at %d of %d", at, content.length).contains(file);
       disk.put(file.name(), content);

@@ -40,6 +40,7 @@ class LoadedHistoryTest {
       return loader.finish(KEYS + 1, -1);
     });
     files.finish();
+    var _ = state.view().files();
     assertThat(state.status().copiedKeysRevision()).isEqualTo(KEYS + 1);
 
     KvStore expected = new KvStore();
@@ -51,7 +52,7 @@ class LoadedHistoryTest {
 
   private KvStore reopened(StateMachine.View view, TestFiles files) throws IOException {
     List<StateFile.Part> parts = view.files();
-    assertThat(parts).as("values, no keys, changed keys, all keys").hasSize(4);
+    assertThat(parts).as("values, and the keys twice").hasSize(3);
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
     view.saveTo(saved);
     assertThat(saved.size()).isLessThan(2 << 20);

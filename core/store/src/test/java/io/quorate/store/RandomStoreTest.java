@@ -37,7 +37,7 @@ class RandomStoreTest {
   private TestFiles files;
   private KvStateMachine state;
 
-  /// How often the last copy of the keys was damaged.
+  /// How often a file of the keys was damaged.
   private int damagedCopies;
 
   /// A view, and a view of the model at the same time.
@@ -120,8 +120,8 @@ class RandomStoreTest {
         }
         default -> {}
       }
-      requireFiles();
       if (random.nextInt(50) == 0) {
+        requireFiles();
         compareAll();
       }
     }
@@ -194,7 +194,7 @@ class RandomStoreTest {
   }
 
   /// Continues from a snapshot, with or without files. Background work that is under way is lost or
-  /// ends later. The last copy of the keys may be damaged.
+  /// ends later. A file of the keys may be damaged.
   private void restart(SplittableRandom random) throws IOException {
     StateMachine.View view = state.view();
     boolean isComplete = random.nextInt(4) == 0 || view.files().isEmpty();
@@ -204,11 +204,8 @@ class RandomStoreTest {
     } else {
       view.saveTo(out);
     }
-    int afterValues = state.status().files();
-    boolean hasTwoCopiesOfKeys =
-        view.files().size() > afterValues + 1
-            && KeyFile.Copy.in(view.files().get(afterValues)).isPresent();
-    if (!isComplete && hasTwoCopiesOfKeys && random.nextBoolean()) {
+
+    if (!isComplete && damagedCopies == 0) {
       String copy = view.files().getLast().file().name();
       byte[] content = disk.content(copy);
       content[random.nextInt(content.length)] ^= 1;

@@ -8,11 +8,8 @@ import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
-import io.quorate.kv.KvOperation;
-import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.LostValueException;
-import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.protocol.NodeId;
@@ -237,10 +234,7 @@ class RepairTest {
     fill(1);
     StateFile damaged = one.damage(2);
     assertThatThrownBy(one::history).isInstanceOf(UnavailableValueException.class);
-    for (int i = 0; i < 2; i++) {
-      one.log.wantCopyOfKeys();
-      one.maintain();
-    }
+    one.maintain();
     assertThat(one.files.fetchFrom(two.log)).isTrue();
     one.disk.limit(one.disk.used());
     one.maintain();
@@ -828,8 +822,6 @@ class RepairTest {
   @Test
   void a_check_finds_damage_anywhere() {
     fill(1);
-    one.log.wantCopyOfKeys();
-    one.maintain();
     List<StateFile> damaged = new ArrayList<>();
     for (int i = 0; i < one.files.created.size(); i++) {
       if (!one.files.released.contains(one.files.created.get(i))) {
@@ -849,82 +841,26 @@ class RepairTest {
     assertThat(one.log.health().lastCheck()).isPresent();
   }
 
-  /// A start finds the key in the last copy of the keys. Only the deletion says that it is gone.
-  @Test
-  void a_deletion_is_not_lost_with_a_repaired_page() throws IOException {
-    Bytes deleted = Bytes.utf8("deleted");
-    one.store.apply(new Command.Put(deleted, Bytes.EMPTY));
-    rewrite();
-    one.log.wantCopyOfKeys();
-    one.maintain();
-    one.store.apply(new Command.DeleteRange(deleted, Bytes.EMPTY, false));
-    rewrite();
-    compact(one);
-    damageFirstPages();
-    assertThatThrownBy(() -> one.log.view().from(0).forEachRemaining(_ -> {}))
-        .isInstanceOf(UnavailableValueException.class);
-    one.store.continueCompaction(); // begins to look for what is needed of the page
-    for (int i = 0; i < 3; i++) {
-      one.store.apply(new Command.Put(Bytes.utf8("key"), Bytes.wrap(new byte[50])));
-    }
-    one.store.apply(new Command.Compact(one.store.revision(), false));
-    int starts = 0;
-    do {
-      while (one.store.continueCompaction()) {}
-      try {
-        KvResponse.Range found =
-            (KvResponse.Range) restarted().range(new KvOperation.Range(deleted));
-        assertThat(found.count()).isZero();
-        starts++;
-      } catch (UnavailableValueException _) {
-        // The page is not repaired yet, so the member fetches the state.
-      }
-    } while (one.files.proceed());
-    assertThat(starts).isPositive();
-  }
-
-  private void rewrite() {
-    for (int i = 0; i < 40; i++) {
-      one.store.apply(new Command.Put(Bytes.utf8("key"), Bytes.wrap(new byte[50])));
-      one.maintain();
-    }
-  }
-
-  private void damageFirstPages() {
-    for (Segment segment : one.log.segments()) {
-      String file = segment.stored().part().file().name();
-      byte[] content = one.disk.content(file);
-      content[20] ^= 1;
-      one.disk.put(file, content);
-    }
-  }
-
   private StoredChangeLog restartedLog() throws IOException {
     return restartedLog(one);
   }
 
   private static StoredChangeLog restartedLog(Member member) throws IOException {
-    SavedLog saved = member.log.save();
+    StateView view = new StateView(member.store, member.log);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    saved.writeTo(out);
-    return SavedLog.read(
-        new ByteArrayInputStream(out.toByteArray()),
-        saved.files(),
-        StoreOptions.DEFAULT,
-        new PageCache(0),
-        member.files);
+    view.saveTo(out);
+    StoredChangeLog log = new StoredChangeLog(StoreOptions.DEFAULT, new PageCache(0), member.files);
+    var _ = SavedLog.read(new ByteArrayInputStream(out.toByteArray()), view.files(), log);
+    return log;
   }
 
   private KvStore restarted() throws IOException {
-    List<Bytes> rest = new ArrayList<>();
-    one.store
-        .snapshot()
-        .writeWithoutKeysTo(chunk -> rest.add(Bytes.copyOf(chunk, chunk.remaining())));
-    StoredChangeLog log = restartedLog();
-    try {
-      return KvStore.restore(rest, log::readKeys, log);
-    } catch (MalformedSnapshotException e) {
-      throw new IOException(e);
-    }
+    StateView view = new StateView(one.store, one.log);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    view.saveTo(out);
+    KvStateMachine state = new KvStateMachine();
+    state.useFiles(one.files);
+    state.load(new ByteArrayInputStream(out.toByteArray()), view.files()).run();
+    return state.store();
   }
 }

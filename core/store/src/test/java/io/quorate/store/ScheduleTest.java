@@ -60,7 +60,7 @@ class ScheduleTest {
     assertThat(log.segments()).allMatch(segment -> segment.isSealed() || !log.isComplete(segment));
   }
 
-  /// Nothing is written afterwards, so no further copy of the keys would ever be due.
+  /// Nothing is written afterwards.
   @Test
   void the_files_shrink_when_all_keys_are_deleted_and_compacted() {
     StoreOptions options = new StoreOptions(4 << 10, 64 << 10, 1 << 20, 4 << 20, 0);
@@ -87,21 +87,6 @@ class ScheduleTest {
                 .mapToLong(file -> disk.content(file.name()).length)
                 .sum())
         .isLessThan(4 << 20);
-  }
-
-  @Test
-  void a_start_drops_short_lived_keys_while_it_reads_them() throws IOException {
-    StoreOptions options = new StoreOptions(4 << 10, 64 << 10, 1 << 20, Long.MAX_VALUE, 0);
-    StoredChangeLog changes = new StoredChangeLog(options, new PageCache(1 << 20), files);
-    KvStore busy = new KvStore(changes);
-    for (int i = 0; i < 5000; i++) {
-      Bytes key = Bytes.utf8(i + "k".repeat(1000));
-      busy.apply(new Command.Put(key, Bytes.EMPTY));
-      busy.apply(new Command.DeleteRange(key, Bytes.EMPTY, false));
-    }
-    changes.flush();
-    files.finish();
-    assertThat(changes.readKeys(busy.revision()).memory()).isLessThan(2 << 20);
   }
 
   /// Each compaction comes before the pass for the last one has ended.
@@ -351,9 +336,9 @@ class ScheduleTest {
     assertThat(bytes).isLessThan(3 * state.store().bytesInUse());
   }
 
-  /// Each run writes less than makes a copy of the keys due, and the cleaner drops most of that.
+  /// Each run begins another file for the keys.
   @Test
-  void the_key_log_does_not_grow_with_each_restart() throws IOException {
+  void the_files_of_the_keys_do_not_grow_with_each_restart() throws IOException {
     StoreOptions options = new StoreOptions(128, 50, 1024, 8192, 0);
     KvStateMachine state = new KvStateMachine(options, new PageCache(0));
     state.useFiles(files);
@@ -368,7 +353,7 @@ class ScheduleTest {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       view.saveTo(out);
       assertThat(view.files().stream().mapToLong(StateFile.Part::length).sum())
-          .isLessThan(6 * options.keyFileBytes());
+          .isLessThan(options.changedKeyBytes());
       state.load(new ByteArrayInputStream(out.toByteArray()), view.files()).run();
     }
   }

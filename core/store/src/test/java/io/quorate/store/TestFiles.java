@@ -25,6 +25,7 @@ final class TestFiles implements StateFiles {
   final List<String> damage = new ArrayList<>();
 
   int requestedSnapshots;
+  boolean isUnusable;
 
   /// What the store wants from other members.
   MissingParts missing = new NothingMissing();
@@ -69,6 +70,11 @@ final class TestFiles implements StateFiles {
     damage.add(file.name());
     meanwhile.run();
     return areOnlyCopy;
+  }
+
+  @Override
+  public void unusable(IOException why, boolean mayPass) {
+    isUnusable = true;
   }
 
   @Override

@@ -12,19 +12,20 @@ final class Branch extends Node {
   // Bound i is greater than all keys of child i and not greater than any key of child i + 1. The
   // array of children contains null from `size` on.
   private final SortedKeys bounds;
-  private final @Nullable Node[] children;
+  private final @Nullable NodeRef[] children;
   private final int[] counts;
   private final long[] valueBytes;
   private int size;
 
   private Branch(
       long epoch,
+      @Nullable NodeRef ref,
       SortedKeys bounds,
-      @Nullable Node[] children,
+      @Nullable NodeRef[] children,
       int[] counts,
       long[] valueBytes,
       int size) {
-    super(epoch);
+    super(epoch, ref);
     this.bounds = bounds;
     this.children = children;
     this.counts = counts;
@@ -34,16 +35,36 @@ final class Branch extends Node {
 
   /// Returns a branch with one child.
   static Branch above(Node child, long epoch) {
-    Branch branch =
-        new Branch(
-            epoch,
-            new SortedKeys(),
-            new @Nullable Node[CAPACITY],
-            new int[CAPACITY],
-            new long[CAPACITY],
-            1);
-    branch.set(0, child);
+    Branch branch = empty(epoch, null);
+    branch.add(Bytes.EMPTY, child.ref, child.live(), child.valueBytes());
     return branch;
+  }
+
+  /// Returns a branch that is being read from a file, without children yet.
+  static Branch stored(NodeRef ref) {
+    return empty(STORED, ref);
+  }
+
+  private static Branch empty(long epoch, @Nullable NodeRef ref) {
+    return new Branch(
+        epoch,
+        ref,
+        new SortedKeys(),
+        new @Nullable NodeRef[CAPACITY],
+        new int[CAPACITY],
+        new long[CAPACITY],
+        0);
+  }
+
+  /// Appends a child. The bound of the first one does not matter.
+  void add(Bytes bound, NodeRef child, int live, long bytes) {
+    if (size > 0) {
+      bounds.insert(size - 1, bound);
+    }
+    children[size] = child;
+    counts[size] = live;
+    valueBytes[size] = bytes;
+    size++;
   }
 
   @Override
@@ -51,15 +72,25 @@ final class Branch extends Node {
     return size;
   }
 
-  Node child(int at) {
-    Node child = children[at];
+  NodeRef ref(int at) {
+    NodeRef child = children[at];
     assert child != null;
     return child;
+  }
+
+  /// Returns a child, from its file if necessary.
+  Node child(int at) {
+    return ref(at).get(NodeRef.Access.LOOKUP);
   }
 
   /// Returns the lower bound of a child other than the first.
   Bytes bound(int at) {
     return bounds.get(at - 1);
+  }
+
+  /// Whether no key of a child is before the end of a range.
+  boolean beginsAfter(int child, Bytes end) {
+    return child > 0 && !end.isEmpty() && bound(child).compareTo(end) >= 0;
   }
 
   /// Returns the position of the child that may contain `key`.
@@ -91,7 +122,7 @@ final class Branch extends Node {
 
   /// Replaces a child with its changed version.
   void set(int at, Node child) {
-    children[at] = child;
+    children[at] = child.ref;
     counts[at] = child.live();
     valueBytes[at] = child.valueBytes();
   }
@@ -105,6 +136,11 @@ final class Branch extends Node {
   /// Returns the number of living keys of a child.
   int live(int at) {
     return counts[at];
+  }
+
+  /// Returns the length of the living values of a child.
+  long valueBytes(int at) {
+    return valueBytes[at];
   }
 
   /// Returns the number of living keys in the children before position `at`.
@@ -128,12 +164,12 @@ final class Branch extends Node {
   @Override
   Branch copy(long epoch) {
     return new Branch(
-        epoch, bounds.copy(), children.clone(), counts.clone(), valueBytes.clone(), size);
+        epoch, null, bounds.copy(), children.clone(), counts.clone(), valueBytes.clone(), size);
   }
 
   @Override
   Branch split(int from, long epoch) {
-    @Nullable Node[] moved = new @Nullable Node[CAPACITY];
+    @Nullable NodeRef[] moved = new @Nullable NodeRef[CAPACITY];
     int[] movedCounts = new int[CAPACITY];
     long[] movedBytes = new long[CAPACITY];
     System.arraycopy(children, from, moved, 0, size - from);
@@ -143,7 +179,8 @@ final class Branch extends Node {
     SortedKeys movedBounds = bounds.split(from);
     // The bound of what is now the right branch's first child stands above both.
     bounds.remove(from - 1);
-    Branch right = new Branch(epoch, movedBounds, moved, movedCounts, movedBytes, size - from);
+    Branch right =
+        new Branch(epoch, null, movedBounds, moved, movedCounts, movedBytes, size - from);
     size = from;
     return right;
   }
@@ -171,6 +208,6 @@ final class Branch extends Node {
 
   @Override
   long memory() {
-    return MEMORY;
+    return MEMORY + (long) size * (NodeRef.MEMORY + (size > 1 ? bound(1).length() : 0));
   }
 }

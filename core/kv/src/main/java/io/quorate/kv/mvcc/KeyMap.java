@@ -2,11 +2,11 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.RangeSize;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Read access to the keys, ordered by their unsigned bytes, and to what is in memory of their
-/// versions.
+/// Read access to the keys, ordered by their unsigned bytes, and to the numbers of their versions.
 ///
 /// A key whose newest version is a deletion is in the map but does not count as living. An empty
 /// `end` means that a range has no end.
@@ -14,7 +14,11 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
 
   KeyMap() {}
 
-  abstract Node root();
+  abstract NodeRef rootRef();
+
+  final Node root() {
+    return rootRef().get(NodeRef.Access.LOOKUP);
+  }
 
   /// Is called before a few keys at a time are visited. A view may end the visit with an exception.
   public void checkNotCancelled() {}
@@ -85,16 +89,41 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
   /// Visits the newest version of each key from `from` to `end`, exclusive, in order and including
   /// deletions, until `visitor` returns false.
   public final void visit(Bytes from, Bytes end, Predicate<Version> visitor) {
-    visit(root(), from, end, false, visitor);
+    visit(root(), from, end, (_, _) -> true, visitor);
   }
 
   /// As [#visit], but without deletions. Subtrees that contain only deletions are skipped.
   public final void visitLiving(Bytes from, Bytes end, Predicate<Version> visitor) {
-    visit(root(), from, end, true, newest -> newest.isDeletion() || visitor.test(newest));
+    visit(
+        root(),
+        from,
+        end,
+        (branch, at) -> branch.live(at) > 0,
+        newest -> newest.isDeletion() || visitor.test(newest));
+  }
+
+  /// Visits the living keys that have a lease. Subtrees in files that have none are not read.
+  public final void visitLeased(Consumer<Version> visitor) {
+    visit(
+        root(),
+        Bytes.EMPTY,
+        Bytes.EMPTY,
+        (branch, at) -> branch.ref(at).mayHaveLeases(),
+        newest -> {
+          if (!newest.isDeletion() && newest.lease() != 0) {
+            visitor.accept(newest);
+          }
+          return true;
+        });
+  }
+
+  /// Chooses the children that a visit enters.
+  private interface Subtrees {
+    boolean contain(Branch branch, int child);
   }
 
   private boolean visit(
-      Node node, Bytes from, Bytes end, boolean livingOnly, Predicate<Version> visitor) {
+      Node node, Bytes from, Bytes end, Subtrees subtrees, Predicate<Version> visitor) {
     return switch (node) {
       case Leaf leaf -> {
         checkNotCancelled();
@@ -104,8 +133,10 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
         boolean more = true;
         for (int i = branch.slot(from); more && i < branch.size(); i++) {
           more =
-              (livingOnly && branch.live(i) == 0)
-                  || visit(branch.child(i), from, end, livingOnly, visitor);
+              !branch.beginsAfter(i, end)
+                  && (!subtrees.contain(branch, i)
+                      || visit(
+                          branch.ref(i).get(NodeRef.Access.SCAN), from, end, subtrees, visitor));
         }
         yield more;
       }

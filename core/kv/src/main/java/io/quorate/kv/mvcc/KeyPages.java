@@ -23,6 +23,19 @@ import org.jspecify.annotations.Nullable;
 public final class KeyPages {
   private static final int PAGE_BYTES = 64 << 10;
 
+  /// A key with its versions.
+  ///
+  /// @param older revision and place of each older version, the oldest first
+  @SuppressWarnings("ArrayRecordComponent") // entries are not compared
+  record Entry(
+      Bytes key,
+      long[] older,
+      long revision,
+      long place,
+      long createRevision,
+      long version,
+      long lease) {}
+
   private KeyPages() {}
 
   public static Iterator<Bytes> encode(KeyTreeView keys) {
@@ -62,9 +75,14 @@ public final class KeyPages {
     };
   }
 
-  private static void encode(Encoder out, Bytes before, Bytes key, Version newest) {
+  static void encodeKey(Encoder out, Bytes before, Bytes key) {
     int shared = key.commonPrefixLength(before);
-    out.varint(shared).bytes(key.slice(shared, key.length() - shared)).varint(newest.age());
+    out.varint(shared).bytes(key.slice(shared, key.length() - shared));
+  }
+
+  static void encode(Encoder out, Bytes before, Bytes key, Version newest) {
+    encodeKey(out, before, key);
+    out.varint(newest.age());
     encode(out, newest.revision(), newest.place(newest.age()));
     boolean isLiving = !newest.isDeletion();
     out.varint(isLiving ? newest.createRevision() : 0)
@@ -92,33 +110,45 @@ public final class KeyPages {
     Decoder<MalformedSnapshotException> in = Decoder.of(page, MalformedSnapshotException::new);
     Bytes last = Bytes.EMPTY;
     while (!in.atEnd()) {
-      long sharedLength = in.varint();
-      Bytes rest = in.bytes();
-      if (sharedLength < 0 || sharedLength > last.length()) {
-        throw in.malformed("a key that shares %d bytes".formatted(sharedLength));
-      }
-      int shared = (int) sharedLength;
-      byte[] key = new byte[shared + rest.length()];
-      last.copyRange(0, shared, key, 0);
-      rest.copyRange(0, rest.length(), key, shared);
-      last = Bytes.wrap(key);
-      int age = in.varintCount();
-      long revision = in.varint();
-      long place = place(in);
-      long createRevision = in.varint();
-      long version = in.varint();
-      long lease = in.varint();
-      long[] older = new long[2 * age];
-      long next = revision;
-      for (int i = 2 * age - 2; i >= 0; i -= 2) {
-        next -= in.varint();
-        older[i] = next;
-        older[i + 1] = place(in);
-      }
-      if (!keys.append(last, older, revision, place, createRevision, version, lease)) {
+      Entry entry = decode(in, last);
+      last = entry.key;
+      if (!keys.append(entry)) {
         throw in.malformed("key %s is not in order".formatted(last));
       }
     }
+  }
+
+  static Bytes decodeKey(Decoder<MalformedSnapshotException> in, Bytes before)
+      throws MalformedSnapshotException {
+    long sharedLength = in.varint();
+    Bytes rest = in.bytes();
+    if (sharedLength < 0 || sharedLength > before.length()) {
+      throw in.malformed("a key that shares %d bytes".formatted(sharedLength));
+    }
+    int shared = (int) sharedLength;
+    byte[] key = new byte[shared + rest.length()];
+    before.copyRange(0, shared, key, 0);
+    rest.copyRange(0, rest.length(), key, shared);
+    return Bytes.wrap(key);
+  }
+
+  static Entry decode(Decoder<MalformedSnapshotException> in, Bytes before)
+      throws MalformedSnapshotException {
+    Bytes key = decodeKey(in, before);
+    int age = in.varintCount();
+    long revision = in.varint();
+    long place = place(in);
+    long createRevision = in.varint();
+    long version = in.varint();
+    long lease = in.varint();
+    long[] older = new long[2 * age];
+    long next = revision;
+    for (int i = 2 * age - 2; i >= 0; i -= 2) {
+      next -= in.varint();
+      older[i] = next;
+      older[i + 1] = place(in);
+    }
+    return new Entry(key, older, revision, place, createRevision, version, lease);
   }
 
   private static long place(Decoder<MalformedSnapshotException> in)

@@ -6,7 +6,8 @@ import io.quorate.kv.KeyValue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// All keys, and what is in memory of their versions: a copy-on-write B-tree.
+/// All keys, and the numbers of their versions: a copy-on-write B-tree. Nodes that a [Checkpoint]
+/// has written may leave memory, and are read again when they are needed.
 ///
 /// A view takes constant time: it keeps the current root and starts a new epoch. From then on the
 /// writer copies each node of an earlier epoch before it changes it for the first time, and changes
@@ -32,13 +33,26 @@ public final class KeyTree extends KeyMap {
 
   private static final int OLDER_VERSION_MEMORY = 28;
 
-  private Node root;
+  private NodeRef root;
   private long epoch;
   private long footprint;
   private long memory;
   private boolean hadLeases;
   private long keptDeletions;
   private long replacedLease;
+  private volatile boolean isPinned;
+  private boolean waitsForNodes;
+
+  /// The last epoch that a checkpoint has; [Node#STORED] before the first one.
+  private long checkpointed = Node.STORED;
+
+  /// Grows by the memory of each node that changes for the first time after a checkpoint, and by
+  /// what is added to such nodes.
+  private long changed;
+
+  /// [#changed] at the last checkpoint that is durable; negative if there is none.
+  private volatile long written = -1;
+
   private final HeldViews readers = new HeldViews();
   private final HeldViews copies = new HeldViews();
 
@@ -51,11 +65,20 @@ public final class KeyTree extends KeyMap {
   private @Nullable Leaf appended;
 
   public KeyTree() {
-    root = new Leaf(epoch);
+    root = new Leaf(epoch).ref;
+  }
+
+  /// A tree that is in files. Nothing is read yet.
+  public KeyTree(Checkpoint.Root stored) {
+    root = new NodeRef(stored.node());
+    footprint = stored.footprint();
+    memory = stored.memory();
+    hadLeases = stored.hadLeases();
+    written = 0;
   }
 
   @Override
-  Node root() {
+  NodeRef rootRef() {
     return root;
   }
 
@@ -69,7 +92,7 @@ public final class KeyTree extends KeyMap {
     return hadLeases;
   }
 
-  /// About how much memory the tree takes.
+  /// About how much memory the tree would take if all of it were in memory.
   public long memory() {
     return memory;
   }
@@ -80,6 +103,75 @@ public final class KeyTree extends KeyMap {
     epoch++;
     return new KeyTreeView(root, epoch - 1);
   }
+
+  // ---- files
+
+  /// Begins to write the present nodes.
+  public Checkpoint checkpoint() {
+    checkpointed = epoch;
+    long present = changed;
+    return new Checkpoint(this, () -> written = present);
+  }
+
+  /// About how much memory the nodes take that are in no file.
+  public long unwrittenMemory() {
+    return written < 0 ? memory : Math.min(memory, changed - written);
+  }
+
+  /// About how much memory the tree takes that a cache cannot free, also while so many scattered
+  /// keys are changed.
+  public long neededMemory(int keys) {
+    return isPinned ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
+  }
+
+  /// About how much memory it takes to delete the living keys of a range.
+  public static long memoryToDelete(long keys, int keyLength) {
+    return keys * (2L * (KEY_MEMORY + keyLength) + OLDER_VERSION_MEMORY);
+  }
+
+  /// From now on no node leaves memory, if the files ask [#isPinned].
+  public void pin() {
+    isPinned = true;
+  }
+
+  public boolean isPinned() {
+    return isPinned;
+  }
+
+  /// Whether a key can be found and changed without a file.
+  public boolean isInMemory(Bytes key) {
+    if (isPinned || written < 0) {
+      return true;
+    }
+    Node node = root.ifInMemory();
+    while (node instanceof Branch branch) {
+      node = branch.ref(branch.slot(key)).ifInMemory();
+    }
+    return node != null;
+  }
+
+  /// As [#isInMemory(Bytes)], for a range. False also if it has more than so many nodes.
+  public boolean isInMemory(Bytes from, Bytes end, int nodesMax) {
+    return isPinned
+        || written < 0
+        || (isInMemory(from) && isInMemory(end) && nodesLeft(root, from, end, nodesMax) >= 0);
+  }
+
+  /// Returns a negative number if a node of the range is not in memory.
+  private static int nodesLeft(NodeRef ref, Bytes from, Bytes end, int nodesMax) {
+    Node node = ref.ifInMemory();
+    int left = node == null ? -1 : nodesMax - 1;
+    if (node instanceof Branch branch) {
+      for (int i = branch.slot(from);
+          left >= 0 && i < branch.size() && !branch.beginsAfter(i, end);
+          i++) {
+        left = nodesLeft(branch.ref(i), from, end, left);
+      }
+    }
+    return left;
+  }
+
+  // ---- changes
 
   /// What readers hold in addition to [#memory]. They can be asked to end.
   public HeldViews readers() {
@@ -133,8 +225,7 @@ public final class KeyTree extends KeyMap {
   /// @param deleted receives the new versions in the order of their keys
   public void delete(Bytes from, Bytes end, long revision, int sub, Consumer<Version> deleted) {
     appended = null;
-    root = owned(root);
-    new Deletion(from, end, revision, sub, deleted).in(root);
+    new Deletion(from, end, revision, sub, deleted).in(ownedRoot());
   }
 
   /// The deletion of a range.
@@ -157,7 +248,7 @@ public final class KeyTree extends KeyMap {
       switch (node) {
         case Leaf leaf -> inLeaf(leaf);
         case Branch branch -> {
-          for (int i = branch.slot(from); i < branch.size() && !isBeyond(branch, i); i++) {
+          for (int i = branch.slot(from); i < branch.size() && !branch.beginsAfter(i, end); i++) {
             if (branch.live(i) > 0) {
               Node child = owned(branch.child(i));
               in(child);
@@ -168,14 +259,6 @@ public final class KeyTree extends KeyMap {
       }
     }
 
-    private boolean isBeyond(Branch branch, int child) {
-      return child > 0 && isBeyond(branch.bound(child));
-    }
-
-    private boolean isBeyond(Bytes key) {
-      return !end.isEmpty() && key.compareTo(end) >= 0;
-    }
-
     private void inLeaf(Leaf leaf) {
       int last = end.isEmpty() ? leaf.size() : leaf.lowerBound(end);
       for (int i = leaf.lowerBound(from); i < last; i++) {
@@ -183,7 +266,7 @@ public final class KeyTree extends KeyMap {
           int length = leaf.keyLength(i);
           leaf.push(i, revision, Leaf.place(sub++, length, true), 0, 0, leaf.lease(i));
           footprint += KeyValue.footprint(length);
-          memory += OLDER_VERSION_MEMORY;
+          grow(OLDER_VERSION_MEMORY);
           deleted.accept(Version.newest(leaf, i));
         }
       }
@@ -226,9 +309,9 @@ public final class KeyTree extends KeyMap {
     if (at < 0) {
       at = -found - 1;
       leaf.insert(at, key);
-      memory += KEY_MEMORY + key.length();
+      grow(KEY_MEMORY + key.length());
     } else {
-      memory += OLDER_VERSION_MEMORY;
+      grow(OLDER_VERSION_MEMORY);
     }
     leaf.push(at, revision, place, createRevision, version, lease);
     hadLeases |= lease != 0;
@@ -239,31 +322,37 @@ public final class KeyTree extends KeyMap {
 
   /// Adds a key that is greater than all others.
   ///
-  /// @param older revision and place of each older version, the oldest first
   /// @return false if it is not; nothing has changed then
-  boolean append(
-      Bytes key,
-      long[] older,
-      long revision,
-      long place,
-      long createRevision,
-      long version,
-      long lease) {
+  boolean append(KeyPages.Entry entry) {
+    Bytes key = entry.key();
     Leaf leaf = appended != null && !appended.isFull() ? appended : descendForInsert(key);
     int at = -leaf.find(key) - 1;
     if (at != leaf.size() || !isLastLeaf()) {
       return false;
     }
     appended = leaf;
-    push(leaf, -at - 1, key, revision, place, createRevision, version, lease);
-    if (older.length > 0) {
-      leaf.older().set(at, older);
-      memory += (long) OLDER_VERSION_MEMORY * leaf.age(at);
+    push(
+        leaf,
+        -at - 1,
+        key,
+        entry.revision(),
+        entry.place(),
+        entry.createRevision(),
+        entry.version(),
+        entry.lease());
+    if (entry.older().length > 0) {
+      leaf.older().set(at, entry.older());
+      grow((long) OLDER_VERSION_MEMORY * leaf.age(at));
       for (int i = 0; i < leaf.age(at); i++) {
         footprint += KeyValue.footprint(Leaf.length(leaf.place(at, i)));
       }
     }
     return true;
+  }
+
+  private void grow(long bytes) {
+    memory += bytes;
+    changed += bytes;
   }
 
   private boolean isLastLeaf() {
@@ -280,31 +369,50 @@ public final class KeyTree extends KeyMap {
   /// Drops the versions that no reader at `revision` or later needs, of some neighbouring keys from
   /// `from` on, and keys of which none is left.
   ///
-  /// @return where to continue; null after the last key
+  /// @return where to continue; null after the last key. The same key if it [#waitsForNodes]
   public @Nullable Bytes compact(Bytes from, long revision) {
     Bytes next = null;
-    Node node = root;
-    while (node instanceof Branch branch) {
-      int slot = branch.slot(from);
-      next = slot + 1 < branch.size() ? branch.bound(slot + 1) : next;
-      node = branch.child(slot);
-    }
-    countDeletionsAt((Leaf) node, revision);
-    if (hasObsolete((Leaf) node, revision)) {
-      Leaf leaf = descend(from);
-      int before = leaf.live();
-      long bytesBefore = leaf.valueBytes();
-      for (int i = leaf.size() - 1; i >= 0; i--) {
-        compact(leaf, i, revision);
+    waitsForNodes = false;
+    for (NodeRef ref = root; ref.mayHaveObsolete(revision); ) {
+      switch (ref.ifInMemory()) {
+        case null -> {
+          waitsForNodes = true;
+          return from;
+        }
+        case Branch branch -> {
+          int slot = branch.slot(from);
+          next = slot + 1 < branch.size() ? branch.bound(slot + 1) : next;
+          ref = branch.ref(slot);
+        }
+        case Leaf leaf -> {
+          countDeletionsAt(leaf, revision);
+          if (hasObsolete(leaf, revision)) {
+            compact(descend(from), revision);
+          }
+          return next;
+        }
       }
-      leaf.trim();
-      adjustPath(leaf.live() - before, leaf.valueBytes() - bytesBefore);
-      shrink(leaf);
     }
     return next;
   }
 
-  /// As [#compact(Bytes, long)], for all keys.
+  /// Whether the last step of a compaction has come to [ColdNodes].
+  public boolean waitsForNodes() {
+    return waitsForNodes;
+  }
+
+  private void compact(Leaf leaf, long revision) {
+    int before = leaf.live();
+    long bytesBefore = leaf.valueBytes();
+    for (int i = leaf.size() - 1; i >= 0; i--) {
+      compact(leaf, i, revision);
+    }
+    leaf.trim();
+    adjustPath(leaf.live() - before, leaf.valueBytes() - bytesBefore);
+    shrink(leaf);
+  }
+
+  /// As [#compact(Bytes, long)], for all keys of a tree without files.
   public void compactAll(long revision) {
     for (Bytes next = Bytes.EMPTY; next != null; ) {
       next = compact(next, revision);
@@ -364,8 +472,7 @@ public final class KeyTree extends KeyMap {
   private Leaf descend(Bytes key) {
     appended = null;
     depth = 0;
-    root = owned(root);
-    Node node = root;
+    Node node = ownedRoot();
     while (node instanceof Branch branch) {
       int slot = branch.slot(key);
       node = step(branch, slot);
@@ -378,13 +485,13 @@ public final class KeyTree extends KeyMap {
   private Leaf descendForInsert(Bytes key) {
     appended = null;
     depth = 0;
-    root = owned(root);
-    if (root.isFull()) {
-      Branch above = Branch.above(root, epoch);
-      root = above;
+    Node node = ownedRoot();
+    if (node.isFull()) {
+      Branch above = Branch.above(node, epoch);
+      root = above.ref;
       splitChild(above, 0, key);
+      node = above;
     }
-    Node node = root;
     while (node instanceof Branch branch) {
       int slot = branch.slot(key);
       if (branch.child(slot).isFull()) {
@@ -408,19 +515,28 @@ public final class KeyTree extends KeyMap {
     return child;
   }
 
+  private Node ownedRoot() {
+    Node node = owned(root());
+    root = node.ref;
+    return node;
+  }
+
   private Node owned(Node node) {
     return node.epoch == epoch ? node : replaced(node);
   }
 
   private Node replaced(Node node) {
     count(node);
+    changed += node.epoch <= checkpointed ? node.memory() : 0;
     return node.copy(epoch);
   }
 
   /// This node leaves the tree.
   private void count(Node node) {
-    readers.replaced(node.epoch, node.memory());
-    copies.replaced(node.epoch, node.memory());
+    if (node.ref.replaced()) {
+      readers.replaced(node.epoch, node.memory());
+      copies.replaced(node.epoch, node.memory());
+    }
   }
 
   /// Splits a full child in the middle, or at its end if `key` is greater than all its keys, so
@@ -455,8 +571,8 @@ public final class KeyTree extends KeyMap {
       join(parent, slots[level], node);
       node = parent;
     }
-    while (root instanceof Branch top && top.size() <= 1) {
-      root = top.size() == 1 ? top.child(0) : new Leaf(epoch);
+    while (root.ifInMemory() instanceof Branch top && top.size() <= 1) {
+      root = top.size() == 1 ? top.ref(0) : new Leaf(epoch).ref;
     }
   }
 
@@ -465,15 +581,17 @@ public final class KeyTree extends KeyMap {
   private void join(Branch parent, int slot, Node child) {
     if (child.size() == 0) {
       parent.remove(slot);
-    } else if (slot > 0 && fits(parent.child(slot - 1), child)) {
+    } else if (slot > 0 && fits(parent.ref(slot - 1), child)) {
       merge(parent, slot - 1, owned(parent.child(slot - 1)), child);
-    } else if (slot + 1 < parent.size() && fits(child, parent.child(slot + 1))) {
+    } else if (slot + 1 < parent.size() && fits(parent.ref(slot + 1), child)) {
       merge(parent, slot, child, parent.child(slot + 1));
     }
   }
 
-  private static boolean fits(Node left, Node right) {
-    return left.size() + right.size() <= Node.CAPACITY;
+  /// A neighbour is not worth reading it.
+  private static boolean fits(NodeRef neighbour, Node node) {
+    Node other = neighbour.ifInMemory();
+    return other != null && other.size() + node.size() <= Node.CAPACITY;
   }
 
   private void merge(Branch parent, int slot, Node left, Node right) {

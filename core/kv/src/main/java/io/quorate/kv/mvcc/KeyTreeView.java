@@ -5,15 +5,15 @@ import java.util.function.BooleanSupplier;
 
 /// An immutable view of a [KeyTree]. Any thread may read it.
 public final class KeyTreeView extends KeyMap {
-  private final Node root;
+  private final NodeRef root;
   private final long number;
   private final BooleanSupplier isCancelled;
 
-  KeyTreeView(Node root, long number) {
+  KeyTreeView(NodeRef root, long number) {
     this(root, number, () -> false);
   }
 
-  private KeyTreeView(Node root, long number, BooleanSupplier isCancelled) {
+  private KeyTreeView(NodeRef root, long number, BooleanSupplier isCancelled) {
     this.root = root;
     this.number = number;
     this.isCancelled = isCancelled;
@@ -31,7 +31,7 @@ public final class KeyTreeView extends KeyMap {
   }
 
   @Override
-  Node root() {
+  NodeRef rootRef() {
     return root;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ final class Leaf extends Node {
   private static final int NUMBERS = 4;
 
   /// The memory of a leaf without keys and older versions, and that of an older version.
-  private static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128;
+  static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128;
 
   private static final int OLDER_VERSION_MEMORY = 40;
 
@@ -38,13 +39,27 @@ final class Leaf extends Node {
   private long valueBytes;
 
   Leaf(long epoch) {
-    this(epoch, new PackedKeys(), new long[CAPACITY * NUMBERS]);
+    this(epoch, null, new PackedKeys(), new long[CAPACITY * NUMBERS]);
   }
 
-  private Leaf(long epoch, PackedKeys keys, long[] numbers) {
-    super(epoch);
+  private Leaf(long epoch, @Nullable NodeRef ref, PackedKeys keys, long[] numbers) {
+    super(epoch, ref);
     this.keys = keys;
     this.numbers = numbers;
+  }
+
+  /// A leaf that was read from a file.
+  static Leaf of(List<KeyPages.Entry> entries, NodeRef ref) {
+    Leaf leaf = new Leaf(STORED, ref, new PackedKeys(), new long[CAPACITY * NUMBERS]);
+    leaf.keys.replaceAll(entries.stream().map(KeyPages.Entry::key).toList());
+    for (int i = 0; i < entries.size(); i++) {
+      KeyPages.Entry key = entries.get(i);
+      leaf.push(i, key.revision(), key.place(), key.createRevision(), key.version(), key.lease());
+      if (key.older().length > 0) {
+        leaf.older().set(i, key.older());
+      }
+    }
+    return leaf;
   }
 
   static long place(int sub, int length, boolean isDeletion) {
@@ -227,6 +242,28 @@ final class Leaf extends Node {
     return older == null && live == size();
   }
 
+  /// See [StoredNode#obsoleteFrom].
+  long obsoleteFrom() {
+    long first = StoredNode.NEVER;
+    for (int i = 0; i < size(); i++) {
+      if (isDeletion(place(i, 0))) {
+        first = Math.min(first, revision(i, 0));
+      } else if (age(i) > 0) {
+        first = Math.min(first, revision(i, 1));
+      }
+    }
+    return first;
+  }
+
+  boolean hasLeases() {
+    for (int i = 0; leases != null && i < size(); i++) {
+      if (leases[i] != 0 && isLiving(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Forgets that there were older versions if none is left.
   void trim() {
     if (older != null && older.total() == 0) {
@@ -236,7 +273,7 @@ final class Leaf extends Node {
 
   @Override
   Leaf copy(long epoch) {
-    Leaf copy = new Leaf(epoch, keys.copy(), numbers.clone());
+    Leaf copy = new Leaf(epoch, null, keys.copy(), numbers.clone());
     copy.leases = leases == null ? null : leases.clone();
     copy.older = older == null ? null : older.copy();
     copy.live = live;

@@ -1,6 +1,7 @@
 package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// A node of a [KeyTree].
 ///
@@ -11,10 +12,16 @@ abstract sealed class Node permits Leaf, Branch {
   /// expensive, smaller ones make the tree deeper.
   static final int CAPACITY = 32;
 
-  final long epoch;
+  /// The epoch of a node that was read from a file.
+  static final long STORED = -1;
 
-  Node(long epoch) {
+  final long epoch;
+  final NodeRef ref;
+
+  /// @param ref of a node that was read from a file; null for a new one
+  Node(long epoch, @Nullable NodeRef ref) {
     this.epoch = epoch;
+    this.ref = ref == null ? new NodeRef(this) : ref;
   }
 
   /// The number of keys or children.

@@ -155,7 +155,7 @@ final class PackedKeys {
   }
 
   /// All keys between the first and the last share the common prefix of these two.
-  private void replaceAll(List<Bytes> keys) {
+  void replaceAll(List<Bytes> keys) {
     shared = keys.isEmpty() ? 0 : keys.getFirst().commonPrefixLength(keys.getLast());
     size = keys.size();
     int length = shared;

@@ -115,7 +115,7 @@ public sealed interface PeerMessage {
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {
-    public static final int CURRENT = 12;
+    public static final int CURRENT = 13;
 
     /// The first version with [RejoinRequest] and [Addresses].
     public static final int REJOIN = 2;
@@ -153,6 +153,9 @@ public sealed interface PeerMessage {
 
     /// The first version with [Marks].
     public static final int MARKS = 12;
+
+    /// The first version that can read snapshots which name the root of the keys in state files.
+    public static final int PAGED_KEYS = 13;
 
     public Version {
       if (version < 0 || version > 255) {

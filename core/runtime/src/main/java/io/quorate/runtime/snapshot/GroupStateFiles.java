@@ -96,6 +96,20 @@ final class GroupStateFiles implements StateFiles {
   }
 
   @Override
+  public void unusable(IOException why, boolean mayPass) {
+    String group = node.names.of(replica.group);
+    String advice =
+        mayPass ? "check its disk" : "no other member has the state, so restore a backup";
+    node.fail(
+        new UncheckedIOException(
+            mayPass || replica.isAlone()
+                ? "%s: %s, and so is its copy. This node stops; %s"
+                    .formatted(group, why.getMessage(), advice)
+                : giveUp(group, why),
+            why));
+  }
+
+  @Override
   public boolean isOnlyCopy() {
     return replica.isAlone();
   }

@@ -96,17 +96,23 @@ public final class SnapshotSender {
   }
 
   private boolean canRead(NodeId member, Snapshot snapshot) {
+    int version = node.versions.of(member);
     return snapshot.files().isEmpty()
-        || node.versions.of(member) >= PeerMessage.Version.STATE_FILES;
+        || version >= PeerMessage.Version.PAGED_KEYS
+        || (version >= PeerMessage.Version.STATE_FILES && snapshots.isInFormerFormat(snapshot));
   }
 
   /// If a member of an earlier release has found no snapshot only because it cannot read state
-  /// files, the next one is complete. A member of the earliest release never says so. So one whose
-  /// release is still unknown after an election timeout counts as old.
+  /// files, the next one is complete, or in their former format. A member of the earliest release
+  /// never says so. So one whose release is still unknown after an election timeout counts as old.
   private void needsCompleteSnapshot(NodeId from, long atLeast) {
     if (files
         .all()
         .noneMatch(snapshot -> snapshot.index() >= atLeast && !canRead(from, snapshot))) {
+      return;
+    }
+    if (node.versions.of(from) >= PeerMessage.Version.STATE_FILES) {
+      snapshots.wantInFormerFormat();
       return;
     }
     long firstAskedAt = unreadableSince.computeIfAbsent(from, _ -> node.now());

@@ -78,6 +78,11 @@ public final class Snapshots implements SnapshotFetch.Client {
   /// A member needs a snapshot without state files.
   private boolean wantedByOldMember;
 
+  /// A member needs a snapshot whose state files have their former format, and the last such one.
+  private boolean wantedInFormerFormat;
+
+  private Optional<Snapshot> inFormerFormat = Optional.empty();
+
   private boolean taking;
 
   /// The snapshot that is being taken will replace the whole log, because members that are added
@@ -323,6 +328,16 @@ public final class Snapshots implements SnapshotFetch.Client {
     want();
   }
 
+  /// As [#want], for a member that cannot read the present format of state files.
+  void wantInFormerFormat() {
+    wantedInFormerFormat = true;
+    want();
+  }
+
+  boolean isInFormerFormat(Snapshot snapshot) {
+    return inFormerFormat.equals(Optional.of(snapshot));
+  }
+
   boolean isTaking() {
     return taking;
   }
@@ -342,6 +357,8 @@ public final class Snapshots implements SnapshotFetch.Client {
     demanded = false;
     wanted = false;
     wantedByOldMember = false;
+    boolean isFormer = wantedInFormerFormat && !complete;
+    wantedInFormerFormat = false;
     bytesSince = 0;
     commandsSince = 0;
     heldBefore = held;
@@ -352,9 +369,10 @@ public final class Snapshots implements SnapshotFetch.Client {
         return;
       }
       node.background(
-          () -> write(facts, view, complete),
+          () -> write(facts, view, complete, isFormer),
           written -> {
             ended();
+            inFormerFormat = isFormer ? written : inFormerFormat;
             written.ifPresentOrElse(
                 snapshot -> taken(snapshot, met, keepsNothing, hasWaited), this::notTaken);
           });
@@ -397,10 +415,13 @@ public final class Snapshots implements SnapshotFetch.Client {
   /// the next attempt comes in its time.
   ///
   /// @param complete whether the snapshot must not need state files
-  private Optional<Snapshot> write(SnapshotMetadata facts, StateMachine.View view, boolean complete)
+  private Optional<Snapshot> write(
+      SnapshotMetadata facts, StateMachine.View view, boolean complete, boolean isFormer)
       throws IOException {
     try {
-      return Optional.of(SnapshotContent.write(store, replica.group, facts, view, complete));
+      return Optional.of(
+          SnapshotContent.write(
+              store, replica.group, facts, isFormer ? view.inFormerFormat() : view, complete));
     } catch (DiskFullException | DamagedSnapshotException e) {
       LOG.warn("cannot write a snapshot of {}: {}", node.names.of(replica.group), e.getMessage());
       return Optional.empty();

@@ -118,8 +118,8 @@ final class BlockFiles {
     try {
       file.readTwice(bytes, offset);
     } catch (UnreadableException e) {
-      throw new DamagedSnapshotException(
-          path, offset, "a part from there on cannot be read (%s)".formatted(e.getMessage()));
+      String what = "a part from there on cannot be read (%s)".formatted(e.getMessage());
+      throw (IOException) new DamagedSnapshotException(path, offset, what).initCause(e);
     }
     return bytes.flip();
   }

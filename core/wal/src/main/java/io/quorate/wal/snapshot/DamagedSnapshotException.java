@@ -9,4 +9,9 @@ public class DamagedSnapshotException extends IOException {
   public DamagedSnapshotException(String file, long offset, String what) {
     super("%s is damaged at byte %d: %s".formatted(file, offset, what));
   }
+
+  /// Whether the disk has refused to read, which may pass. Otherwise it has returned wrong bytes.
+  public boolean isUnreadable() {
+    return getCause() != null;
+  }
 }

@@ -1,0 +1,27 @@
+package io.quorate.kv.mvcc;
+
+import io.quorate.bytes.Bytes;
+
+/// A file with nodes of a [KeyTree], and the cache for them. Any thread may use it. It stays
+/// readable as long as it is referred to, and so do all later files.
+public interface NodeFile {
+  /// Later files have higher numbers.
+  long number();
+
+  /// This file or a later one.
+  NodeFile withNumber(long number);
+
+  /// May wait for a disk.
+  Bytes read(long offset, int length);
+
+  /// Whether no node of this tree leaves memory.
+  boolean isPinned();
+
+  /// Whether a node that was read may stay in memory.
+  ///
+  /// @param isScan whether it was read with many others, which must not displace any
+  boolean hasRoom(boolean isScan);
+
+  /// A node of this file is in memory until it is [evicted][NodeRef#evict].
+  void cache(NodeRef node, long memory);
+}

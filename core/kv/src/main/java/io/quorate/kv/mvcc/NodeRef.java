@@ -1,0 +1,139 @@
+package io.quorate.kv.mvcc;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A node that is in memory, in a file, or both. All copies of its parent share this object, so
+/// they all see when the node is written or evicted.
+///
+/// Only nodes of views are written, and those never change. So any thread may read one again, and
+/// two copies of it in memory do no harm.
+public final class NodeRef {
+  /// What refers to a node in a file takes about so much memory.
+  static final int MEMORY = 80;
+
+  /// How a reader uses the cache.
+  enum Access {
+    LOOKUP,
+    SCAN,
+    ONCE
+  }
+
+  private volatile @Nullable Node node;
+  private volatile @Nullable StoredNode stored;
+
+  // Hints for the cache.
+  private boolean wasRead;
+  private boolean isReplaced;
+
+  NodeRef(Node node) {
+    this.node = node;
+  }
+
+  NodeRef(StoredNode stored) {
+    this.stored = stored;
+  }
+
+  /// Null if the node was never written.
+  public @Nullable StoredNode stored() {
+    return stored;
+  }
+
+  @Nullable Node ifInMemory() {
+    return node;
+  }
+
+  /// Returns the node, from its file if necessary.
+  Node get(Access access) {
+    Node known = node;
+    if (known == null) {
+      return read(access);
+    }
+    if (!wasRead && access == Access.LOOKUP) {
+      wasRead = true;
+    }
+    return known;
+  }
+
+  private Node read(Access access) {
+    StoredNode from = Objects.requireNonNull(stored);
+    Node read = NodePages.decode(from.file().read(from.offset(), from.length()), from, this);
+    if (access != Access.ONCE && from.file().hasRoom(access == Access.SCAN)) {
+      keep(read, from);
+    }
+    return read;
+  }
+
+  /// Keeps a node that was read in memory, unless it has moved to another file meanwhile: its
+  /// children would keep the old files open.
+  void keep(Node read, StoredNode from) {
+    if (node == null) {
+      node = read;
+      if (stored == from) {
+        from.file().cache(this, read.memory() + from.length());
+      } else {
+        node = null;
+      }
+    }
+  }
+
+  /// The node is durable at a new place.
+  ///
+  /// @param branch the copy in memory whose children have learnt their places; null for a leaf
+  void written(StoredNode at, @Nullable Branch branch) {
+    boolean wasStored = stored != null;
+    stored = at;
+    Node known = node;
+    if (branch != null && known != branch) {
+      node = null;
+    } else if (!wasStored && known != null && !isReplaced) {
+      at.file().cache(this, known.memory() + at.length());
+    }
+  }
+
+  /// The tree has a changed copy of the node. Views can read it from its file.
+  ///
+  /// @return whether it stays in memory as long as a view has it
+  boolean replaced() {
+    isReplaced = true;
+    StoredNode at = stored;
+    if (at == null || at.file().isPinned()) {
+      return true;
+    }
+    if (node instanceof Leaf) {
+      node = null;
+    }
+    return false;
+  }
+
+  boolean mayHaveObsolete(long revision) {
+    StoredNode at = stored;
+    return at == null || at.obsoleteFrom() <= revision;
+  }
+
+  boolean mayHaveLeases() {
+    StoredNode at = stored;
+    return at == null || at.hasLeases();
+  }
+
+  // ---- for the cache
+
+  /// Whether the node is in memory, and the present tree may have it.
+  public boolean isCurrent() {
+    return node != null && !isReplaced;
+  }
+
+  /// Whether it was looked at since the last call.
+  public boolean takeWasRead() {
+    boolean was = wasRead;
+    wasRead = false;
+    return was;
+  }
+
+  /// Frees the memory of a node that is in a file.
+  public void evict() {
+    if (!Objects.requireNonNull(stored).file().isPinned()) {
+      node = null;
+    }
+  }
+}

@@ -1,0 +1,338 @@
+package io.quorate.store;
+
+import io.quorate.kv.mvcc.Checkpoint;
+import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.kv.mvcc.NodeFile;
+import io.quorate.runtime.StateFiles;
+import io.quorate.store.KeyFile.Durable;
+import io.quorate.wal.snapshot.DamagedSnapshotException;
+import io.quorate.wal.snapshot.StateFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The files with the nodes of the keys' tree. Each snapshot appends the nodes that have changed,
+/// and names the root. So a start reads no more than that, and snapshots of a group, which follow
+/// one another, are the only writers.
+///
+/// The files are cleaned in the order in which they were written. When they have twice what is
+/// needed, or one is damaged, a snapshot also moves the nodes that are left in the oldest ones.
+final class KeyFiles {
+  /// A file has this part of a segment's length.
+  private static final int FILES_PER_SEGMENT = 8;
+
+  /// Each run begins another file. So many small ones are not worth cleaning.
+  private static final int SMALL_FILES_MAX = 4;
+
+  /// The keys as a snapshot has them.
+  record Saved(List<Durable> files, Checkpoint.Root root, long revision) {}
+
+  private final StoreOptions options;
+  private final KeyCache cache;
+  private final StateFiles stateFiles;
+  private final Queue<StateFile> unneeded;
+
+  /// The state files that this object has to release.
+  private final Set<StateFile> used = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable KeyTree keys;
+  private volatile @Nullable Saved saved;
+
+  /// The number of the last file that is known to be damaged.
+  private final AtomicLong damagedUpTo = new AtomicLong(-1);
+
+  /// Whether a snapshot was requested, and has not written the keys yet. If it could not, the next
+  /// one is requested when there [may be room][#roomMayBeFree].
+  private volatile boolean isRequested;
+
+  private volatile boolean hasFailed;
+  private volatile boolean hasRetired;
+  private volatile boolean isClosed;
+
+  // Of the thread that writes a snapshot.
+  private @Nullable KeyFile open;
+  private @Nullable StateFile formerCopy;
+
+  /// @param unneeded gets the files that the node's thread has to release
+  KeyFiles(StoreOptions options, KeyCache cache, StateFiles stateFiles, Queue<StateFile> unneeded) {
+    this.options = options;
+    this.cache = cache;
+    this.stateFiles = stateFiles;
+    this.unneeded = unneeded;
+  }
+
+  /// The next file that a snapshot names.
+  Durable restore(List<Durable> before, long number, StateFile.Part first, StateFile.Part second) {
+    KeyFile file = new KeyFile(this, number, first.file(), second.file());
+    used.addAll(List.of(first.file(), second.file()));
+    if (!before.isEmpty()) {
+      before.getLast().file().precede(file);
+    }
+    return new Durable(file, first, second);
+  }
+
+  KeyTree restore(Saved stored) {
+    saved = stored;
+    KeyTree restored = new KeyTree(stored.root);
+    keys = restored;
+    return restored;
+  }
+
+  List<Durable> files() {
+    Saved present = saved;
+    return present == null ? List.of() : present.files;
+  }
+
+  /// The revision up to which the keys are in files.
+  long revision() {
+    Saved present = saved;
+    return present == null ? 0 : present.revision;
+  }
+
+  KeyCache cache() {
+    return cache;
+  }
+
+  boolean isPinned() {
+    KeyTree known = keys;
+    return known != null && known.isPinned();
+  }
+
+  // ---- when to write, on the node's thread
+
+  /// So much memory of changed keys is worth a snapshot.
+  private long changedBytesMax() {
+    return Math.min(
+        options.changedKeyBytes(), Math.max(cache.bytesMax(), 4L * options.writeBytes()));
+  }
+
+  /// @return whether to write the keys soon
+  boolean proceed(KeyTree tree) {
+    if (keys == null) {
+      keys = tree;
+    }
+    if (hasRetired) {
+      hasRetired = false;
+      cache.evictIf(KeyFile::isInRetiredFile); // they would keep deleted files open
+    }
+    Saved present = saved;
+    boolean isDue =
+        !isRequested
+            && ((tree.unwrittenMemory() > changedBytesMax() && !tree.isPinned())
+                || (present != null
+                    && (isToClean(present.files, present) || hasShrunk(tree, present))));
+    isRequested |= isDue;
+    return isDue;
+  }
+
+  /// Nothing else may change for a long time after a compaction has dropped most keys.
+  private boolean hasShrunk(KeyTree tree, Saved present) {
+    return tree.memory() < present.root.memory() / 2
+        && present.root.node().bytes() > fileBytes() / 4;
+  }
+
+  /// Whether a compaction has to wait before it changes more nodes. Not if there is no room to
+  /// write them: then it is the remedy.
+  boolean isBehind() {
+    KeyTree tree = keys;
+    return tree != null && tree.unwrittenMemory() > 2 * changedBytesMax() && !hasFailed;
+  }
+
+  void roomMayBeFree() {
+    isRequested &= !hasFailed;
+  }
+
+  private long fileBytes() {
+    return options.segmentBytes() / FILES_PER_SEGMENT;
+  }
+
+  /// Whether the oldest of these files has to go.
+  private boolean isToClean(List<Durable> files, Saved present) {
+    if (files.isEmpty() || files.getFirst().file().number() <= damagedUpTo.get()) {
+      return !files.isEmpty();
+    }
+    long bytes = 0;
+    for (Durable file : files) {
+      bytes += file.first().length();
+    }
+    // The blocks around the pages count, too.
+    long allowed = 2 * present.root.node().bytes() + present.root.memory() / 32;
+    return bytes > allowed + fileBytes() || files.size() > allowed / fileBytes() + SMALL_FILES_MAX;
+  }
+
+  // ---- writing, by the thread of a snapshot
+
+  /// @throws io.quorate.wal.DiskFullException if there is no room
+  Saved write(Checkpoint checkpoint, long revision) throws IOException {
+    long firstFile = firstFileToKeep();
+    Writer writer = new Writer(firstFile);
+    hasFailed = true;
+    try {
+      Checkpoint.Root root = checkpoint.write(writer, firstFile);
+      writer.sync();
+      checkpoint.durable();
+      Saved written = new Saved(retireBefore(root.node().oldest(), writer.files), root, revision);
+      saved = written;
+      open = writer.file;
+      writer.created.clear();
+      hasFailed = false;
+      isRequested = false;
+      return written;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } finally {
+      writer.created.forEach(this::release);
+      replaceFormerCopy(null);
+    }
+  }
+
+  /// One snapshot moves a limited amount, unless few nodes are left.
+  private long firstFileToKeep() {
+    Saved present = saved;
+    if (present == null) {
+      return 0;
+    }
+    long bytesMax = 2 * fileBytes() + changedBytesMax() / 2;
+    boolean isSmall = present.root.node().bytes() <= bytesMax;
+    List<Durable> left = present.files;
+    for (long moved = 0; (isSmall || moved < bytesMax) && isToClean(left, present); ) {
+      moved += left.getFirst().first().length();
+      left = left.subList(1, left.size());
+    }
+    return left.isEmpty()
+        ? present.files.getLast().file().number() + 1
+        : left.getFirst().file().number();
+  }
+
+  private List<Durable> retireBefore(NodeFile oldest, List<Durable> files) {
+    while (files.getFirst().file() != oldest) {
+      Durable retired = files.removeFirst();
+      retired.file().retire();
+      retired.parts().forEach(part -> release(part.file()));
+      hasRetired = true;
+    }
+    return List.copyOf(files);
+  }
+
+  /// Appends the pages of one snapshot.
+  private final class Writer implements Checkpoint.Output<IOException> {
+    private final List<Durable> files = new ArrayList<>(files());
+    private final List<StateFile> created = new ArrayList<>();
+    private final Pace pace = new Pace(options.copiedBytesPerSecond());
+    private @Nullable KeyFile file;
+    private boolean isSynced = true;
+
+    /// If this snapshot fails, nobody knows what it has left in the open file.
+    Writer(long firstFile) {
+      file = open != null && open.number() >= firstFile ? open : null;
+      open = null;
+    }
+
+    @Override
+    public long append(ByteBuffer page) throws IOException {
+      KeyFile target = file;
+      if (target == null || target.length() >= fileBytes()) {
+        sync();
+        long number = files.isEmpty() ? 0 : files.getLast().file().number() + 1;
+        target = new KeyFile(KeyFiles.this, number, create(created), create(created));
+        if (!files.isEmpty()) {
+          files.getLast().file().precede(target);
+        }
+        file = target;
+      }
+      isSynced = false;
+      pace.await(page.remaining());
+      return target.append(page);
+    }
+
+    @Override
+    public NodeFile file() {
+      return Objects.requireNonNull(file);
+    }
+
+    void sync() throws IOException {
+      if (!isSynced) {
+        Durable durable = Objects.requireNonNull(file).sync();
+        files.removeIf(each -> each.file() == file);
+        files.add(durable);
+        isSynced = true;
+      }
+    }
+  }
+
+  private StateFile create(List<StateFile> created) throws IOException {
+    StateFile file = stateFiles.create();
+    used.add(file);
+    created.add(file);
+    return file;
+  }
+
+  /// Writes all keys for a member of a release that does not know these files.
+  KeyCopy writeCopy(Checkpoint checkpoint, long revision) throws IOException {
+    try {
+      StateFile file = create(new ArrayList<>());
+      replaceFormerCopy(file);
+      return KeyCopy.write(
+          checkpoint.keys(), revision, file, new Pace(options.copiedBytesPerSecond()));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } finally {
+      isRequested = false;
+      releaseIfClosed();
+    }
+  }
+
+  /// The copy stays until the next snapshot, or that would follow at once to free its space.
+  private void replaceFormerCopy(@Nullable StateFile next) {
+    if (formerCopy != null) {
+      release(formerCopy);
+    }
+    formerCopy = next;
+    releaseIfClosed();
+  }
+
+  private void release(StateFile file) {
+    if (used.remove(file)) {
+      unneeded.add(file);
+    }
+  }
+
+  /// A snapshot may have created files after another state has replaced this one.
+  private void releaseIfClosed() {
+    if (isClosed) {
+      used.stream().sorted((a, b) -> Long.compare(a.number(), b.number())).forEach(this::release);
+    }
+  }
+
+  /// Another state has replaced this one.
+  void close() {
+    isClosed = true;
+    files().forEach(each -> each.file().retire());
+    cache.evictIf(KeyFile::isInRetiredFile);
+    releaseIfClosed();
+  }
+
+  // ---- damage, found by any thread
+
+  void damaged(KeyFile file, StateFile half, DamagedSnapshotException why) {
+    damagedUpTo.accumulateAndGet(file.number(), Math::max);
+    var _ = stateFiles.damaged(half, why);
+  }
+
+  /// A node is damaged in both files, so the state is of no use.
+  ///
+  /// @param mayPass whether the disk has refused both reads, as it does during an outage
+  void unreadable(KeyFile file, DamagedSnapshotException why, boolean mayPass) {
+    if (!isClosed && files().stream().anyMatch(each -> each.file() == file)) {
+      stateFiles.unusable(why, mayPass);
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package io.quorate.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.kv.Command;
+import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResult;
+import io.quorate.kv.KvStore;
+import io.quorate.kv.KvView;
+import io.quorate.runtime.StateMachine;
+import io.quorate.testsupport.Effort;
+import io.quorate.wal.DiskFullException;
+import io.quorate.wal.memory.FaultPlan;
+import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.memory.Operation;
+import io.quorate.wal.snapshot.StateFile;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// Stores with far more keys than their cache holds.
+class PagedKeysTest {
+  private static final StoreOptions OPTIONS = new StoreOptions(512, 2048, 64 << 10, 64 << 10, 0);
+  private static final int CACHE_BYTES = 32 << 10;
+
+  private MemoryDisk disk;
+  private TestFiles files;
+  private KvStateMachine state;
+  private KvStore model;
+  private int reads;
+
+  private void begin() throws IOException {
+    disk = new MemoryDisk();
+    disk.plan(operation -> {
+      reads += operation.kind() == Operation.Kind.READ ? 1 : 0;
+      return FaultPlan.Fault.NONE;
+    });
+    files = new TestFiles(disk);
+    state = new KvStateMachine(OPTIONS, new PageCache(CACHE_BYTES));
+    state.useFiles(files);
+    model = new KvStore();
+  }
+
+  private static Bytes key(int number) {
+    return Bytes.utf8("key/%06d".formatted(number));
+  }
+
+  /// Only a command that is known to take long may read a file.
+  private void apply(Command command) {
+    int before = reads;
+    boolean takesLong = state.store().takesLong(command);
+    KvResult result = state.store().apply(command);
+    assertThat(takesLong || reads == before).as("%s waits for a disk", command).isTrue();
+    assertThat(result).isEqualTo(model.apply(command));
+  }
+
+  private boolean maintain() {
+    int before = reads;
+    boolean isMore = state.runMaintenance();
+    assertThat(reads).as("reads of the maintenance").isEqualTo(before);
+    return isMore;
+  }
+
+  /// As a node does: with all background work, and the snapshots that are requested.
+  private void settle() throws IOException {
+    for (boolean isBusy = true; isBusy; ) {
+      isBusy = maintain() | files.proceed();
+      if (files.requestedSnapshots > 0) {
+        files.requestedSnapshots = 0;
+        var _ = state.view().files();
+        isBusy = true;
+      }
+    }
+  }
+
+  private void fill(int keys) throws IOException {
+    begin();
+    for (int i = 0; i < keys; i++) {
+      apply(new Command.Put(key(i), key(i)));
+      if (i % 100 == 0) {
+        settle();
+      }
+    }
+  }
+
+  private void restart() throws IOException {
+    StateMachine.View view = state.view();
+    ByteArrayOutputStream saved = new ByteArrayOutputStream();
+    view.saveTo(saved);
+    reads = 0;
+    state.load(new ByteArrayInputStream(saved.toByteArray()), view.files()).run();
+    files.released.clear(); // the new state uses some of them
+  }
+
+  private List<StateFile.Part> keyFiles() {
+    return state.log().keyFiles().files().stream().flatMap(it -> it.parts().stream()).toList();
+  }
+
+  private long keyFileBytes() {
+    return keyFiles().stream().mapToLong(StateFile.Part::length).sum();
+  }
+
+  private void assertSameKeys() {
+    assertThat(state.store().view().hash(0)).isEqualTo(model.view().hash(0));
+  }
+
+  @Test
+  void random_commands_have_the_same_results_whenever_keys_are_written_and_evicted()
+      throws IOException {
+    long first = Effort.firstSeed(1);
+    for (long seed = first; seed < first + Effort.seeds(1, 4, 100); seed++) {
+      fill(1500);
+      runRandomly(new SplittableRandom(seed));
+    }
+  }
+
+  private void runRandomly(SplittableRandom random) throws IOException {
+    List<KvView[]> views = new ArrayList<>();
+    StateMachine.View begun = null;
+    for (int step = 0; step < 6000; step++) {
+      apply(randomCommand(random));
+      KvOperation.Range range =
+          new KvOperation.Range(key(random.nextInt(3000)), key(random.nextInt(3000)));
+      switch (random.nextInt(100)) {
+        case 0, 1, 2, 3 -> begun = begun == null ? state.view() : write(begun, random);
+        case 4 -> views.add(new KvView[] {state.store().view(), model.view()});
+        case 5 -> assertThat(state.store().range(range)).isEqualTo(model.range(range));
+        case 6 -> {
+          if (begun == null && random.nextInt(5) == 0) {
+            restart();
+          }
+        }
+        default -> {
+          var _ = random.nextBoolean() ? maintain() : files.proceed();
+        }
+      }
+    }
+    settle();
+    assertSameKeys();
+    views.forEach(pair -> assertThat(pair[0].count()).isEqualTo(pair[1].count()));
+    assertThat(views.getFirst()[0].hash(0)).isEqualTo(views.getFirst()[1].hash(0));
+    while (model.continueCompaction()) {}
+    assertThat(state.store().bytesInUse()).isEqualTo(model.bytesInUse());
+  }
+
+  /// The commands since the view was taken have changed the tree. The disk may be full.
+  private StateMachine.View write(StateMachine.View view, SplittableRandom random)
+      throws IOException {
+    disk.limit(random.nextInt(8) == 0 ? disk.used() + random.nextInt(4000) : Long.MAX_VALUE);
+    try {
+      var _ = view.files();
+    } catch (DiskFullException _) {
+      // The next snapshot writes these nodes, too.
+    }
+    disk.limit(Long.MAX_VALUE);
+    var _ = maintain();
+    assertThat(keyFiles()).noneMatch(part -> files.released.contains(part.file()));
+    return null;
+  }
+
+  private Command randomCommand(SplittableRandom random) {
+    int number = random.nextInt(random.nextBoolean() ? 3000 : 50);
+    long lease = 1 + random.nextInt(3);
+    int kind = random.nextInt(1000);
+    if (kind < 4) {
+      return new Command.Compact(model.revision() - random.nextInt(100), false);
+    }
+    if (kind < 10) {
+      return new Command.DeleteRange(key(number), key(number + random.nextInt(200)), false);
+    }
+    if (kind < 30) {
+      return kind < 13 ? new Command.RevokeLease(lease) : new Command.GrantLease(lease, 10);
+    }
+    return kind < 200
+        ? new Command.DeleteRange(key(number))
+        : new Command.Put(key(number), key(kind), kind < 250 ? lease : 0, false, false, false);
+  }
+
+  @Test
+  void memory_and_the_reads_of_a_start_do_not_grow_with_the_keys() throws IOException {
+    fill(30_000);
+    assertThat(state.store().memoryInUse()).isLessThan(model.memoryInUse() / 10);
+    restart();
+    int ofIndexes = state.status().files();
+    assertThat(reads - ofIndexes).isLessThan(15);
+    assertSameKeys();
+  }
+
+  @Test
+  void files_stay_small_although_keys_change_and_the_node_restarts() throws IOException {
+    fill(2000);
+    restart();
+    long bytes = keyFileBytes();
+    for (int run = 0; run < 100; run++) {
+      for (int i = 0; i < 20; i++) {
+        apply(new Command.Put(key(97 * i), key(run)));
+      }
+      apply(new Command.Compact(model.revision(), false));
+      settle();
+      restart();
+      assertThat(keyFileBytes()).isLessThan(4 * bytes);
+      assertThat(keyFiles()).hasSizeLessThan(60);
+    }
+  }
+
+  @Test
+  void files_shrink_when_all_keys_are_deleted_and_compacted() throws IOException {
+    fill(10_000);
+    restart();
+    long before = keyFileBytes();
+    apply(new Command.DeleteRange(key(0), key(10_000), false));
+    apply(new Command.Put(key(0), key(0)));
+    apply(new Command.Compact(model.revision(), false));
+    settle();
+    assertThat(keyFileBytes()).isLessThan(before / 10);
+  }
+
+  private void damage(StateFile.Part part, int at) {
+    byte[] content = disk.content(part.file().name());
+    content[at] ^= 1;
+    disk.put(part.file().name(), content);
+  }
+
+  @Test
+  void a_damaged_file_is_found_by_a_check_and_replaced_from_its_copy() throws IOException {
+    fill(3000);
+    for (int i = 0; i < 6; i++) {
+      restart();
+      StateFile.Part damaged = keyFiles().get(i % keyFiles().size());
+      damage(damaged, (int) damaged.length() * i / 6);
+      assertSameKeys();
+      state.checkFiles(Optional.empty());
+      settle();
+      assertThat(files.released).contains(damaged.file());
+      assertSameKeys();
+    }
+  }
+
+  @Test
+  void a_node_that_is_damaged_twice_is_not_trusted() throws IOException {
+    fill(3000);
+    restart();
+    keyFiles().forEach(part -> disk.put(part.file().name(), new byte[0]));
+    assertThatThrownBy(this::assertSameKeys).isInstanceOf(UncheckedIOException.class);
+    assertThat(files.isUnusable).isTrue();
+  }
+}
