@@ -1,12 +1,12 @@
 package io.quorate.transaction;
 
-import static io.quorate.transaction.TestCluster.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResult;
+import io.quorate.kv.TransactionPart;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogCommand;
@@ -64,7 +64,8 @@ class InterruptedTransactionsTest {
         new Command.Prepare(
             TransactionMetadata.encodeId(id(sequence)),
             metadata.encode(),
-            writing(new Command.Put(key(sequence), Bytes.utf8("1")))));
+            new TransactionPart(
+                List.of(), List.of(new Command.Put(key(sequence), Bytes.utf8("1"))))));
   }
 
   private static void finish(long sequence, StateMachine<?> keyspace, boolean commit) {

@@ -9,6 +9,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.RangeResult;
+import io.quorate.kv.TransactionPart;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
 import io.quorate.transaction.TransactionResult.AbortReason;
@@ -67,7 +68,7 @@ class KeptValuesTest {
     Command.Put keep = new Command.Put(KEY, Bytes.EMPTY, 0, false, true, false);
     List<Object> ends = new ArrayList<>();
     KeptValues.resolve(
-        List.of(new Branch(new OneKey(found), TestCluster.writing(keep))),
+        List.of(new Branch(new OneKey(found), new TransactionPart(List.of(), List.of(keep)))),
         new AtOnce(),
         100,
         branches -> branches.forEach(branch -> ends.add(branch.part())),

@@ -11,7 +11,6 @@ import io.quorate.simulator.server.inprocess.NodePort;
 import io.quorate.simulator.world.NodeProcess;
 import io.quorate.store.PageCache;
 import io.quorate.store.StoreOptions;
-import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ import java.util.random.RandomGenerator;
 
 /// A production server in one process of a simulated node. Clients call its services without a
 /// connection.
-final class SimulatedServer implements Scheduler {
+final class SimulatedServer extends SimulatedScheduler {
   /// The id of the cluster.
   static final long CLUSTER = 77;
 
@@ -35,7 +34,6 @@ final class SimulatedServer implements Scheduler {
   private static final int SMALL_PAGE_BYTES = 2048;
 
   private final NodeProcess life;
-  private final RandomGenerator random;
   private final ServerCore core;
   private final InProcessServer services;
   private Optional<NodePort> nodePort = Optional.empty();
@@ -48,8 +46,8 @@ final class SimulatedServer implements Scheduler {
       LongSupplier newIds,
       boolean hasSmallFiles,
       RandomGenerator random) {
+    super(life, random);
     this.life = life;
-    this.random = random;
     this.core =
         new ServerCore(
             options(life.id(), life.engine()),
@@ -116,42 +114,5 @@ final class SimulatedServer implements Scheduler {
   private void tickNodePort() {
     nodePort.orElseThrow().tick();
     schedule(NodePort.TICK, this::tickNodePort);
-  }
-
-  // ---- Scheduler
-
-  @Override
-  public void execute(Runnable action) {
-    life.execute(action);
-  }
-
-  @Override
-  public void schedule(Duration delay, Runnable action) {
-    life.schedule(delay, action);
-  }
-
-  @Override
-  public void runInBackground(Runnable task) {
-    life.readInBackground(
-        () -> {
-          task.run();
-          return true;
-        },
-        _ -> {});
-  }
-
-  @Override
-  public long nanoTime() {
-    return life.now();
-  }
-
-  @Override
-  public long wallMillis() {
-    return life.machine().pace().wallClock() / 1_000_000;
-  }
-
-  @Override
-  public long random(long bound) {
-    return random.nextLong(bound);
   }
 }

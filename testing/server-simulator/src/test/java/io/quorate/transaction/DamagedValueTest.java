@@ -1,18 +1,23 @@
 package io.quorate.transaction;
 
-import static io.quorate.transaction.TestCluster.writing;
+import static io.quorate.transaction.TransactionNodes.writing;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.LostValueException;
 import io.quorate.kv.TransactionPart;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitOutcome;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogCommand;
+import io.quorate.runtime.ReplicaStatus;
+import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,15 +26,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the value.
 class DamagedValueTest {
   private static final Duration SOON = Duration.ofSeconds(10);
-  private static final String VALUE = "the value that will be damaged";
+
+  /// Longer than the text that the disk shows around a byte.
+  private static final String VALUE = "v".repeat(2000);
+
   private static final TransactionId ID = new TransactionId(new NodeId(1), 1, 500);
 
-  private final TestCluster cluster = new TestCluster(1, 1);
+  @AutoClose
+  private final TransactionNodes cluster = new TransactionNodes(1, 1, TransactionNodes.OPTIONS);
+
+  private final World world = cluster.world;
 
   private void submit(String keyspace, Command command) {
     List<Object> answers = new ArrayList<>();
-    cluster.anyFollower().keyspace(keyspace).submit(command, answers::add);
-    cluster.await("it is answered", SOON, () -> !answers.isEmpty());
+    cluster.first().keyspace(keyspace).submit(command, answers::add);
+    world.await("it is answered", SOON, () -> !answers.isEmpty());
   }
 
   private static Command.Put put(String key, String value) {
@@ -43,45 +54,60 @@ class DamagedValueTest {
   }
 
   private void writeUntilSnapshot() {
-    for (int i = 0; i < 150; i++) {
-      submit("north", put("small", "" + i));
+    long last = north().appliedIndex();
+    while (north().snapshotIndex() < last) {
+      submit("north", put("other", "x".repeat(500)));
     }
-    cluster.pass(Duration.ofMillis(50));
+  }
+
+  private ReplicaStatus north() {
+    return cluster.first().keyspace("north").keys().group().status();
+  }
+
+  /// Tries random bytes of the state files until one is within the value.
+  private void damageValue() {
+    List<Boolean> hits = new ArrayList<>();
+    while (!hits.contains(true)) {
+      assertThat(hits).as("attempts to find the value").hasSizeLessThan(1000);
+      world
+          .machine(1)
+          .damageValue(around -> {
+            hits.add(VALUE.contains(around));
+            return hits.getLast();
+          });
+    }
   }
 
   /// @param inSnapshot whether the transaction is prepared in the last snapshot, or in the log
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_committed_transaction_is_applied_in_all_keyspaces(boolean inSnapshot) {
-    cluster.awaitLeaders();
     submit("north", put("lost", VALUE));
-    for (int i = 0; i < 20; i++) {
-      submit("north", new Command.Put(Bytes.utf8("large" + i), Bytes.wrap(new byte[900_000])));
-    }
     writeUntilSnapshot();
     Command.Put keep = new Command.Put(Bytes.utf8("lost"), Bytes.EMPTY, 0, false, true, false);
     prepare("north", writing(keep, put("ada", "70")));
     prepare("south", writing(put("bob", "130")));
     cluster
-        .anyFollower()
+        .first()
         .coordinator()
         .context()
         .submit(
             new DecisionLogCommand.Decide(
                 ID, CommitOutcome.COMMITTED, List.of(new NodeId(10), new NodeId(11))),
             _ -> {});
-    cluster.pass(Duration.ofMillis(10));
+    world.advance(Duration.ofMillis(10));
     if (inSnapshot) {
       writeUntilSnapshot();
     }
     assertThat(cluster.prepared()).hasSize(2);
-    cluster.machine(1).crash();
-    cluster.machine(1).damage(VALUE);
-    cluster.machine(1).start();
+    world.machine(1).losePower();
+    damageValue();
+    world.machine(1).start();
     cluster.awaitLeaders();
-    cluster.pass(Duration.ofSeconds(5));
+    world.advance(Duration.ofSeconds(5));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "ada")).isEqualTo("70");
     assertThat(cluster.value("south", "bob")).isEqualTo("130");
+    assertThatThrownBy(() -> cluster.value("north", "lost")).isInstanceOf(LostValueException.class);
   }
 }

@@ -17,6 +17,8 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
 import io.quorate.runtime.Outcome;
+import io.quorate.simulator.world.Machine;
+import io.quorate.simulator.world.World;
 import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,6 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// leaders, crash and restart. The total must stay the same, the history must be strict
 /// serializable, which is linearizable with all accounts as one object, and no lock may be left at
 /// the end.
+///
+/// Unlike in the simulations of whole servers, epochs are short, so crashes also meet their ends.
 class BankUnderCrashesTest {
   private static final int SEEDS = Effort.seeds(1, 2, 50);
   private static final int TELLERS = 6;
@@ -83,7 +88,7 @@ class BankUnderCrashesTest {
 
   private static List<Account> accounts() {
     List<Account> accounts = new ArrayList<>();
-    for (String keyspace : TestCluster.KEYSPACES) {
+    for (String keyspace : TransactionNodes.KEYSPACES) {
       for (int i = 0; i < ACCOUNTS_EACH; i++) {
         accounts.add(new Account(keyspace, Bytes.utf8("account" + i)));
       }
@@ -100,7 +105,10 @@ class BankUnderCrashesTest {
     return seeds;
   }
 
-  private TestCluster cluster = new TestCluster(0, 1);
+  @AutoClose
+  private TransactionNodes cluster = new TransactionNodes(0, 1, TransactionNodes.OPTIONS);
+
+  private World world = cluster.world;
   private SplittableRandom random = new SplittableRandom(0);
   private final List<Operation> history = new ArrayList<>();
   private int place;
@@ -112,22 +120,23 @@ class BankUnderCrashesTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void transfers_keep_the_total_and_are_strict_serializable(long seed) {
-    cluster = new TestCluster(seed, 3);
+    cluster.close();
+    cluster = new TransactionNodes(seed, 3, TransactionNodes.OPTIONS);
+    world = cluster.world;
     random = new SplittableRandom(seed);
-    cluster.awaitLeaders();
     open();
     for (int teller = 0; teller < TELLERS; teller++) {
       work(++processes);
     }
     for (int crash = 0; crash < 6; crash++) {
-      cluster.pass(Duration.ofMillis(200 + random.nextInt(900)));
-      TestCluster.Machine machine = cluster.machine(1 + random.nextInt(3));
-      machine.crash();
-      cluster.pass(Duration.ofMillis(random.nextInt(800)));
+      world.advance(Duration.ofMillis(200 + random.nextInt(900)));
+      Machine machine = world.machine(1 + random.nextInt(3));
+      machine.losePower();
+      world.advance(Duration.ofMillis(random.nextInt(800)));
       machine.start();
     }
     closing = true;
-    cluster.pass(Duration.ofSeconds(5));
+    world.advance(Duration.ofSeconds(5));
     assertThat(cluster.prepared()).as("still locked").isEmpty();
     assertThat(sum()).isEqualTo(ACCOUNTS.size() * EACH);
     assertThat(committed).as("transactions that were committed").isGreaterThan(50);
@@ -141,10 +150,12 @@ class BankUnderCrashesTest {
     Map<String, TransactionPart> parts = new TreeMap<>();
     for (Account account : ACCOUNTS) {
       parts.merge(
-          account.keyspace, TestCluster.writing(put(account, EACH)), BankUnderCrashesTest::both);
+          account.keyspace,
+          TransactionNodes.writing(put(account, EACH)),
+          BankUnderCrashesTest::both);
     }
-    cluster.anyFollower().coordinator().commit(Transaction.of(parts), endings::add);
-    cluster.await("the bank opens", Duration.ofSeconds(5), () -> !endings.isEmpty());
+    cluster.first().coordinator().commit(Transaction.of(parts), endings::add);
+    world.await("the bank opens", Duration.ofSeconds(5), () -> !endings.isEmpty());
     assertThat(endings.getFirst()).isInstanceOf(TransactionResult.Committed.class);
   }
 
@@ -170,8 +181,8 @@ class BankUnderCrashesTest {
   // ---- clients
 
   private void work(long process) {
-    cluster.schedule(
-        Duration.ofNanos(random.nextInt(3_000_000)),
+    world.after(
+        random.nextInt(3_000_000),
         () -> {
           if (closing) {
             return;
@@ -192,7 +203,7 @@ class BankUnderCrashesTest {
 
     private final long process;
     private final String keyspace =
-        TestCluster.KEYSPACES.get(random.nextInt(TestCluster.KEYSPACES.size()));
+        TransactionNodes.KEYSPACES.get(random.nextInt(TransactionNodes.KEYSPACES.size()));
     private final int called = place++;
     private boolean over;
 
@@ -201,8 +212,8 @@ class BankUnderCrashesTest {
     }
 
     void begin() {
-      cluster.schedule(CLIENT_TIMEOUT, () -> end(Optional.empty()));
-      List<TestCluster.NodeProcess> processes = cluster.processes();
+      world.after(CLIENT_TIMEOUT.toNanos(), () -> end(Optional.empty()));
+      List<TransactionNodes.Host> processes = cluster.running();
       processes
           .get(random.nextInt(processes.size()))
           .keyspace(keyspace)
@@ -238,7 +249,7 @@ class BankUnderCrashesTest {
   /// One transaction at a node. If the node crashes meanwhile, the client gets no answer.
   private final class TransferClient {
     private final long process;
-    private final TestCluster.NodeProcess node;
+    private final TransactionNodes.Host node;
     private final List<Account> accounts = random.nextInt(5) == 0 ? ACCOUNTS : two();
     private final Map<Account, KvResponse.Range> found = new HashMap<>();
     private final int called = place++;
@@ -247,7 +258,7 @@ class BankUnderCrashesTest {
 
     TransferClient(long process) {
       this.process = process;
-      List<TestCluster.NodeProcess> nodes = cluster.processes();
+      List<TransactionNodes.Host> nodes = cluster.running();
       this.node = nodes.get(random.nextInt(nodes.size()));
     }
 
@@ -258,7 +269,8 @@ class BankUnderCrashesTest {
     }
 
     void begin() {
-      cluster.schedule(CLIENT_TIMEOUT, () -> end(new TransactionResult.Unknown(Optional.empty())));
+      world.after(
+          CLIENT_TIMEOUT.toNanos(), () -> end(new TransactionResult.Unknown(Optional.empty())));
       for (Account account : accounts) {
         KvOperation.Range request = new KvOperation.Range(account.key);
         node.keyspace(account.keyspace)

@@ -17,6 +17,7 @@ import io.quorate.kv.RangeResult;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
 import io.quorate.runtime.Outcome;
+import io.quorate.simulator.world.World;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Reads of a whole keyspace in which a transaction is always prepared: each of many clients has
@@ -38,7 +40,10 @@ class ReadReservationsTest {
   private static final KvOperation.Range ALL =
       new KvOperation.Range(Bytes.utf8("a"), Bytes.utf8("z"));
 
-  private final TestCluster cluster = new TestCluster(3, 3);
+  @AutoClose
+  private final TransactionNodes cluster = new TransactionNodes(3, 3, TransactionNodes.OPTIONS);
+
+  private final World world = cluster.world;
   private final List<Duration> reads = new ArrayList<>();
   private final List<Duration> commits = new ArrayList<>();
   private int failures;
@@ -47,27 +52,28 @@ class ReadReservationsTest {
     return times.stream().max(Duration::compareTo).orElseThrow();
   }
 
-  private TestCluster.NodeProcess process(int client) {
-    return cluster.processes().get(client % 3);
+  private TransactionNodes.Host process(int client) {
+    return cluster.running().get(client % 3);
   }
 
   private void write(int client) {
     Bytes value = Bytes.utf8("" + commits.size());
-    TransactionPart work = TestCluster.writing(new Command.Put(Bytes.utf8("k" + client), value));
-    long begun = cluster.now();
+    TransactionPart work =
+        TransactionNodes.writing(new Command.Put(Bytes.utf8("k" + client), value));
+    long begun = world.time().toNanos();
     process(client)
         .coordinator()
         .commit(
             Transaction.of(Map.of("north", work, "south", work)),
             result -> {
               failures += result instanceof TransactionResult.Committed ? 0 : 1;
-              commits.add(Duration.ofNanos(cluster.now() - begun));
-              cluster.schedule(Duration.ZERO, () -> write(client));
+              commits.add(Duration.ofNanos(world.time().toNanos() - begun));
+              world.after(0, () -> write(client));
             });
   }
 
   private void read(int reader) {
-    long begun = cluster.now();
+    long begun = world.time().toNanos();
     process(reader)
         .keyspace("north")
         .<RangeResult>read(
@@ -75,25 +81,24 @@ class ReadReservationsTest {
             store -> store.range(ALL),
             outcome -> {
               failures += outcome instanceof Outcome.Done ? 0 : 1;
-              reads.add(Duration.ofNanos(cluster.now() - begun));
-              cluster.schedule(Duration.ZERO, () -> read(reader));
+              reads.add(Duration.ofNanos(world.time().toNanos() - begun));
+              world.after(0, () -> read(reader));
             });
   }
 
   @SlowTest
   @Test
   void a_read_of_many_keys_waits_for_few_transactions_and_delays_others_no_longer() {
-    cluster.awaitLeaders();
     for (int client = 0; client < CLIENTS; client++) {
       write(client);
     }
-    cluster.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     Duration undisturbed = longest(commits);
     int before = commits.size();
     for (int reader = 0; reader < 3; reader++) {
       read(reader);
     }
-    cluster.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     assertThat(failures).isZero();
     assertThat(reads).hasSizeGreaterThan(20);
     assertThat(longest(reads)).isLessThan(undisturbed.multipliedBy(4));
@@ -143,7 +148,7 @@ class ReadReservationsTest {
                 if (outcome instanceof Outcome.Done(KvResponse.Range response, _)) {
                   found(keyspace, key.key(), response);
                 }
-                cluster.schedule(Duration.ofMillis(1), () -> read(number + 1));
+                world.after(Duration.ofMillis(1).toNanos(), () -> read(number + 1));
               });
     }
 
@@ -162,10 +167,10 @@ class ReadReservationsTest {
     private void ended(TransactionResult result) {
       if (result instanceof TransactionResult.Committed) {
         assertThat(values.get("north")).isEqualTo(values.get("south"));
-        again = Optional.of(Duration.ofNanos(cluster.now() - aborted));
+        again = Optional.of(Duration.ofNanos(world.time().toNanos() - aborted));
         return;
       }
-      aborted = aborts++ == 0 ? cluster.now() : aborted;
+      aborted = aborts++ == 0 ? world.time().toNanos() : aborted;
       assertThat(result)
           .isInstanceOf(TransactionResult.Aborted.class)
           .asString()
@@ -184,8 +189,8 @@ class ReadReservationsTest {
               found(keyspace, Bytes.utf8("k" + i), found.get(i));
             }
           });
-      cluster.schedule(
-          pause,
+      world.after(
+          pause.toNanos(),
           () ->
               process(0)
                   .coordinator()
@@ -196,11 +201,10 @@ class ReadReservationsTest {
   @SlowTest
   @Test
   void a_transaction_that_reads_many_keys_one_by_one_commits_despite_concurrent_writers() {
-    cluster.awaitLeaders();
     for (int client = 0; client < CLIENTS; client++) {
       write(client);
     }
-    cluster.pass(Duration.ofMillis(100));
+    world.advance(Duration.ofMillis(100));
     Duration undisturbed = longest(commits);
     int before = commits.size();
     KvOperation.Write total = new Command.Put(Bytes.utf8("total"), Bytes.utf8("1"));
@@ -208,7 +212,7 @@ class ReadReservationsTest {
         List.<List<KvOperation.Write>>of(List.of(), List.of(total))) {
       KeyByKey transaction = new KeyByKey(writes, Duration.ofMillis(1));
       transaction.begin();
-      cluster.await("it is committed", Duration.ofSeconds(1), () -> transaction.again.isPresent());
+      world.await("it is committed", Duration.ofSeconds(1), () -> transaction.again.isPresent());
       assertThat(transaction.aborts).isPositive();
       assertThat(transaction.again.orElseThrow()).isLessThan(undisturbed.multipliedBy(6));
     }
@@ -218,21 +222,19 @@ class ReadReservationsTest {
 
   @Test
   void a_transaction_of_two_seconds_commits_at_the_second_attempt() {
-    cluster.awaitLeaders();
     for (int client = 0; client < CLIENTS; client++) {
       write(client);
     }
     KeyByKey transaction = new KeyByKey(List.of(), Duration.ofSeconds(2));
     transaction.begin();
-    cluster.await("it is committed", Duration.ofSeconds(5), () -> transaction.again.isPresent());
+    world.await("it is committed", Duration.ofSeconds(5), () -> transaction.again.isPresent());
     assertThat(transaction.aborts).isEqualTo(1);
     assertThat(failures).isZero();
   }
 
   @Test
   void the_reservation_of_a_lost_client_expires() {
-    cluster.awaitLeaders();
-    TransactionPart seen = TestCluster.reading(TestCluster.absent("k0"));
+    TransactionPart seen = TransactionNodes.reading(TransactionNodes.absent("k0"));
     List<ReadAgainResult> rereads = new ArrayList<>();
     process(0)
         .coordinator()
@@ -240,14 +242,14 @@ class ReadReservationsTest {
             Transaction.of(Map.of("north", seen)),
             () -> false,
             reread -> rereads.add(reread.orElseThrow()));
-    cluster.await("it is read", Duration.ofMillis(100), () -> !rereads.isEmpty());
-    cluster.pass(Duration.ofMillis(50));
+    world.await("it is read", Duration.ofMillis(100), () -> !rereads.isEmpty());
+    world.advance(Duration.ofMillis(50));
     write(0); // at the member that holds the reservation
     write(1); // another key
     write(CLIENTS); // likewise
-    cluster.pass(Duration.ofMillis(500));
+    world.advance(Duration.ofMillis(500));
     assertThat(longest(commits)).as("of other keys").isLessThan(Duration.ofMillis(100));
-    cluster.pass(Duration.ofMillis(2700));
+    world.advance(Duration.ofMillis(2700));
     assertThat(longest(commits)).isBetween(Duration.ofMillis(2800), Duration.ofMillis(3100));
     assertThat(failures).isZero();
   }
@@ -292,8 +294,8 @@ class ReadReservationsTest {
     int called = place++;
     String key = "k" + client;
     TransactionPart work =
-        TestCluster.writing(new Command.Put(Bytes.utf8(key), Bytes.utf8("" + number)));
-    TestCluster.NodeProcess process = process(client);
+        TransactionNodes.writing(new Command.Put(Bytes.utf8(key), Bytes.utf8("" + number)));
+    TransactionNodes.Host process = process(client);
     process.delayOutcomes("north", Duration.ofMillis(random.nextInt(20)));
     process.delayOutcomes("south", Duration.ofMillis(random.nextInt(20)));
     process
@@ -308,7 +310,7 @@ class ReadReservationsTest {
                 assertThat(result).as("locked still").isInstanceOf(TransactionResult.Aborted.class);
               }
               if (!closing) {
-                cluster.schedule(Duration.ZERO, () -> writeNumber(client, number + 1));
+                world.after(0, () -> writeNumber(client, number + 1));
               }
             });
   }
@@ -332,7 +334,7 @@ class ReadReservationsTest {
                     new Operation(CLIENTS + reader, "read", access, Nil.NIL, called, place++));
               }
               if (!closing) {
-                cluster.schedule(Duration.ZERO, () -> readNumbers(reader, keyspace));
+                world.after(0, () -> readNumbers(reader, keyspace));
               }
             });
   }
@@ -340,16 +342,15 @@ class ReadReservationsTest {
   /// Also without reservations, as with members of an older release.
   @Test
   void reads_of_two_keyspaces_see_transactions_in_one_order() {
-    cluster.awaitLeaders();
     for (int client = 0; client < 6; client++) {
       writeNumber(client, 1);
     }
     for (int reader = 0; reader < 4; reader++) {
       readNumbers(reader, reader % 2 == 0 ? "north" : "south");
     }
-    cluster.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     closing = true;
-    cluster.pass(Duration.ofSeconds(2));
+    world.advance(Duration.ofSeconds(2));
     assertThat(history.stream().filter(each -> each.name().equals("read")).count())
         .isGreaterThan(10);
     history.sort(Comparator.comparingInt(Operation::call));

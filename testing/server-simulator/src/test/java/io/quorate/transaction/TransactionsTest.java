@@ -1,8 +1,9 @@
 package io.quorate.transaction;
 
-import static io.quorate.transaction.TestCluster.absent;
-import static io.quorate.transaction.TestCluster.reading;
-import static io.quorate.transaction.TestCluster.writing;
+import static io.quorate.transaction.TransactionNodes.OPTIONS;
+import static io.quorate.transaction.TransactionNodes.absent;
+import static io.quorate.transaction.TransactionNodes.reading;
+import static io.quorate.transaction.TransactionNodes.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
@@ -20,6 +21,7 @@ import io.quorate.protocol.commit.decisionlog.DecisionLogCommand;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.CoordinatorLog;
 import io.quorate.runtime.session.Sessions;
+import io.quorate.simulator.world.World;
 import io.quorate.transaction.TransactionResult.AbortReason;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -30,16 +32,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Transactions over the keyspaces of three nodes, one after the other.
 class TransactionsTest {
   private static final Duration SOON = Duration.ofSeconds(10);
 
-  private final TestCluster cluster = new TestCluster(1, 3);
+  @AutoClose private TransactionNodes cluster = new TransactionNodes(1, 3, OPTIONS);
+  private World world = cluster.world;
 
-  TransactionsTest() {
-    cluster.awaitLeaders();
+  private void replaceCluster(long seed, int nodes, TransactionOptions options) {
+    cluster.close();
+    cluster = new TransactionNodes(seed, nodes, options);
+    world = cluster.world;
   }
 
   private TransactionResult commit(Map<String, TransactionPart> parts) {
@@ -48,8 +54,8 @@ class TransactionsTest {
 
   private TransactionResult commit(Transaction transaction) {
     List<TransactionResult> endings = new ArrayList<>();
-    cluster.anyFollower().coordinator().commit(transaction, endings::add);
-    cluster.await("it is answered", SOON, () -> !endings.isEmpty());
+    cluster.first().coordinator().commit(transaction, endings::add);
+    world.await("it is answered", SOON, () -> !endings.isEmpty());
     return endings.getFirst();
   }
 
@@ -75,14 +81,14 @@ class TransactionsTest {
             new TransactionMetadata(7, List.of("north", "south"), Protocol.DECISION_LOG).encode(),
             work);
     int before = cluster.prepared().size();
-    cluster.anyFollower().keyspace("north").submit(prepare, _ -> {});
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() > before);
+    cluster.first().keyspace("north").submit(prepare, _ -> {});
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() > before);
   }
 
   private DecisionLogAnswer ask(DecisionLogCommand command) {
     List<DecisionLogAnswer> answers = new ArrayList<>();
     cluster
-        .anyFollower()
+        .first()
         .decisions()
         .submitIdempotent(
             DecisionCommand.encode(command),
@@ -91,14 +97,14 @@ class TransactionsTest {
                 answers.add(answer);
               }
             });
-    cluster.await("the register answers", SOON, () -> !answers.isEmpty());
+    world.await("the register answers", SOON, () -> !answers.isEmpty());
     return answers.getFirst();
   }
 
   private Inspection.Report list() {
     List<Optional<Inspection.Report>> reports = new ArrayList<>();
-    cluster.anyFollower().inspection().list(reports::add);
-    cluster.await("it is listed", SOON, () -> !reports.isEmpty());
+    cluster.first().inspection().list(reports::add);
+    world.await("it is listed", SOON, () -> !reports.isEmpty());
     return reports.getFirst().orElseThrow();
   }
 
@@ -125,13 +131,8 @@ class TransactionsTest {
   @Test
   void a_transaction_that_has_read_in_another_history_is_aborted() {
     List<Object> opened = new ArrayList<>();
-    cluster
-        .anyFollower()
-        .keyspace("north")
-        .keys()
-        .group()
-        .submit(Sessions.openCommand(7), opened::add);
-    cluster.await("the history begins", SOON, () -> !opened.isEmpty());
+    cluster.first().keyspace("north").keys().group().submit(Sessions.openCommand(7), opened::add);
+    world.await("the history begins", SOON, () -> !opened.isEmpty());
     for (TransactionPart part :
         List.of(
             reading(absent("a")),
@@ -146,14 +147,13 @@ class TransactionsTest {
   /// not applied its log yet.
   @Test
   void a_restarted_node_does_not_take_an_earlier_history_for_the_present_one() {
-    TestCluster alone = new TestCluster(1, 1);
-    alone.awaitLeaders();
-    submit(alone, Sessions.openCommand(7));
-    for (int i = 0; i < 120; i++) {
-      submit(alone, Sessions.closeCommand(7)); // a snapshot is taken
+    replaceCluster(1, 1, OPTIONS);
+    submit(Sessions.openCommand(7));
+    while (cluster.first().keyspace("north").keys().group().status().snapshotIndex() == 0) {
+      submit(Sessions.closeCommand(7));
     }
     List<Bytes> ending = new ArrayList<>();
-    TestCluster.NodeProcess process = alone.processes().getFirst();
+    TransactionNodes.Host process = cluster.first();
     process
         .keyspace("north")
         .keys()
@@ -165,28 +165,26 @@ class TransactionsTest {
                 ending.addAll(commands);
               }
             });
-    alone.await("the commands are known", SOON, () -> !ending.isEmpty());
-    ending.forEach(command -> submit(alone, command));
-    alone.machine(1).crash();
-    alone.machine(1).start();
+    world.await("the commands are known", SOON, () -> !ending.isEmpty());
+    ending.forEach(this::submit);
+    world.machine(1).losePower();
+    world.machine(1).start();
     List<TransactionResult> results = new ArrayList<>();
-    alone
-        .machine(1)
-        .process()
-        .orElseThrow()
+    cluster
+        .host(1)
         .coordinator()
         .commit(
             readIn(7, new TransactionPart(List.of(absent("a")), List.of(put("b", "1")))),
             results::add);
-    alone.await("it is answered", SOON, () -> !results.isEmpty());
+    world.await("it is answered", SOON, () -> !results.isEmpty());
     assertThat(results)
         .containsExactly(new TransactionResult.Aborted(AbortReason.Unavailable.restored("north")));
   }
 
-  private static void submit(TestCluster cluster, Bytes command) {
+  private void submit(Bytes command) {
     List<Object> done = new ArrayList<>();
-    cluster.processes().getFirst().keyspace("north").keys().group().submit(command, done::add);
-    cluster.await("it is done", SOON, () -> !done.isEmpty());
+    cluster.first().keyspace("north").keys().group().submit(command, done::add);
+    world.await("it is done", SOON, () -> !done.isEmpty());
   }
 
   private static Transaction readIn(long history, TransactionPart part) {
@@ -206,7 +204,7 @@ class TransactionsTest {
           .isEqualTo(
               new TransactionResult.Aborted(new AbortReason.Refused("south", KvError.NO_SPACE)));
     }
-    cluster.pass(SOON);
+    world.advance(SOON);
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a")).isEmpty();
     assertThat(commit(Map.of("north", writing(put("a", "1")), "south", reading(absent("b")))))
@@ -233,8 +231,8 @@ class TransactionsTest {
   void a_commit_is_answered_when_decided_and_applied_soon_after() {
     TransactionResult result = commit(inNorthAndSouth("1"));
     assertThat(((TransactionResult.Committed) result).id()).isPresent();
-    cluster.await("it takes effect", SOON, () -> cluster.value("south", "b").equals("1"));
-    cluster.await("nothing is unfinished", SOON, () -> list().transactions().isEmpty());
+    world.await("it takes effect", SOON, () -> cluster.value("south", "b").equals("1"));
+    world.await("nothing is unfinished", SOON, () -> list().transactions().isEmpty());
   }
 
   @Test
@@ -242,7 +240,7 @@ class TransactionsTest {
     for (Class<?> result :
         List.of(TransactionResult.Committed.class, TransactionResult.Aborted.class)) {
       WeakReference<TransactionPart> work = writeWhatIsAbsent(result);
-      cluster.pass(Duration.ofMillis(200));
+      world.advance(Duration.ofMillis(200));
       System.gc();
       assertThat(work.refersTo(null)).as("the work is let go after %s", result).isTrue();
     }
@@ -251,8 +249,8 @@ class TransactionsTest {
   /// After a reservation has ended.
   private WeakReference<TransactionPart> writeWhatIsAbsent(Class<?> result) {
     Runnable turn =
-        cluster.anyFollower().keyspace("north").reserve(new KvOperation.Range(Bytes.utf8("a")));
-    cluster.schedule(Duration.ofMillis(10), turn);
+        cluster.first().keyspace("north").reserve(new KvOperation.Range(Bytes.utf8("a")));
+    world.after(Duration.ofMillis(10).toNanos(), turn);
     TransactionPart work = new TransactionPart(List.of(absent("a")), List.of(put("a", "1")));
     assertThat(commit(Map.of("north", work, "south", work))).isInstanceOf(result);
     return new WeakReference<>(work);
@@ -273,7 +271,7 @@ class TransactionsTest {
             new TransactionResult.Aborted(
                 new AbortReason.Conflicting(
                     "south", new Conflict.Changed(Bytes.utf8("b"), Bytes.EMPTY))));
-    cluster.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a")).isEmpty();
   }
@@ -293,7 +291,7 @@ class TransactionsTest {
     assertThat(((TransactionResult.Committed) result).id()).isEmpty();
     assertThat(((TransactionResult.Committed) result).revisions())
         .containsExactly(Map.entry("north", 2L));
-    assertThat(ask(new DecisionLogCommand.Fence(cluster.anyFollower().id(), 0)))
+    assertThat(ask(new DecisionLogCommand.Fence(cluster.first().id(), 0)))
         .as("no epoch was taken")
         .isEqualTo(new DecisionLogAnswer.Fenced(0));
   }
@@ -333,21 +331,21 @@ class TransactionsTest {
   @Test
   void a_prepared_transaction_contains_the_values_that_it_keeps() {
     commit(inNorthAndSouth("1"));
-    cluster.await("it is free", SOON, () -> cluster.prepared().isEmpty());
-    cluster.anyFollower().delay("south", Duration.ofMillis(100));
+    world.await("it is free", SOON, () -> cluster.prepared().isEmpty());
+    cluster.first().delay("south", Duration.ofMillis(100));
     List<TransactionResult> endings = new ArrayList<>();
     cluster
-        .anyFollower()
+        .first()
         .coordinator()
         .commit(
             Transaction.of(Map.of("north", writing(keep("a")), "south", writing(put("b", "2")))),
             endings::add);
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
     assertThat(cluster.prepared().getFirst().part().writes()).containsExactly(put("a", "1"));
     assertThat(cluster.prepared().getFirst().part().readSet())
         .extracting(ReadSetEntry::key, ReadSetEntry::count)
         .containsExactly(org.assertj.core.groups.Tuple.tuple(Bytes.utf8("a"), 1L));
-    cluster.await("it is answered", SOON, () -> !endings.isEmpty());
+    world.await("it is answered", SOON, () -> !endings.isEmpty());
     assertThat(endings.getFirst()).isInstanceOf(TransactionResult.Committed.class);
     assertThat(commit(Map.of("north", writing(keep("a")))))
         .isInstanceOf(TransactionResult.Committed.class);
@@ -363,18 +361,17 @@ class TransactionsTest {
 
   @Test
   void values_that_are_kept_count_for_the_size_of_a_transaction() {
-    TestCluster small = new TestCluster(1, 1, TestCluster.OPTIONS.withSizes(2, 10, 1000));
-    small.awaitLeaders();
+    replaceCluster(1, 1, OPTIONS.withSizes(2, 10, 1000));
     List<TransactionResult> endings = new ArrayList<>();
-    Coordinator coordinator = small.anyFollower().coordinator();
+    Coordinator coordinator = cluster.first().coordinator();
     for (String key : List.of("a", "b")) {
       coordinator.commit(
           Transaction.of(Map.of("north", writing(put(key, "x".repeat(600))))), endings::add);
     }
-    small.await("they are committed", SOON, () -> endings.size() == 2);
+    world.await("they are committed", SOON, () -> endings.size() == 2);
     coordinator.commit(
         Transaction.of(Map.of("north", writing(keep("a"), keep("b")))), endings::add);
-    small.await("it is answered", SOON, () -> endings.size() == 3);
+    world.await("it is answered", SOON, () -> endings.size() == 3);
     assertThat(endings.getLast())
         .isEqualTo(
             new TransactionResult.Aborted(
@@ -400,16 +397,16 @@ class TransactionsTest {
             new TransactionResult.Aborted(new AbortReason.Refused("south", KvError.TOO_MANY_OPS)));
     TransactionPart large = writing(put("a", "x".repeat(TransactionOptions.DEFAULT.bytesMax())));
     assertThat(commit(Map.of("north", one, "south", large)).toString())
-        .contains("in keyspace south; at most 1048486 are allowed");
+        .contains("in keyspace south; at most 4006 are allowed");
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a")).isEmpty();
   }
 
   @Test
   void too_many_keyspaces_are_refused() {
-    TestCluster small = new TestCluster(1, 1, TestCluster.OPTIONS.withSizes(1, 10, 1000));
+    replaceCluster(1, 1, OPTIONS.withSizes(1, 10, 1000));
     List<TransactionResult> endings = new ArrayList<>();
-    small.anyFollower().coordinator().commit(Transaction.of(inNorthAndSouth("1")), endings::add);
+    cluster.first().coordinator().commit(Transaction.of(inNorthAndSouth("1")), endings::add);
     assertThat(endings)
         .containsExactly(
             new TransactionResult.Aborted(
@@ -422,7 +419,7 @@ class TransactionsTest {
   @Test
   void a_transaction_without_a_decision_is_aborted_by_the_keyspaces_leader() {
     TransactionId id = prepareInNorth(writing(put("a", "1")));
-    cluster.pass(TestCluster.OPTIONS.inDoubtAfter().multipliedBy(2));
+    world.advance(OPTIONS.inDoubtAfter().multipliedBy(2));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(ask(decide(id, CommitOutcome.COMMITTED)))
         .as("its coordinator comes too late")
@@ -432,11 +429,11 @@ class TransactionsTest {
 
   @Test
   void a_committed_transaction_is_applied_everywhere_and_completed() {
-    TransactionId id = new TransactionId(cluster.anyFollower().id(), 1, 1);
+    TransactionId id = new TransactionId(cluster.first().id(), 1, 1);
     prepareInNorth(id, writing(put("a", "1")));
     assertThat(ask(decide(id, CommitOutcome.COMMITTED)))
         .isEqualTo(new DecisionLogAnswer.Decided(CommitOutcome.COMMITTED));
-    cluster.pass(TestCluster.OPTIONS.inDoubtAfter().multipliedBy(3));
+    world.advance(OPTIONS.inDoubtAfter().multipliedBy(3));
     assertThat(cluster.value("north", "a")).isEqualTo("1");
     assertThat(ask(decide(id, CommitOutcome.ABORTED))).isEqualTo(new DecisionLogAnswer.Completed());
   }
@@ -450,7 +447,7 @@ class TransactionsTest {
     prepareInNorth(committed, writing(put("a", "1")));
     prepareInNorth(aborted, writing(put("b", "1")));
     ask(decide(committed, CommitOutcome.COMMITTED));
-    cluster.pass(TestCluster.OPTIONS.inDoubtAfter().multipliedBy(5));
+    world.advance(OPTIONS.inDoubtAfter().multipliedBy(5));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a") + cluster.value("north", "b")).isEqualTo("1");
     for (TransactionId id : List.of(committed, aborted)) {
@@ -470,7 +467,7 @@ class TransactionsTest {
     ask(new DecisionLogCommand.Fence(owner, 5));
     ask(new DecisionLogCommand.Prune(owner, 5));
     prepareInNorth(writing(put("a", "1")));
-    cluster.pass(TestCluster.OPTIONS.inDoubtAfter().multipliedBy(2));
+    world.advance(OPTIONS.inDoubtAfter().multipliedBy(2));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a")).isEmpty();
   }
@@ -480,14 +477,14 @@ class TransactionsTest {
   void a_transaction_prepared_by_a_later_version_is_listed_but_not_recovered() {
     TransactionId id = new TransactionId(new NodeId(99), 1, 1);
     cluster
-        .anyFollower()
+        .first()
         .keyspace("north")
         .submit(
             new Command.Prepare(
                 TransactionMetadata.encodeId(id), Bytes.utf8("later"), writing(put("a", "1"))),
             _ -> {});
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() == 1);
-    cluster.pass(Duration.ofSeconds(10));
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 1);
+    world.advance(Duration.ofSeconds(10));
     assertThat(list().transactions()).extracting(Unfinished::id).containsExactly(id);
     assertThat(cluster.prepared()).hasSize(1);
   }
@@ -495,25 +492,17 @@ class TransactionsTest {
   @Test
   void locks_survive_the_loss_of_a_leader() {
     prepareInNorth(writing(put("a", "1")));
-    int leader =
-        cluster
-            .machines()
-            .indexOf(
-                cluster.machines().stream()
-                    .filter(machine -> machine.process().equals(cluster.leaderOf("north")))
-                    .findFirst()
-                    .orElseThrow());
-    cluster.machines().get(leader).crash();
-    cluster.await("another leads", SOON, () -> cluster.leaderOf("north").isPresent());
+    cluster.leaderOf("north").orElseThrow().machine().losePower();
+    world.await("another leads", SOON, () -> cluster.leaderOf("north").isPresent());
     assertThat(cluster.prepared()).hasSize(1);
-    cluster.pass(TestCluster.OPTIONS.inDoubtAfter().multipliedBy(2));
+    world.advance(OPTIONS.inDoubtAfter().multipliedBy(2));
     assertThat(cluster.prepared()).isEmpty();
   }
 
   /// A transaction that is committed stays open until all its keyspaces know that.
   @Test
   void a_commit_in_one_keyspace_does_not_wait_for_transactions_over_others() {
-    TransactionOptions usual = TestCluster.OPTIONS;
+    TransactionOptions usual = OPTIONS;
     TransactionOptions options =
         new TransactionOptions(
             usual.voteTimeout(),
@@ -525,17 +514,16 @@ class TransactionsTest {
             usual.bytesMax(),
             1,
             usual.epochLength());
-    TestCluster small = new TestCluster(1, 3, options);
-    small.awaitLeaders();
-    TestCluster.NodeProcess process = small.anyFollower();
+    replaceCluster(1, 3, options);
+    TransactionNodes.Host process = cluster.first();
     process.delayOutcomes("south", Duration.ofMinutes(1));
     List<TransactionResult> results = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), results::add);
-    small.await("it is committed", SOON, () -> !results.isEmpty());
+    world.await("it is committed", SOON, () -> !results.isEmpty());
     process
         .coordinator()
         .commit(Transaction.of(Map.of("west", writing(put("c", "2")))), results::add);
-    small.await("both are answered", SOON, () -> results.size() == 2);
+    world.await("both are answered", SOON, () -> results.size() == 2);
     assertThat(results).hasOnlyElementsOfType(TransactionResult.Committed.class);
   }
 
@@ -548,13 +536,10 @@ class TransactionsTest {
   /// An operator who resolves a transaction of the former cluster must not abort one of this one.
   @Test
   void a_cluster_that_is_created_again_uses_no_id_again() {
-    TestCluster again = new TestCluster(2, 3);
-    again.awaitLeaders();
-    List<TransactionResult> results = new ArrayList<>();
-    again.anyFollower().coordinator().commit(Transaction.of(inNorthAndSouth("1")), results::add);
-    again.await("it is answered", SOON, () -> !results.isEmpty());
-    TransactionId second = ((TransactionResult.Committed) results.getFirst()).id().orElseThrow();
     TransactionId first = commitForId("1");
+
+    replaceCluster(2, 3, OPTIONS);
+    TransactionId second = commitForId("1");
     assertThat(second.owner()).isEqualTo(first.owner());
     assertThat(second.epoch()).isNotEqualTo(first.epoch());
   }
@@ -562,20 +547,20 @@ class TransactionsTest {
   @Test
   void a_coordinator_whose_epoch_was_closed_takes_the_next_one() {
     long first = commitForId("1").epoch();
-    ask(new DecisionLogCommand.Fence(cluster.anyFollower().id(), first + 6));
-    cluster.await("it is free", SOON, () -> cluster.prepared().isEmpty());
+    ask(new DecisionLogCommand.Fence(cluster.first().id(), first + 6));
+    world.await("it is free", SOON, () -> cluster.prepared().isEmpty());
     assertThat(commit(inNorthAndSouth("2")))
         .isEqualTo(
             new TransactionResult.Aborted(
                 new AbortReason.Unavailable("the transaction was closed by another node")));
-    cluster.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     assertThat(commitForId("3").epoch()).isEqualTo(first + 7);
   }
 
   @Test
   void completed_transactions_are_pruned_when_the_next_epoch_begins() {
     TransactionId first = commitForId("first");
-    for (int i = 1; i < 2 * TestCluster.OPTIONS.epochLength(); i++) {
+    for (int i = 1; i < 2 * OPTIONS.epochLength(); i++) {
       assertThat(commit(answeredWhenApplied(inNorthAndSouth("" + i))))
           .isInstanceOf(TransactionResult.Committed.class);
     }
@@ -587,40 +572,38 @@ class TransactionsTest {
   /// A keyspace that cannot be reached may not learn the outcome for long.
   @Test
   void the_next_epoch_begins_when_all_transactions_are_decided() {
-    TestCluster small = new TestCluster(1, 3, TestCluster.OPTIONS.withEpochLength(1));
-    small.awaitLeaders();
-    TestCluster.NodeProcess process = small.anyFollower();
+    replaceCluster(1, 3, OPTIONS.withEpochLength(1));
+    TransactionNodes.Host process = cluster.first();
     process.delay("south", Duration.ofMillis(100));
     process.delayOutcomes("south", Duration.ofMinutes(1));
     List<TransactionResult> results = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), results::add);
-    small.pass(Duration.ofMillis(1));
+    world.advance(Duration.ofMillis(1));
     process
         .coordinator()
         .commit(
             Transaction.of(Map.of("north", writing(put("c", "2")), "west", writing(put("d", "2")))),
             results::add);
-    small.await("both are answered", Duration.ofSeconds(1), () -> results.size() == 2);
+    world.await("both are answered", Duration.ofSeconds(1), () -> results.size() == 2);
     assertThat(results).hasOnlyElementsOfType(TransactionResult.Committed.class);
   }
 
   /// It may have no leader.
   @Test
   void the_end_of_an_epoch_does_not_wait_for_a_keyspace_that_does_not_vote() {
-    TestCluster small = new TestCluster(1, 3, TestCluster.OPTIONS.withEpochLength(1));
-    small.awaitLeaders();
-    TestCluster.NodeProcess process = small.anyFollower();
+    replaceCluster(1, 3, OPTIONS.withEpochLength(1));
+    TransactionNodes.Host process = cluster.first();
     process.delay("south", Duration.ofMinutes(1));
     List<TransactionResult> stuck = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), stuck::add);
-    small.pass(Duration.ofMillis(50));
+    world.advance(Duration.ofMillis(50));
     List<TransactionResult> other = new ArrayList<>();
     process
         .coordinator()
         .commit(
             Transaction.of(Map.of("north", writing(put("c", "2")), "west", writing(put("d", "2")))),
             other::add);
-    small.await("it is answered", SOON, () -> !other.isEmpty());
+    world.await("it is answered", SOON, () -> !other.isEmpty());
     assertThat(other).hasOnlyElementsOfType(TransactionResult.Committed.class);
     assertThat(stuck).isEmpty();
   }
@@ -629,18 +612,17 @@ class TransactionsTest {
   /// reached. The second one waits for the next epoch.
   @Test
   void a_transaction_that_gets_no_epoch_in_time_is_aborted() {
-    TestCluster small = new TestCluster(1, 3, TestCluster.OPTIONS.withEpochLength(1));
-    small.awaitLeaders();
-    TestCluster.NodeProcess process = small.anyFollower();
+    replaceCluster(1, 3, OPTIONS.withEpochLength(1));
+    TransactionNodes.Host process = cluster.first();
     process.delay("south", Duration.ofMillis(50));
     List<TransactionResult> first = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), first::add);
-    small.await("it is prepared", SOON, () -> small.prepared().size() == 2);
-    small.machine(2).crash();
-    small.machine(3).crash();
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
+    world.machine(2).losePower();
+    world.machine(3).losePower();
     List<TransactionResult> second = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("2")), second::add);
-    small.pass(TestCluster.OPTIONS.answerWithin().plusMillis(1));
+    world.advance(OPTIONS.answerWithin().plusMillis(1));
     assertThat(first).singleElement().isInstanceOf(TransactionResult.Unknown.class);
     assertThat(second)
         .containsExactly(
@@ -651,14 +633,13 @@ class TransactionsTest {
   /// As before, but the second one has waited for a reservation, while a third one has not.
   @Test
   void the_time_for_an_epoch_includes_that_for_reservations() {
-    TestCluster small = new TestCluster(1, 3, TestCluster.OPTIONS.withEpochLength(1));
-    small.awaitLeaders();
-    TestCluster.NodeProcess process = small.anyFollower();
+    replaceCluster(1, 3, OPTIONS.withEpochLength(1));
+    TransactionNodes.Host process = cluster.first();
     process.delay("south", Duration.ofMillis(50));
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), _ -> {});
-    small.await("it is prepared", SOON, () -> small.prepared().size() == 2);
-    small.machine(2).crash();
-    small.machine(3).crash();
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
+    world.machine(2).losePower();
+    world.machine(3).losePower();
     Runnable endReservation = process.keyspace("west").reserve(put("c", "2"));
     List<TransactionResult> second = new ArrayList<>();
     process
@@ -666,12 +647,12 @@ class TransactionsTest {
         .commit(
             Transaction.of(Map.of("north", writing(put("d", "2")), "west", writing(put("c", "2")))),
             second::add);
-    small.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     List<TransactionResult> third = new ArrayList<>();
     process.coordinator().commit(Transaction.of(inNorthAndSouth("3")), third::add);
-    small.pass(Duration.ofSeconds(1));
+    world.advance(Duration.ofSeconds(1));
     endReservation.run();
-    small.pass(TestCluster.OPTIONS.answerWithin().minusSeconds(2).plusMillis(1));
+    world.advance(OPTIONS.answerWithin().minusSeconds(2).plusMillis(1));
     assertThat(second)
         .containsExactly(
             new TransactionResult.Aborted(
@@ -684,25 +665,25 @@ class TransactionsTest {
   /// undecided.
   @Test
   void a_transaction_aborted_with_its_epoch_is_not_reported_as_committed() {
-    TestCluster.NodeProcess process = cluster.anyFollower();
+    TransactionNodes.Host process = cluster.first();
     process.delay("west", Duration.ofMillis(400));
     long epoch = commitForId("1").epoch();
-    cluster.await("it is free", SOON, () -> cluster.prepared().isEmpty());
+    world.await("it is free", SOON, () -> cluster.prepared().isEmpty());
     List<TransactionResult> late = new ArrayList<>();
     process
         .coordinator()
         .commit(
             Transaction.of(Map.of("south", writing(put("c", "1")), "west", writing(put("d", "1")))),
             late::add);
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
     ask(new DecisionLogCommand.Fence(process.id(), epoch + 6));
     assertThat(commit(inNorthAndSouth("2"))).isInstanceOf(TransactionResult.Aborted.class);
-    cluster.pass(Duration.ofMillis(50));
+    world.advance(Duration.ofMillis(50));
     assertThat(commit(inNorthAndSouth("3"))).isInstanceOf(TransactionResult.Committed.class);
     assertThat(late).as("answered too early for this test").isEmpty();
-    cluster.await("it is answered", SOON, () -> !late.isEmpty());
+    world.await("it is answered", SOON, () -> !late.isEmpty());
     assertThat(late.getFirst()).isInstanceOf(TransactionResult.Aborted.class);
-    cluster.await("all is free", SOON, () -> cluster.prepared().isEmpty());
+    world.await("all is free", SOON, () -> cluster.prepared().isEmpty());
     assertThat(cluster.value("south", "c") + cluster.value("west", "d")).isEmpty();
   }
 
@@ -710,7 +691,7 @@ class TransactionsTest {
 
   @Test
   void an_exception_in_a_callback_does_not_reach_the_nodes_thread() {
-    TestCluster.NodeProcess process = cluster.anyFollower();
+    TransactionNodes.Host process = cluster.first();
     List<String> called = new ArrayList<>();
     List<Map<String, TransactionPart>> each =
         List.of(
@@ -734,8 +715,8 @@ class TransactionsTest {
           called.add("list");
           throw new IllegalStateException("a mistake of the caller");
         });
-    cluster.await("all are called", SOON, () -> called.size() == 5);
-    cluster.pass(Duration.ofSeconds(10));
+    world.await("all are called", SOON, () -> called.size() == 5);
+    world.advance(Duration.ofSeconds(10));
     assertThat(called)
         .containsExactlyInAnyOrder("Committed", "Committed", "Committed", "Aborted", "list");
     assertThat(commit(inNorthAndSouth("2"))).isInstanceOf(TransactionResult.Committed.class);
@@ -744,18 +725,18 @@ class TransactionsTest {
   @Test
   void a_client_that_waits_for_the_decision_is_answered_when_the_node_closes() {
     List<TransactionResult> endings = new ArrayList<>();
-    TestCluster.NodeProcess process = cluster.machine(1).process().orElseThrow();
+    TransactionNodes.Host process = cluster.host(1);
     assertThat(commit(inNorthAndSouth("0"))).isInstanceOf(TransactionResult.Committed.class);
-    cluster.await("it is free", SOON, () -> cluster.prepared().isEmpty());
+    world.await("it is free", SOON, () -> cluster.prepared().isEmpty());
     process.delay("south", Duration.ofMillis(200));
     process.coordinator().commit(Transaction.of(inNorthAndSouth("1")), endings::add);
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
-    cluster.pass(Duration.ofMillis(20)); // this node has applied it, too
-    cluster.machine(2).crash();
-    cluster.machine(3).crash();
-    cluster.pass(Duration.ofMillis(300));
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 2);
+    world.advance(Duration.ofMillis(20)); // this node has applied it, too
+    world.machine(2).losePower();
+    world.machine(3).losePower();
+    world.advance(Duration.ofMillis(300));
     assertThat(endings).as("answered too early for this test").isEmpty();
-    process.stop();
+    process.machine().stop();
     assertThat(endings).singleElement().isInstanceOf(TransactionResult.Unknown.class);
   }
 
@@ -779,7 +760,7 @@ class TransactionsTest {
   void an_operator_can_abort_an_undecided_transaction_and_the_log_keeps_the_reason() {
     TransactionId id = prepareInNorth(writing(put("a", "1")));
     assertThat(resolve(id)).isEqualTo(new DecisionLogAnswer.Decided(CommitOutcome.ABORTED));
-    cluster.pass(Duration.ofMillis(300));
+    world.advance(Duration.ofMillis(300));
     assertThat(cluster.prepared()).isEmpty();
     assertThat(list().resolutions())
         .extracting(Resolution::reason, Resolution::answer)
@@ -796,7 +777,7 @@ class TransactionsTest {
     TransactionId id = prepareInNorth(writing(put("a", "1")));
     ask(decide(id, CommitOutcome.COMMITTED));
     assertThat(resolve(id)).isEqualTo(new DecisionLogAnswer.Decided(CommitOutcome.COMMITTED));
-    cluster.pass(Duration.ofMillis(300));
+    world.advance(Duration.ofMillis(300));
     assertThat(cluster.value("north", "a")).isEqualTo("1");
   }
 
@@ -813,8 +794,8 @@ class TransactionsTest {
 
   private Inspection.Resolving resolving(TransactionId id) {
     List<Inspection.Resolving> answers = new ArrayList<>();
-    cluster.anyFollower().inspection().resolve(id, "ann: disk is gone", answers::add);
-    cluster.await("it is resolved", SOON, () -> !answers.isEmpty());
+    cluster.first().inspection().resolve(id, "ann: disk is gone", answers::add);
+    world.await("it is resolved", SOON, () -> !answers.isEmpty());
     return answers.getFirst();
   }
 
@@ -831,41 +812,41 @@ class TransactionsTest {
   private void rememberInOne(SortedMap<TransactionId, List<NodeId>> commits) {
     List<Boolean> durable = new ArrayList<>();
     logOfOne().adopt(commits, true, () -> durable.add(true));
-    cluster.pass(Duration.ofMillis(1));
+    world.advance(Duration.ofMillis(1));
     assertThat(durable).as("before the next recovery").containsExactly(true);
   }
 
   private CoordinatorLog logOfOne() {
-    return cluster.machine(1).process().orElseThrow().coordinatorLog();
+    return cluster.host(1).coordinatorLog();
   }
 
   @Test
   void keys_stay_locked_until_their_coordinator_is_back_and_aborts() {
     rememberInOne(new TreeMap<>());
-    cluster.machine(1).crash();
+    world.machine(1).losePower();
     prepareClassic(OF_ONE, "a");
-    cluster.pass(Duration.ofMinutes(1));
+    world.advance(Duration.ofMinutes(1));
     assertThat(cluster.prepared()).hasSize(1);
     assertThat(list().transactions().getFirst().decision())
         .isEqualTo(new DecisionLogAnswer.Undecided());
     assertThat(resolving(OF_ONE)).isEqualTo(new Inspection.Resolving.Bound(OF_ONE));
     assertThat(cluster.prepared()).hasSize(1);
-    cluster.machine(1).start();
-    cluster.await("it is ended", SOON, () -> cluster.prepared().isEmpty());
+    world.machine(1).start();
+    world.await("it is ended", SOON, () -> cluster.prepared().isEmpty());
     assertThat(cluster.value("north", "a")).isEmpty();
     assertThat(commit(inNorthAndSouth("2"))).isInstanceOf(TransactionResult.Committed.class);
   }
 
   @Test
   void a_restarted_coordinator_finishes_the_commits_in_its_log() {
-    NodeId north = cluster.anyFollower().keyspace("north").id();
+    NodeId north = cluster.first().keyspace("north").id();
     prepareClassic(OF_ONE, "a");
     rememberInOne(new TreeMap<>(Map.of(OF_ONE, List.of(north))));
-    cluster.machine(1).crash();
-    cluster.pass(Duration.ofSeconds(2));
+    world.machine(1).losePower();
+    world.advance(Duration.ofSeconds(2));
     assertThat(cluster.prepared()).hasSize(1);
-    cluster.machine(1).start();
-    cluster.await(
+    world.machine(1).start();
+    world.await(
         "it is finished",
         SOON,
         () -> cluster.prepared().isEmpty() && logOfOne().commits().isEmpty());
@@ -876,12 +857,12 @@ class TransactionsTest {
   @Test
   void a_transaction_whose_coordinator_lost_its_log_stays_in_doubt_until_an_operator_decides() {
     long sequence = 0;
-    TransactionRecovery recovery = cluster.machine(1).process().orElseThrow().recovery();
+    TransactionRecovery recovery = cluster.host(1).recovery();
     for (CommitOutcome outcome : CommitOutcome.values()) {
       TransactionId id = new TransactionId(new NodeId(1), 0, ++sequence);
       String key = outcome.name();
       prepareClassic(id, key);
-      cluster.pass(Duration.ofMinutes(1));
+      world.advance(Duration.ofMinutes(1));
       assertThat(cluster.prepared()).hasSize(1);
       assertThat(recovery.inDoubt()).as("and nothing that has ended").containsExactly(id);
       assertThat(deciding(2, id, outcome))
@@ -900,7 +881,7 @@ class TransactionsTest {
   void any_node_can_end_transactions_of_a_removed_coordinator() {
     TransactionId id = new TransactionId(new NodeId(99), 1, 1);
     prepareClassic(id, "a");
-    cluster.pass(Duration.ofMinutes(1));
+    world.advance(Duration.ofMinutes(1));
     assertThat(cluster.prepared()).hasSize(1);
     assertThat(deciding(2, id, CommitOutcome.COMMITTED))
         .isEqualTo(
@@ -911,7 +892,7 @@ class TransactionsTest {
 
   @Test
   void an_operator_cannot_choose_an_outcome_that_the_coordinator_or_the_decision_log_knows() {
-    cluster.machine(1).crash();
+    world.machine(1).losePower();
     prepareClassic(OF_ONE, "a");
     assertThat(deciding(2, OF_ONE, CommitOutcome.ABORTED))
         .isEqualTo(new Inspection.Resolving.Bound(OF_ONE));
@@ -927,19 +908,14 @@ class TransactionsTest {
     Command.Prepare prepare =
         new Command.Prepare(
             TransactionMetadata.encodeId(id), metadata.encode(), writing(put(key, "1")));
-    cluster.anyFollower().keyspace("north").submit(prepare, _ -> {});
-    cluster.await("it is prepared", SOON, () -> cluster.prepared().size() == 1);
+    cluster.first().keyspace("north").submit(prepare, _ -> {});
+    world.await("it is prepared", SOON, () -> cluster.prepared().size() == 1);
   }
 
   private Inspection.Resolving deciding(int machine, TransactionId id, CommitOutcome outcome) {
     List<Inspection.Resolving> answers = new ArrayList<>();
-    cluster
-        .machine(machine)
-        .process()
-        .orElseThrow()
-        .inspection()
-        .decide(id, outcome, "ann: disk is gone", answers::add);
-    cluster.await("it is decided", SOON, () -> !answers.isEmpty());
+    cluster.host(machine).inspection().decide(id, outcome, "ann: disk is gone", answers::add);
+    world.await("it is decided", SOON, () -> !answers.isEmpty());
     return answers.getFirst();
   }
 
@@ -947,9 +923,9 @@ class TransactionsTest {
 
   private KeyspaceLock.Result closeNorth() {
     List<KeyspaceLock.Result> attempts = new ArrayList<>();
-    TestCluster.NodeProcess process = cluster.anyFollower();
+    TransactionNodes.Host process = cluster.first();
     KeyspaceLock.acquire(process.keyspace("north"), process.id(), process, attempts::add);
-    cluster.await("an answer comes", SOON, () -> !attempts.isEmpty());
+    world.await("an answer comes", SOON, () -> !attempts.isEmpty());
     return attempts.getFirst();
   }
 
@@ -961,7 +937,7 @@ class TransactionsTest {
             TransactionResult.Aborted.class,
             aborted -> assertThat(aborted.reason()).isInstanceOf(AbortReason.Conflicting.class));
     ((KeyspaceLock.Result.Acquired) attempt).lock().release();
-    cluster.await("it is open", SOON, () -> cluster.prepared().isEmpty());
+    world.await("it is open", SOON, () -> cluster.prepared().isEmpty());
     assertThat(commit(inNorthAndSouth("1"))).isInstanceOf(TransactionResult.Committed.class);
   }
 
@@ -976,7 +952,7 @@ class TransactionsTest {
   void recovery_releases_a_lost_keyspace_lock_without_a_record_in_the_decision_log() {
     closeNorth();
     TransactionId id = list().transactions().getFirst().id();
-    cluster.await("it is open", SOON, () -> cluster.prepared().isEmpty());
+    world.await("it is open", SOON, () -> cluster.prepared().isEmpty());
     assertThat(ask(new DecisionLogCommand.Complete(id)))
         .isEqualTo(new DecisionLogAnswer.Forgotten());
     assertThat(commit(inNorthAndSouth("1"))).isInstanceOf(TransactionResult.Committed.class);
@@ -985,13 +961,13 @@ class TransactionsTest {
   @Test
   void a_commit_is_completed_if_its_keyspace_was_dropped() {
     TransactionId id = prepareInNorth(writing(put("a", "1")));
-    NodeId north = cluster.anyFollower().keyspace("north").id();
+    NodeId north = cluster.first().keyspace("north").id();
     NodeId gone = new NodeId(77);
     ask(new DecisionLogCommand.Decide(id, CommitOutcome.COMMITTED, List.of(north, gone)));
-    cluster.pass(Duration.ofSeconds(5));
+    world.advance(Duration.ofSeconds(5));
     assertThat(list().transactions()).as("nobody knows where the other is").isNotEmpty();
     cluster.drop(gone);
-    cluster.await("it is forgotten", SOON, () -> list().transactions().isEmpty());
+    world.await("it is forgotten", SOON, () -> list().transactions().isEmpty());
     assertThat(cluster.value("north", "a")).isEqualTo("1");
   }
 }
