@@ -1,32 +1,23 @@
 package io.quorate.simulator.server;
 
-import io.quorate.client.Endpoint;
-import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.StateMachine;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.event.Trace;
-import io.quorate.simulator.invariant.Invariants;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
 import io.quorate.simulator.server.inprocess.Reply;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.workload.Workload;
-import io.quorate.simulator.world.Application;
 import io.quorate.simulator.world.Machine;
-import io.quorate.simulator.world.NodeProcess;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
-import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.Violation;
-import io.quorate.simulator.world.World;
-import io.quorate.store.KvStateMachine;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.workloads.WorkloadKind;
 import java.time.Duration;
@@ -40,12 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /// Simulates production servers. Clients write in sessions and in transactions over several
 /// keyspaces, while keyspaces are created and dropped, members are added and removed, and faults
 /// occur. Then all faults end, and the servers have to recover.
-final class ServerWorld implements Application {
+final class ServerWorld extends SimulatedCluster {
   private static final Rule DAMAGED_DISKS_ARE_REBUILT = new Rule("DamagedDisksAreRebuilt");
 
   private static final int CLIENTS = 6;
@@ -72,13 +62,9 @@ final class ServerWorld implements Application {
   private static final Duration TRANSACTIONS_END = Duration.ofSeconds(15);
 
   private final Scenario scenario;
-  private final Settings settings;
-  private final Configuration founders;
-  private final World world;
   private final RandomGenerator random;
   private final List<Observer> more = new ArrayList<>();
   private final List<ProbeCounter> probes = new ArrayList<>();
-  private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
 
   /// One for each cluster at these addresses; the last one is the present cluster's.
   private final List<KeyspaceHistory> histories =
@@ -88,7 +74,6 @@ final class ServerWorld implements Application {
   private final LevelHistory levels = new LevelHistory();
   private final DamagedValues values = new DamagedValues(this);
   private final Backups backups = new Backups(this);
-  private final List<SimulatedClientProcess> processes = new ArrayList<>();
   private final LockHolders holders = new LockHolders();
   private final NodeHistory nodes = new NodeHistory();
   private final Delays delays;
@@ -106,23 +91,20 @@ final class ServerWorld implements Application {
   /// @param more additional observers of the first group
   /// @param prepare receives the trace before the run
   ServerWorld(Scenario scenario, boolean complete, List<Observer> more, Consumer<Trace> prepare) {
+    super(
+        scenario.seed(),
+        scenario.nodes(),
+        Math.min(scenario.nodes(), Swarm.founders(scenario.seed())),
+        scenario.settings(),
+        complete);
     this.scenario = scenario;
-    this.settings = scenario.settings();
     this.more.addAll(more);
-    int nodes = scenario.nodes();
-    int first = Math.min(nodes, Swarm.founders(scenario.seed()));
-    this.founders =
-        Configuration.of(LongStream.rangeClosed(1, first).mapToObj(NodeId::new).toList());
-    this.world = new World(scenario.seed(), nodes, settings, complete, this);
     prepare.accept(world.trace());
     this.random = world.newRandom("operators");
     RandomGenerator drawn = world.newRandom("settings of servers");
     this.delays = new Delays(drawn);
     this.hasSmallFiles = scenario.workload() == Workload.Kind.FILES || drawn.nextBoolean();
-    this.operator = new MembershipOperator(this, first);
-    for (int spare = first + 1; spare <= nodes; spare++) {
-      world.machine(spare).leave();
-    }
+    this.operator = new MembershipOperator(this, founders.voters().size());
     List<KeyspaceClient> all = clients(scenario.workload());
     this.clients = all.subList(0, Math.min(all.size(), scenario.clients()));
   }
@@ -198,8 +180,7 @@ final class ServerWorld implements Application {
     } catch (RuntimeException | Error e) {
       failure = Optional.of(Failure.of(e, world.time()));
     } finally {
-      processes.forEach(SimulatedClientProcess::discard);
-      world.discard();
+      close();
       backups.delete();
     }
     Map<Probe, Long> reached = new TreeMap<>();
@@ -220,30 +201,21 @@ final class ServerWorld implements Application {
         world.trace().events());
   }
 
-  // ---- Application
+  // ---- the servers
 
   @Override
-  public void start(NodeProcess node) {
-    servers.put(
-        node.id(),
-        new SimulatedServer(
-            node,
-            founders,
-            Duration.ofMillis(settings.times().heartbeatMillis()),
-            Duration.ofMillis(settings.times().requestMillis()),
-            () -> operator.joining(),
-            hasSmallFiles,
-            world.newRandom("server " + node.id())));
+  long joining() {
+    return operator.joining();
   }
 
   @Override
-  public Optional<StateMachine<?>> stateMachine(long group) {
-    return Optional.of(KvStateMachine.ofStoredKeyspace());
+  boolean hasSmallFiles() {
+    return hasSmallFiles;
   }
 
   @Override
   public List<Observer> observers(EngineName engine) {
-    List<Observer> all = new ArrayList<>(Invariants.all(settings.withEngine(engine)));
+    List<Observer> all = new ArrayList<>(super.observers(engine));
     ProbeCounter counter = new ProbeCounter();
     probes.add(counter);
     all.add(counter);
@@ -254,16 +226,8 @@ final class ServerWorld implements Application {
 
   // ---- for clients and the operator
 
-  World world() {
-    return world;
-  }
-
   RandomGenerator random() {
     return random;
-  }
-
-  Configuration founders() {
-    return founders;
   }
 
   /// The history of the present cluster.
@@ -287,29 +251,6 @@ final class ServerWorld implements Application {
 
   void count(String what, long times) {
     counts.merge(what, times, Long::sum);
-  }
-
-  SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
-    processes.add(new SimulatedClientProcess(this, own, wiretap));
-    return processes.getLast();
-  }
-
-  /// Of all machines, also those that are no members at present.
-  List<Endpoint> endpoints() {
-    return world.machines().stream()
-        .map(Machine::id)
-        .map(SimulatedClientProcess::endpoint)
-        .toList();
-  }
-
-  /// The server of a machine, if it runs.
-  Optional<SimulatedServer> server(NodeId id) {
-    return Optional.ofNullable(servers.get(id)).filter(server -> !server.life().hasExited());
-  }
-
-  /// The running servers.
-  List<SimulatedServer> running() {
-    return servers.values().stream().filter(server -> !server.life().hasExited()).toList();
   }
 
   /// A random one of the running servers.
@@ -512,15 +453,5 @@ final class ServerWorld implements Application {
 
   private boolean isRebuilding() {
     return present().stream().anyMatch(Machine::isRebuilding);
-  }
-
-  /// The groups that exist.
-  List<ReplicatedGroup> groups() {
-    return world.machine(1).groups().stream().filter(group -> !group.isDropped()).toList();
-  }
-
-  /// The machines that are part of the cluster.
-  List<Machine> present() {
-    return world.machines().stream().filter(Machine::isPresent).toList();
   }
 }

@@ -40,7 +40,7 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
     }
   }
 
-  private final ServerWorld world;
+  private final SimulatedCluster cluster;
   private final RandomGenerator random;
   private final Wiretap wiretap;
   private final Set<Coroutine> threads = new LinkedHashSet<>();
@@ -54,8 +54,8 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
   private @Nullable Coroutine running;
   private boolean isDiscarded;
 
-  SimulatedClientProcess(ServerWorld world, RandomGenerator random, Wiretap wiretap) {
-    this.world = world;
+  SimulatedClientProcess(SimulatedCluster cluster, RandomGenerator random, Wiretap wiretap) {
+    this.cluster = cluster;
     this.random = random;
     this.wiretap = wiretap;
   }
@@ -99,7 +99,7 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
 
   /// Runs an action after a time of this process's clock.
   void later(long nanos, Runnable action) {
-    world.world().after(Math.ceilDiv(Math.max(0, nanos) * 1000, CLOCK_PER_MILLE), action);
+    cluster.world().after(Math.ceilDiv(Math.max(0, nanos) * 1000, CLOCK_PER_MILLE), action);
   }
 
   @Override
@@ -131,8 +131,8 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
   @Override
   public List<ManagedChannel> connect(List<Endpoint> endpoints) {
     return endpoints.stream()
-        .<ManagedChannel>map(
-            endpoint -> new SimulatedConnection(world, this, wiretap, new NodeId(endpoint.port())))
+        .<ManagedChannel>map(endpoint ->
+            new SimulatedConnection(cluster, this, wiretap, new NodeId(endpoint.port())))
         .toList();
   }
 
@@ -177,7 +177,7 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
 
   @Override
   public long nanoTime() {
-    return world.world().time().toNanos() * CLOCK_PER_MILLE / 1000;
+    return cluster.world().time().toNanos() * CLOCK_PER_MILLE / 1000;
   }
 
   @Override

@@ -40,7 +40,7 @@ final class SimulatedConnection extends ManagedChannel {
 
   private static final Status BROKEN = Status.UNAVAILABLE.withDescription("connection lost");
 
-  private final ServerWorld world;
+  private final SimulatedCluster cluster;
   private final SimulatedClientProcess process;
   private final RandomGenerator random;
   private final Wiretap wiretap;
@@ -49,8 +49,8 @@ final class SimulatedConnection extends ManagedChannel {
   private boolean isShutdown;
 
   SimulatedConnection(
-      ServerWorld world, SimulatedClientProcess process, Wiretap wiretap, NodeId node) {
-    this.world = world;
+      SimulatedCluster cluster, SimulatedClientProcess process, Wiretap wiretap, NodeId node) {
+    this.cluster = cluster;
     this.process = process;
     this.random = process.random();
     this.wiretap = wiretap;
@@ -64,7 +64,7 @@ final class SimulatedConnection extends ManagedChannel {
 
   @Override
   public ConnectivityState getState(boolean requestConnection) {
-    return world.server(node).isPresent()
+    return cluster.server(node).isPresent()
         ? ConnectivityState.READY
         : ConnectivityState.TRANSIENT_FAILURE;
   }
@@ -102,7 +102,7 @@ final class SimulatedConnection extends ManagedChannel {
   }
 
   private boolean isRareFault() {
-    return !world.world().isHealed() && random.nextInt(RARELY) == 0;
+    return !cluster.world().isHealed() && random.nextInt(RARELY) == 0;
   }
 
   private long faultNanos(int logMin) {
@@ -115,12 +115,12 @@ final class SimulatedConnection extends ManagedChannel {
 
     /// The next message arrives so much later.
     void delay(long nanos) {
-      lastArrival = Math.max(lastArrival, world.world().time().toNanos() + nanos);
+      lastArrival = Math.max(lastArrival, cluster.world().time().toNanos() + nanos);
     }
 
     void send(Runnable arrival) {
       delay(random.nextLong(DELAY_NANOS_MAX));
-      world.world().after(lastArrival - world.world().time().toNanos(), arrival);
+      cluster.world().after(lastArrival - cluster.world().time().toNanos(), arrival);
     }
   }
 
@@ -153,7 +153,7 @@ final class SimulatedConnection extends ManagedChannel {
     @Override
     public void start(Listener<R> responses, Metadata headers) {
       listener = responses;
-      server = world.server(node).filter(_ -> !isShutdown);
+      server = cluster.server(node).filter(_ -> !isShutdown);
       if (server.isEmpty()) {
         abort(Status.UNAVAILABLE.withDescription("connection refused"));
         return;
@@ -179,7 +179,7 @@ final class SimulatedConnection extends ManagedChannel {
         process.later(
             deadline.timeRemaining(TimeUnit.NANOSECONDS), () -> abort(Status.DEADLINE_EXCEEDED));
       }
-      if (!method.getType().serverSendsOneMessage() && !world.world().isHealed()) {
+      if (!method.getType().serverSendsOneMessage() && !cluster.world().isHealed()) {
         process.later(faultNanos(FAULT_LOG_MAX), lost);
       } else if (isRareFault()) {
         process.later(faultNanos(FAULT_LOG_MIN), lost);
@@ -229,7 +229,7 @@ final class SimulatedConnection extends ManagedChannel {
     private void abort(Status status) {
       if (!hasEnded) {
         end();
-        up.delay(world.world().isHealed() ? 0 : faultNanos(FAULT_LOG_MIN));
+        up.delay(cluster.world().isHealed() ? 0 : faultNanos(FAULT_LOG_MIN));
         toServer(() -> served.orElseThrow().cancel());
         process.later(0, () -> listener.onClose(status, new Metadata()));
       }

@@ -15,11 +15,12 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// One keyspace has no leader, and the others have.
@@ -28,14 +29,9 @@ class KeyspaceWithoutLeaderTest {
   private static final String OTHER = "orders";
 
   /// Two of the machines are not in use.
-  private final SimulatedCluster cluster = new SimulatedCluster(5);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1, 5, Settings.ORDINARY);
 
   private final World world = cluster.world;
-
-  @AfterEach
-  void discard() {
-    world.discard();
-  }
 
   private <Q, A> Status ask(String keyspace, MethodDescriptor<Q, A> method, Q request) {
     SimulatedServer server = cluster.server(1);
@@ -59,7 +55,7 @@ class KeyspaceWithoutLeaderTest {
   }
 
   private List<Group<?, ?>> replicasOfDefault() {
-    return cluster.servers().stream()
+    return cluster.running().stream()
         .<Group<?, ?>>map(server -> server.core().groups().getFirst())
         .toList();
   }
@@ -71,9 +67,7 @@ class KeyspaceWithoutLeaderTest {
 
   @Test
   void calls_that_require_a_leader_go_on_in_other_keyspaces() {
-    world.machine(4).leave();
-    world.machine(5).leave();
-    cluster.start();
+    cluster.found();
     assertThat(
             ask(
                 "default",

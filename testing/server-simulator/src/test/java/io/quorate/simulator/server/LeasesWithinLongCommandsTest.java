@@ -19,12 +19,13 @@ import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,12 +36,12 @@ class LeasesWithinLongCommandsTest {
   private static final Duration LONG = Duration.ofSeconds(6);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(3);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1, 3, Settings.ORDINARY);
   private final World world = cluster.world;
 
   @BeforeEach
   void many_keys() {
-    cluster.start();
+    cluster.found();
     for (int first = 0; first < KEYS; first += PUTS) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = first; i < first + PUTS; i++) {
@@ -50,18 +51,13 @@ class LeasesWithinLongCommandsTest {
     }
   }
 
-  @AfterEach
-  void discard() {
-    world.discard();
-  }
-
   private SimulatedServer leader() {
     return cluster.leader(2);
   }
 
   private SimulatedServer follower() {
     NodeId leader = leader().life().id();
-    return cluster.servers().stream()
+    return cluster.running().stream()
         .filter(server -> !server.life().id().equals(leader))
         .findFirst()
         .orElseThrow();

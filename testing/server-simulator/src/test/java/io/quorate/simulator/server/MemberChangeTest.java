@@ -24,22 +24,14 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.simulator.event.Link;
-import io.quorate.simulator.invariant.Invariants;
 import io.quorate.simulator.server.inprocess.Reply;
 import io.quorate.simulator.server.inprocess.Request;
-import io.quorate.simulator.world.Application;
 import io.quorate.simulator.world.Machine;
-import io.quorate.simulator.world.NodeProcess;
-import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Settings;
-import io.quorate.simulator.world.World;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -64,7 +56,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_member_can_be_removed_as_soon_as_its_replacement_votes(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       cluster.machine(1).kill();
       assertThat(cluster.add(false)).isEqualTo(Status.OK);
       cluster.join();
@@ -77,7 +69,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_slow_voter_counts_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
       cluster.machine(1).pace().pause(SLOWNESS.toNanos());
       assertThat(cluster.remove(2)).isEqualTo(Status.OK);
@@ -87,7 +79,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_slow_learner_is_promoted_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       assertThat(cluster.add(true)).isEqualTo(Status.OK);
       cluster.join();
       cluster.await(
@@ -101,7 +93,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_member_that_is_needed_for_a_quorum_is_not_removed(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       Duration electionTimeout = cluster.settings.electionTimeout();
       cluster.leadBy(3);
       cluster.machine(1).kill();
@@ -117,7 +109,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_member_is_added_to_many_keyspaces_at_once_on_a_slow_network(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       for (int i = 0; i < 20; i++) {
         assertThat(cluster.createKeyspace("k" + i)).isEqualTo(Status.OK);
       }
@@ -140,7 +132,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_member_that_is_needed_for_a_disk_rebuild_is_not_removed(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
       Machine damaged = cluster.machine(1);
       // Not every damage hits what a start reads.
@@ -161,7 +153,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void the_last_member_starts_alone_after_the_answer_to_a_removal(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
       assertThat(cluster.remove(1)).isEqualTo(Status.OK);
       cluster.machine(1).leave();
@@ -183,7 +175,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_removed_server_hands_the_cluster_over_to_a_member_that_is_alive(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       assertThat(cluster.add(false)).isEqualTo(Status.OK);
       cluster.join();
       cluster.await("votes", () -> cluster.groups(3).stream().allMatch(MemberChangeTest::hasFour));
@@ -223,7 +215,7 @@ class MemberChangeTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void a_keyspace_follows_although_the_leader_of_the_cluster_is_behind_there(long seed) {
-    try (Cluster cluster = new Cluster(engine, seed)) {
+    try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
       Machine behind = cluster.machine(2);
       behind.kill();
@@ -269,47 +261,13 @@ class MemberChangeTest {
   }
 
   /// Servers 1, 2 and 3 have founded the cluster, and 4 may join it. Server 3 gets the requests.
-  private static final class Cluster implements Application, AutoCloseable {
-    private static final Configuration FOUNDERS =
-        Configuration.of(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
-    private static final long JOINING = 4;
+  private static final class Servers extends SimulatedCluster {
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final Map<Long, SimulatedServer> servers = new TreeMap<>();
-    private final Settings settings;
-    private final World world;
-
-    Cluster(EngineName engine, long seed) {
-      this.settings = Settings.ORDINARY.withEngine(engine);
-      this.world = new World(seed, 4, settings, false, this);
-      machine(4).leave();
+    Servers(EngineName engine, long seed) {
+      super(seed, 4, Settings.ORDINARY.withEngine(engine));
       world.start();
       awaitStarted(3);
-    }
-
-    @Override
-    public void close() {
-      world.discard();
-    }
-
-    @Override
-    public void start(NodeProcess node) {
-      Settings.Times times = settings.times();
-      servers.put(
-          node.id().value(),
-          new SimulatedServer(
-              node,
-              FOUNDERS,
-              Duration.ofMillis(times.heartbeatMillis()),
-              Duration.ofMillis(times.requestMillis()),
-              () -> JOINING,
-              false,
-              world.newRandom("server")));
-    }
-
-    @Override
-    public List<Observer> observers(EngineName ofGroup) {
-      return Invariants.all(settings.withEngine(ofGroup));
     }
 
     Machine machine(int number) {
@@ -317,7 +275,7 @@ class MemberChangeTest {
     }
 
     private List<Group<?, ?>> groups(long server) {
-      return Objects.requireNonNull(servers.get(server)).core().groups();
+      return server(server).core().groups();
     }
 
     /// The replicas of all groups except `cluster`.
@@ -336,7 +294,7 @@ class MemberChangeTest {
       return call(
           ClusterGrpc.getMemberAddMethod(),
           MemberAddRequest.newBuilder()
-              .addPeerURLs(SimulatedServer.url(JOINING))
+              .addPeerURLs(SimulatedServer.url(joining()))
               .setIsLearner(learner)
               .build());
     }
@@ -350,7 +308,7 @@ class MemberChangeTest {
     Status promote() {
       return call(
           ClusterGrpc.getMemberPromoteMethod(),
-          MemberPromoteRequest.newBuilder().setID(JOINING).build());
+          MemberPromoteRequest.newBuilder().setID(joining()).build());
     }
 
     Status remove(long member) {
@@ -420,7 +378,7 @@ class MemberChangeTest {
 
     <Q, A> void begin(
         long server, MethodDescriptor<Q, A> method, Q request, Consumer<Reply<A>> reply) {
-      SimulatedServer called = Objects.requireNonNull(servers.get(server));
+      SimulatedServer called = server(server);
       called.execute(() -> called.services().call(Request.of(method, request), "default", reply));
     }
 

@@ -28,11 +28,12 @@ import io.quorate.api.etcd.WatchResponse;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,12 +47,12 @@ class UserRightsTest {
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
-  private final SimulatedCluster cluster = new SimulatedCluster(3);
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1, 3, Settings.ORDINARY);
   private final World world = cluster.world;
 
   @BeforeEach
   void ann_may_write_the_key() {
-    cluster.start();
+    cluster.found();
     addUser("root");
     askRoot(
         AuthGrpc.getUserGrantRoleMethod(),
@@ -87,11 +88,6 @@ class UserRightsTest {
     askRoot(
         AuthGrpc.getRoleRevokePermissionMethod(),
         AuthRoleRevokePermissionRequest.newBuilder().setRole("r").setKey(KEY).build());
-  }
-
-  @AfterEach
-  void discard() {
-    world.discard();
   }
 
   private SimulatedServer leader(long group) {
@@ -133,7 +129,7 @@ class UserRightsTest {
   void a_new_right_works_at_once_at_each_member() {
     revoke();
     SimulatedServer admin = leader(1);
-    for (SimulatedServer server : cluster.servers()) {
+    for (SimulatedServer server : cluster.running()) {
       assertThat(write(server).getDescription()).isEqualTo("etcdserver: permission denied");
       if (!server.equals(admin)) {
         world
@@ -143,8 +139,8 @@ class UserRightsTest {
     }
     grant();
     List<Status> ends = new ArrayList<>();
-    cluster.servers().forEach(server -> write(server, ends));
-    world.await("Answers", SECOND.multipliedBy(20), () -> ends.size() == cluster.servers().size());
+    cluster.running().forEach(server -> write(server, ends));
+    world.await("Answers", SECOND.multipliedBy(20), () -> ends.size() == cluster.running().size());
     assertThat(ends).containsOnly(Status.OK);
   }
 
@@ -247,7 +243,7 @@ class UserRightsTest {
   }
 
   private SimulatedServer other(SimulatedServer one, SimulatedServer two) {
-    return cluster.servers().stream()
+    return cluster.running().stream()
         .filter(server -> !server.equals(one) && !server.equals(two))
         .findFirst()
         .orElseThrow();

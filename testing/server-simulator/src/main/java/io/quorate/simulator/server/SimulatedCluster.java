@@ -1,0 +1,159 @@
+package io.quorate.simulator.server;
+
+import io.quorate.client.Endpoint;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.StateMachine;
+import io.quorate.simulator.invariant.Invariants;
+import io.quorate.simulator.world.Application;
+import io.quorate.simulator.world.Machine;
+import io.quorate.simulator.world.NodeProcess;
+import io.quorate.simulator.world.Observer;
+import io.quorate.simulator.world.ReplicatedGroup;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.World;
+import io.quorate.store.KvStateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+
+/// Production servers on the machines of a [World], and the processes of their clients.
+class SimulatedCluster implements Application, AutoCloseable {
+  final World world;
+  final Settings settings;
+  final Configuration founders;
+  private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
+  private final List<SimulatedClientProcess> processes = new ArrayList<>();
+
+  /// @param founders the number of first members; the other machines may join later
+  /// @param complete whether to describe all events in the trace
+  SimulatedCluster(long seed, int machines, int founders, Settings settings, boolean complete) {
+    this.settings = settings;
+    this.founders =
+        Configuration.of(LongStream.rangeClosed(1, founders).mapToObj(NodeId::new).toList());
+    this.world = new World(seed, machines, settings, complete, this);
+    world.machines().stream().skip(founders).forEach(Machine::leave);
+  }
+
+  /// Three founders.
+  SimulatedCluster(long seed, int machines, Settings settings) {
+    this(seed, machines, 3, settings, false);
+  }
+
+  /// Starts the founders, and waits until they have leaders and know each other.
+  final void found() {
+    world.start();
+    world.await(
+        "GroupsHaveLeaders",
+        Duration.ofSeconds(20),
+        () -> !groups().isEmpty() && groups().stream().allMatch(each -> each.leader().isPresent()));
+    world.advance(Duration.ofSeconds(3));
+  }
+
+  @Override
+  public final void close() {
+    processes.forEach(SimulatedClientProcess::discard);
+    world.discard();
+  }
+
+  /// The id of the next member that is added.
+  long joining() {
+    return founders.voters().size() + 1;
+  }
+
+  /// Whether most values are only in files.
+  boolean hasSmallFiles() {
+    return false;
+  }
+
+  // ---- Application
+
+  @Override
+  public final void start(NodeProcess node) {
+    servers.put(
+        node.id(),
+        new SimulatedServer(
+            node,
+            founders,
+            Duration.ofMillis(settings.times().heartbeatMillis()),
+            Duration.ofMillis(settings.times().requestMillis()),
+            this::joining,
+            hasSmallFiles(),
+            world.newRandom("server " + node.id())));
+  }
+
+  @Override
+  public final Optional<StateMachine<?>> stateMachine(long group) {
+    return Optional.of(KvStateMachine.ofStoredKeyspace());
+  }
+
+  @Override
+  public List<Observer> observers(EngineName engine) {
+    return Invariants.all(settings.withEngine(engine));
+  }
+
+  // ---- servers and clients
+
+  World world() {
+    return world;
+  }
+
+  Configuration founders() {
+    return founders;
+  }
+
+  SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
+    processes.add(new SimulatedClientProcess(this, own, wiretap));
+    return processes.getLast();
+  }
+
+  /// Of all machines, also those that are no members at present.
+  List<Endpoint> endpoints() {
+    return world.machines().stream()
+        .map(Machine::id)
+        .map(SimulatedClientProcess::endpoint)
+        .toList();
+  }
+
+  /// The server of a machine, if it runs.
+  Optional<SimulatedServer> server(NodeId id) {
+    return Optional.ofNullable(servers.get(id)).filter(server -> !server.life().hasExited());
+  }
+
+  /// The running servers.
+  List<SimulatedServer> running() {
+    return servers.values().stream().filter(server -> !server.life().hasExited()).toList();
+  }
+
+  /// The latest server of a machine, even if it has exited.
+  SimulatedServer server(long machine) {
+    return Objects.requireNonNull(servers.get(new NodeId(machine)));
+  }
+
+  /// The server that leads a group: 1 holds the cluster's state, and 2 the default keyspace.
+  SimulatedServer leader(long group) {
+    return groups().stream()
+        .filter(each -> each.number() == group)
+        .flatMap(each -> each.leader().stream())
+        .map(leader -> server(leader.id().value()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// The groups that exist.
+  List<ReplicatedGroup> groups() {
+    return world.machine(1).groups().stream().filter(group -> !group.isDropped()).toList();
+  }
+
+  /// The machines that are part of the cluster.
+  List<Machine> present() {
+    return world.machines().stream().filter(Machine::isPresent).toList();
+  }
+}
