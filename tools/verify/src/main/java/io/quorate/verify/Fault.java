@@ -1,5 +1,6 @@
 package io.quorate.verify;
 
+import io.quorate.workloads.Happening;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -7,17 +8,17 @@ import java.util.stream.Stream;
 
 /// Something that happens to a cluster and ends after a while.
 enum Fault {
-  KILL(Need.NOTHING, ProcessFaults::kill),
+  KILL(Need.NOTHING, target -> target.faults().kill()),
   PAUSE(Need.NOTHING, ProcessFaults::pause),
-  RESTART(Need.NOTHING, ProcessFaults::restart),
+  RESTART(Need.NOTHING, target -> target.faults().restart()),
   UPGRADE(Need.NOTHING, ProcessFaults::upgrade),
   MEMBERS(Need.ETCD_API, MemberFaults::replace),
   DAMAGE(Need.ETCD_API, MemberFaults::damage),
   LIVE_DAMAGE(Need.ETCD_API, MemberFaults::damageWhileRunning),
   OLDER_VOLUME(Need.QUORATE, MemberFaults::olderVolume),
-  PARTITION(Need.PROXY, NetworkFaults::partition),
-  BRIDGE(Need.PROXY, NetworkFaults::bridge),
-  ONE_WAY(Need.PROXY, NetworkFaults::oneWay),
+  PARTITION(Need.PROXY, target -> target.faults().partition()),
+  BRIDGE(Need.PROXY, target -> target.faults().bridge()),
+  ONE_WAY(Need.PROXY, target -> target.faults().oneWay()),
   SLOW(Need.PROXY, NetworkFaults::slow),
   POWER(Need.AGENT, MachineFaults::losePower),
   SLOW_SYNCS(Need.SYNCS, MachineFaults::slowSyncs),
@@ -29,17 +30,6 @@ enum Fault {
   TWO(Need.AGENT, Fault::two),
   /// No cluster survives it, so it shows that lost data are found.
   LOST_SYNCS(Need.AGENT, MachineFaults::lostSyncs);
-
-  /// What has begun.
-  ///
-  /// @param leavesMajority whether the cluster must answer meanwhile
-  /// @param end ends it
-  record Happening(String description, boolean leavesMajority, Runnable end) {
-    /// Something that leaves a majority.
-    Happening(String description, Runnable end) {
-      this(description, true, end);
-    }
-  }
 
   /// What a system must allow.
   enum Need {
@@ -90,11 +80,11 @@ enum Fault {
     Happening network = any(target, PARTITION, BRIDGE, ONE_WAY, SLOW).begin(target);
     Happening node = any(target, KILL, PAUSE, POWER, SLOW_SYNCS, FULL_DISK).begin(target);
     return new Happening(
-        "%s, and %s".formatted(network.description, node.description),
+        "%s, and %s".formatted(network.description(), node.description()),
         false,
         () -> {
-          node.end.run();
-          network.end.run();
+          node.end().run();
+          network.end().run();
         });
   }
 

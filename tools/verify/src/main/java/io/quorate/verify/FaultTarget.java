@@ -5,6 +5,9 @@ import io.quorate.client.NodeStatus;
 import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
+import io.quorate.workloads.ClientProcess;
+import io.quorate.workloads.Cluster;
+import io.quorate.workloads.ClusterFaults;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +25,8 @@ record FaultTarget(
     RandomGenerator random,
     MachineFaults.Machines machines,
     List<List<String>> builds,
-    Map<Endpoint, Endpoint> treePorts) {
+    Map<Endpoint, Endpoint> treePorts)
+    implements Cluster<ServerProcess> {
   static final String TREE_FLAG = "--zookeeper-listen";
 
   static String treeFlag(Endpoint port) {
@@ -72,11 +76,12 @@ record FaultTarget(
         .toList();
   }
 
-  /// The leader in half of the cases: most happens there.
+  ClusterFaults<ServerProcess> faults() {
+    return new ClusterFaults<>(this, random);
+  }
+
   ServerProcess anyNode() {
-    List<ServerProcess> nodes = cluster.nodes();
-    ServerProcess some = nodes.get(random.nextInt(nodes.size()));
-    return random.nextBoolean() ? leader().orElse(some) : some;
+    return faults().anyNode();
   }
 
   /// One node, or all of them.
@@ -86,10 +91,6 @@ record FaultTarget(
 
   static String names(List<ServerProcess> nodes) {
     return nodes.size() == 1 ? nodes.getFirst().name() : "each node";
-  }
-
-  private Optional<ServerProcess> leader() {
-    return cluster.nodes().stream().filter(protocol::leads).findFirst();
   }
 
   /// Waits until all nodes have all data, so that one of them may lose its own.
@@ -110,5 +111,62 @@ record FaultTarget(
 
   static NodeStatus status(ServerProcess node) {
     return LocalCluster.await("an answer of " + node.name(), () -> LocalCluster.status(node));
+  }
+
+  // ---- Cluster
+
+  @Override
+  public List<ServerProcess> nodes() {
+    return cluster.nodes();
+  }
+
+  @Override
+  public String name(ServerProcess node) {
+    return node.name();
+  }
+
+  @Override
+  public boolean leads(ServerProcess node) {
+    return protocol.leads(node);
+  }
+
+  @Override
+  public void start(ServerProcess node) {
+    node.start();
+  }
+
+  @Override
+  public void stop(ServerProcess node) {
+    node.stop();
+  }
+
+  @Override
+  public void kill(ServerProcess node) {
+    node.kill();
+  }
+
+  @Override
+  public void cut(ServerProcess from, ServerProcess to) {
+    cluster.network().link(from, to).cut();
+  }
+
+  @Override
+  public void heal() {
+    cluster.network().heal();
+  }
+
+  @Override
+  public String damage(ServerProcess node) {
+    return MemberFaults.damageAFile(node.dataFolder(), random);
+  }
+
+  @Override
+  public Endpoint endpoint(ServerProcess node) {
+    return node.endpoint();
+  }
+
+  @Override
+  public ClientProcess clientProcess() {
+    return ClientProcess.SYSTEM;
   }
 }

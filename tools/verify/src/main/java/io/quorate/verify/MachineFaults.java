@@ -3,6 +3,7 @@ package io.quorate.verify;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.verify.agent.MachineFault;
+import io.quorate.workloads.Happening;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,10 +18,10 @@ final class MachineFaults {
   private MachineFaults() {}
 
   /// Nodes end, and lose what they have not synced.
-  static Fault.Happening losePower(FaultTarget target) {
+  static Happening losePower(FaultTarget target) {
     List<ServerProcess> nodes = target.oneOrAll();
     endWithoutPower(target, nodes);
-    return new Fault.Happening(
+    return new Happening(
         "%s loses power".formatted(FaultTarget.names(nodes)),
         nodes.size() == 1,
         () -> nodes.forEach(ServerProcess::start));
@@ -35,15 +36,15 @@ final class MachineFaults {
     }
   }
 
-  static Fault.Happening slowSyncs(FaultTarget target) {
+  static Happening slowSyncs(FaultTarget target) {
     return forAWhile(target, MachineFault.SLOW_SYNCS, "%s has a slow disk");
   }
 
   /// The disk does not sync any more. After that a server must not go on, so it is restarted.
-  static Fault.Happening failedSyncs(FaultTarget target) {
+  static Happening failedSyncs(FaultTarget target) {
     ServerProcess node = target.anyNode();
     cause(target, List.of(node), MachineFault.FAILED_SYNCS);
-    return new Fault.Happening(
+    return new Happening(
         "%s cannot sync its disk".formatted(node.name()),
         () -> {
           node.kill();
@@ -51,16 +52,16 @@ final class MachineFaults {
         });
   }
 
-  static Fault.Happening fullDisk(FaultTarget target) {
+  static Happening fullDisk(FaultTarget target) {
     return forAWhile(target, MachineFault.FULL_DISK, "%s has a full disk");
   }
 
   /// The disk is still full when the server starts again. It may refuse to start until there is
   /// space.
-  static Fault.Happening staysFull(FaultTarget target) {
+  static Happening staysFull(FaultTarget target) {
     ServerProcess node = target.anyNode();
     cause(target, List.of(node), MachineFault.FULL_DISK);
-    return new Fault.Happening(
+    return new Happening(
         "%s has a full disk, also after a restart".formatted(node.name()),
         () -> {
           node.kill();
@@ -80,15 +81,15 @@ final class MachineFaults {
         });
   }
 
-  static Fault.Happening wrongTime(FaultTarget target) {
+  static Happening wrongTime(FaultTarget target) {
     return forAWhile(target, MachineFault.WRONG_TIME, "the clock of %s is an hour late");
   }
 
   /// The disks only pretend to sync, until the power fails.
-  static Fault.Happening lostSyncs(FaultTarget target) {
+  static Happening lostSyncs(FaultTarget target) {
     List<ServerProcess> nodes = target.cluster().nodes();
     cause(target, nodes, MachineFault.LOST_SYNCS);
-    return new Fault.Happening(
+    return new Happening(
         "no disk syncs, and then each node loses power",
         false,
         () -> {
@@ -97,10 +98,10 @@ final class MachineFaults {
         });
   }
 
-  private static Fault.Happening forAWhile(FaultTarget target, MachineFault fault, String words) {
+  private static Happening forAWhile(FaultTarget target, MachineFault fault, String words) {
     List<ServerProcess> nodes = target.oneOrAll();
     cause(target, nodes, fault);
-    return new Fault.Happening(
+    return new Happening(
         words.formatted(FaultTarget.names(nodes)),
         nodes.size() == 1,
         () -> cause(target, nodes, MachineFault.NONE));

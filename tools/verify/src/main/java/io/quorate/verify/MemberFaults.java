@@ -5,6 +5,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
+import io.quorate.workloads.Happening;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -28,7 +29,7 @@ final class MemberFaults {
   private MemberFaults() {}
 
   /// One member leaves, or loses its disk. Then a new one with an empty disk takes its place.
-  static Fault.Happening replace(FaultTarget target) {
+  static Happening replace(FaultTarget target) {
     target.awaitCopies();
     ServerProcess node = target.anyNode();
     long id = FaultTarget.status(node).memberId();
@@ -36,20 +37,20 @@ final class MemberFaults {
     if (isLost) {
       node.kill();
     } else {
-      remove(target.cluster().others(node), id);
+      remove(target, node, id);
     }
-    return new Fault.Happening(
+    return new Happening(
         (isLost ? "%s has lost its disk" : "%s has left the cluster").formatted(node.name()),
         () -> replace(target, node, id));
   }
 
   private static void replace(FaultTarget target, ServerProcess node, long id) {
-    List<ServerProcess> others = target.cluster().others(node);
-    remove(others, id);
+    remove(target, node, id);
     node.kill();
     LocalCluster.delete(node.dataFolder());
     change(
-        others,
+        target,
+        node,
         "a new member in the place of " + node.name(),
         client -> {
           var _ = client.addMember(List.of(node.peerUrl()));
@@ -59,16 +60,19 @@ final class MemberFaults {
     target.awaitCopies();
   }
 
-  private static void remove(List<ServerProcess> through, long id) {
+  private static void remove(FaultTarget target, ServerProcess node, long id) {
     Predicate<List<ClusterMember>> isRemoved =
         members -> members.stream().noneMatch(each -> each.id() == id);
-    change(through, "a member to leave", client -> client.removeMember(id), isRemoved);
+    change(target, node, "a member to leave", client -> client.removeMember(id), isRemoved);
   }
 
   /// Requests a change until the members are as wanted. It may be refused for a while, such as
   /// after a restart, and may be made although its client got no answer.
+  ///
+  /// @param node the one that changes; the others are asked
   private static void change(
-      List<ServerProcess> through,
+      FaultTarget target,
+      ServerProcess node,
       String what,
       Consumer<EtcdClient> change,
       Predicate<List<ClusterMember>> isMade) {
@@ -76,8 +80,7 @@ final class MemberFaults {
         LocalCluster.await(
             what,
             () -> {
-              try (EtcdClient client =
-                  EtcdClient.of(through.stream().map(ServerProcess::endpoint).toList(), TIMEOUT)) {
+              try (EtcdClient client = target.client(target.cluster().others(node), TIMEOUT)) {
                 if (!isMade.test(client.members())) {
                   change.accept(client);
                 }
@@ -89,26 +92,26 @@ final class MemberFaults {
   }
 
   /// A stopped node loses a file, a part of one, or a bit.
-  static Fault.Happening damage(FaultTarget target) {
+  static Happening damage(FaultTarget target) {
     target.awaitCopies();
     ServerProcess node = target.anyNode();
     long id = FaultTarget.status(node).memberId();
     node.kill();
-    String what = damageAFile(node.dataFolder(), target.random());
-    return new Fault.Happening(
+    String what = target.damage(node);
+    return new Happening(
         "%s %s".formatted(node.name(), what), () -> startOrReplace(target, node, id));
   }
 
   /// A running node loses a bit. In the end it restarts, so that it has noticed the damage, if it
   /// ever does, before another node gets some.
-  static Fault.Happening damageWhileRunning(FaultTarget target) {
+  static Happening damageWhileRunning(FaultTarget target) {
     target.awaitCopies();
     ServerProcess node = target.anyNode();
     long id = FaultTarget.status(node).memberId();
     String what =
         LocalCluster.await(
             "a file of " + node.name(), () -> flipAnyBit(node.dataFolder(), target.random()));
-    return new Fault.Happening(
+    return new Happening(
         "%s %s, while it runs".formatted(node.name(), what),
         () -> {
           node.kill();
@@ -127,9 +130,9 @@ final class MemberFaults {
 
   /// A node gets back a copy of its directory from before the fault. It must notice that and stop,
   /// and at its next start rebuild its disk. Earlier builds cannot, so they are only killed.
-  static Fault.Happening olderVolume(FaultTarget target) {
+  static Happening olderVolume(FaultTarget target) {
     if (!target.earlierNodes().isEmpty()) {
-      return ProcessFaults.kill(target);
+      return target.faults().kill();
     }
     target.awaitCopies();
     ServerProcess node = target.anyNode();
@@ -138,7 +141,7 @@ final class MemberFaults {
     copy(node.dataFolder(), copy);
     node.start();
     target.awaitReady();
-    return new Fault.Happening(
+    return new Happening(
         "%s gets back an older copy of its volume".formatted(node.name()),
         () -> {
           node.kill();
@@ -173,7 +176,7 @@ final class MemberFaults {
     }
   }
 
-  private static String damageAFile(Path folder, RandomGenerator random) {
+  static String damageAFile(Path folder, RandomGenerator random) {
     try {
       Path file = anyFile(folder, random);
       String name = folder.relativize(file).toString();

@@ -14,6 +14,7 @@ import io.quorate.client.Outcome;
 import io.quorate.client.Txn;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
+import io.quorate.workloads.Happening;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class MemoryFault {
 
   private MemoryFault() {}
 
-  static Fault.Happening begin(FaultTarget target) {
+  static Happening begin(FaultTarget target) {
     List<ServerProcess> nodes = target.cluster().nodes();
     repeat(
         nodes,
@@ -43,7 +44,7 @@ final class MemoryFault {
           return true;
         });
     repeat(nodes, "the memory to be full", client -> fill(client.inKeyspace(KEYSPACE)));
-    return new Fault.Happening(
+    return new Happening(
         "keys fill the memory",
         false,
         () -> {

@@ -7,6 +7,7 @@ import io.quorate.testkit.CheckFailedException;
 import io.quorate.workloads.ClientProcess;
 import io.quorate.workloads.ClientThreads;
 import io.quorate.workloads.Clock;
+import io.quorate.workloads.Happening;
 import io.quorate.workloads.Judgement;
 import io.quorate.workloads.Workload;
 import io.quorate.workloads.Workloads;
@@ -123,7 +124,7 @@ final class Trial implements AutoCloseable {
       String description = fault.word();
       try {
         progress.say(description);
-        Fault.Happening happening = fault.begin(target);
+        Happening happening = fault.begin(target);
         description = happening.description();
         try {
           wait(description, Duration.ofMillis(from).plus(length));

@@ -57,7 +57,7 @@ final class DamagedValues {
   }
 
   private void damage() {
-    List<Machine> members = world.present();
+    List<Machine> members = world.nodes();
     int member = world.random().nextInt(members.size());
     if (members.size() > 1) {
       Machine damaged = members.get(member);

@@ -53,7 +53,7 @@ final class MembershipOperator {
   }
 
   private void act() {
-    List<Machine> present = world.present();
+    List<Machine> present = world.nodes();
     boolean mayAdd = joining <= world.world().machines().size();
     boolean mayRemove = present.size() > 1;
     if (mayAdd && (!mayRemove || world.random().nextBoolean())) {

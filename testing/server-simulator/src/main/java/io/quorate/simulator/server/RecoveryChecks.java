@@ -66,7 +66,7 @@ final class RecoveryChecks {
           return members.addAll(answer);
         });
     MEMBERS.require(
-        members.equals(world.present().stream().map(machine -> machine.id().value()).toList()),
+        members.equals(world.nodes().stream().map(machine -> machine.id().value()).toList()),
         "the members are %s",
         members);
     world.world().await("ReplicasConverge", soon, this::isEverywhereTheSame);

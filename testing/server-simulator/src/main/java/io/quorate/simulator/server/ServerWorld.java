@@ -452,6 +452,6 @@ final class ServerWorld extends SimulatedCluster {
   }
 
   private boolean isRebuilding() {
-    return present().stream().anyMatch(Machine::isRebuilding);
+    return nodes().stream().anyMatch(Machine::isRebuilding);
   }
 }

@@ -2,9 +2,11 @@ package io.quorate.simulator.server;
 
 import io.quorate.client.Endpoint;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateMachine;
+import io.quorate.simulator.event.Link;
 import io.quorate.simulator.invariant.Invariants;
 import io.quorate.simulator.world.Application;
 import io.quorate.simulator.world.Machine;
@@ -14,6 +16,8 @@ import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvStateMachine;
+import io.quorate.workloads.ClientProcess;
+import io.quorate.workloads.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +29,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /// Production servers on the machines of a [World], and the processes of their clients.
-class SimulatedCluster implements Application, AutoCloseable {
+class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   final World world;
   final Settings settings;
   final Configuration founders;
   private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
   private final List<SimulatedClientProcess> processes = new ArrayList<>();
+  private final SimulatedClientProcess clientProcess;
 
   /// @param founders the number of first members; the other machines may join later
   /// @param complete whether to describe all events in the trace
@@ -40,6 +45,7 @@ class SimulatedCluster implements Application, AutoCloseable {
         Configuration.of(LongStream.rangeClosed(1, founders).mapToObj(NodeId::new).toList());
     this.world = new World(seed, machines, settings, complete, this);
     world.machines().stream().skip(founders).forEach(Machine::leave);
+    this.clientProcess = newProcess(world.newRandom("clients of the cluster"), new Wiretap() {});
   }
 
   /// Three founders.
@@ -109,17 +115,14 @@ class SimulatedCluster implements Application, AutoCloseable {
     return founders;
   }
 
-  SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
+  final SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
     processes.add(new SimulatedClientProcess(this, own, wiretap));
     return processes.getLast();
   }
 
   /// Of all machines, also those that are no members at present.
   List<Endpoint> endpoints() {
-    return world.machines().stream()
-        .map(Machine::id)
-        .map(SimulatedClientProcess::endpoint)
-        .toList();
+    return world.machines().stream().map(this::endpoint).toList();
   }
 
   /// The server of a machine, if it runs.
@@ -152,8 +155,65 @@ class SimulatedCluster implements Application, AutoCloseable {
     return world.machine(1).groups().stream().filter(group -> !group.isDropped()).toList();
   }
 
+  // ---- Cluster
+
   /// The machines that are part of the cluster.
-  List<Machine> present() {
+  @Override
+  public List<Machine> nodes() {
     return world.machines().stream().filter(Machine::isPresent).toList();
+  }
+
+  @Override
+  public String name(Machine node) {
+    return "n" + node.id().value();
+  }
+
+  @Override
+  public boolean leads(Machine node) {
+    return groups().stream()
+        .filter(group -> group.number() == SimulatedServer.DEFAULT_GROUP)
+        .flatMap(group -> group.member(node).status().stream())
+        .anyMatch(Engine.Status::leads);
+  }
+
+  @Override
+  public void start(Machine node) {
+    node.start();
+  }
+
+  @Override
+  public void stop(Machine node) {
+    node.stop();
+  }
+
+  @Override
+  public void kill(Machine node) {
+    node.kill();
+  }
+
+  @Override
+  public void cut(Machine from, Machine to) {
+    world.network().cut(new Link(from.id(), to.id()));
+  }
+
+  @Override
+  public void heal() {
+    world.network().heal();
+  }
+
+  @Override
+  public String damage(Machine node) {
+    node.damageDisk();
+    return "has a wrong byte in its log or a snapshot";
+  }
+
+  @Override
+  public Endpoint endpoint(Machine node) {
+    return SimulatedClientProcess.endpoint(node.id());
+  }
+
+  @Override
+  public ClientProcess clientProcess() {
+    return clientProcess;
   }
 }

@@ -138,7 +138,8 @@ public final class Network {
     connect(machine);
   }
 
-  void heal() {
+  /// Ends all faults of all links.
+  public void heal() {
     connections.forEach(LinkState::heal);
     transport.setConditions(NetworkConditions.NORMAL);
   }
