@@ -64,7 +64,8 @@ public record Scenario(
     return Duration.ofMillis(durationMillis);
   }
 
-  Scenario withSeed(long other) {
+  /// A copy with the same faults, and other delays and requests.
+  public Scenario withSeed(long other) {
     return new Scenario(
         other,
         nodes,

@@ -14,6 +14,8 @@ public enum Probe {
   ELECTION_WITHOUT_WINNER(
       "a candidate starts another election after a split vote", EngineName.RAFT),
   LEADER_WITHOUT_QUORUM("a leader without a quorum steps down"),
+  RESPONSE_WAITS_FOR_PAUSE(
+      "a leader commits by a response that arrived before it was paused", EngineName.RAFT),
   LEADER_DEPOSED("a leader learns of a later term"),
   STALE_LEADER_NOTIFIED("a stale leader is told the newer term", EngineName.RAFT),
   HINT_SKIPS_TERM("a conflict hint skips a whole term", EngineName.RAFT),
@@ -35,6 +37,8 @@ public enum Probe {
   JOINT_CONFIGURATION_LEFT("a group leaves a joint configuration", EngineName.RAFT),
   MEMBERSHIP_ROLLED_BACK(
       "a configuration that was in use is replaced by a later leader", EngineName.RAFT),
+  LEARNER_ASKS_FOR_LEADER("a learner tells its peers that it waits for a leader"),
+  LEARNER_REPLACES_LEADER("a learner forgets a silent leader and follows another one"),
   LEADER_LEAVES("a removed leader steps down"),
   LEADERSHIP_TRANSFERRED("a leader transfers its leadership"),
   READ_BY_LEASE("a leader answers a read by lease", EngineName.RAFT),
@@ -48,11 +52,15 @@ public enum Probe {
   LOG_FULL("a request is rejected because the disk is full"),
   TAIL_CUT("a starting node truncates an incomplete batch"),
   LOG_DISCARDED("a starting node discards a log that does not reach its snapshot", EngineName.RAFT),
+  ENTRIES_AFTER_DELETED_SEGMENTS(
+      "a starting node skips entries that followed deleted segments", EngineName.RAFT),
   UNREPORTED_WRITE_SURVIVES(
       "a restarted node recovers a write that was not reported as durable", EngineName.RAFT),
   VOTE_REMEMBERED("a restarted node recovers its vote", EngineName.RAFT),
   DAMAGE_FOUND("a node detects damage on its disk"),
   DISK_REBUILT("a node has rebuilt its disk from its peers"),
+  REBUILD_MEETS_DROPPED_GROUP(
+      "a node that rebuilds its disk asks for a snapshot of a dropped group"),
   UNREADABLE_DISK("a node does not start because a read fails"),
   WIPED_NODE_REFUSED("a peer rejects a node that has lost its disk"),
   CORRUPT_FRAME_DROPPED("a corrupted frame is detected"),

@@ -17,6 +17,7 @@ import io.quorate.simulator.world.LogState;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
+import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.store.StoreStatus;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -33,6 +34,12 @@ public final class ProbeCounter
         Observer.OnRun {
   private record Question(NodeId asked, NodeId asker) {}
 
+  /// @param at on the clock of the leader
+  private record Acknowledgement(long index, long at) {}
+
+  /// No node that runs leaves a message unprocessed for so long.
+  private static final long PAUSE_NANOS = 1_000_000_000;
+
   private static final Value NOTHING = new Value(0, new Content.Empty());
 
   private final Map<Probe, Long> reached = new EnumMap<>(Probe.class);
@@ -43,6 +50,12 @@ public final class ProbeCounter
   /// The nodes that have asked a leader for a read index since it last received an answer to a
   /// heartbeat.
   private final Set<Question> sinceHeartbeatReply = new HashSet<>();
+
+  /// The last message that each node has received, if that acknowledges entries.
+  private final Map<NodeId, Acknowledgement> acknowledged = new HashMap<>();
+
+  /// The leader that each learner has forgotten, until it knows one again.
+  private final Map<NodeId, NodeId> forgotten = new HashMap<>();
 
   public ProbeCounter() {}
 
@@ -67,6 +80,7 @@ public final class ProbeCounter
   public void onStart(Member member) {
     LogState found = member.submitted();
     LogState known = member.durable();
+    reachIf(found.hasSkippedEntries(), Probe.ENTRIES_AFTER_DELETED_SEGMENTS);
     reachIf(found.hardState().vote().isPresent(), Probe.VOTE_REMEMBERED);
     reachIf(member.diskLoss().isEmpty() && !found.endsLike(known), Probe.UNREPORTED_WRITE_SURVIVES);
   }
@@ -140,14 +154,22 @@ public final class ProbeCounter
             member.status().filter(Engine.Status::leads).isEmpty(),
             Probe.SNAPSHOT_SENT_BY_FOLLOWER);
       }
-      case PeerMessage.SnapshotUnavailable _ -> reach(Probe.SNAPSHOT_UNAVAILABLE);
+      case PeerMessage.SnapshotUnavailable _ -> {
+        reach(Probe.SNAPSHOT_UNAVAILABLE);
+        reachIf(
+            member.group().isDropped() && isRebuilding(member.group(), to),
+            Probe.REBUILD_MEETS_DROPPED_GROUP);
+      }
+      case PeerMessage.WakeRequest _ ->
+          reachIf(
+              member.status().filter(status -> isLearner(member, status)).isPresent(),
+              Probe.LEARNER_ASKS_FOR_LEADER);
       case PeerMessage.Protocol _,
           PeerMessage.Register _,
           PeerMessage.Forward _,
           PeerMessage.SnapshotRequest _,
           PeerMessage.ChangeCheckRequest _,
           PeerMessage.ChangeCheckResponse _,
-          PeerMessage.WakeRequest _,
           PeerMessage.NodeHeartbeat _,
           PeerMessage.Version _,
           PeerMessage.Incarnations _,
@@ -163,6 +185,16 @@ public final class ProbeCounter
           PeerMessage.StatePartRequest _,
           PeerMessage.StatePart _ -> {}
     }
+  }
+
+  private static boolean isRebuilding(ReplicatedGroup group, NodeId node) {
+    return group.members().stream()
+        .anyMatch(each -> each.id().equals(node) && each.machine().isRebuilding());
+  }
+
+  private static boolean isLearner(Member member, Engine.Status status) {
+    return status.configuration().isMember(member.id())
+        && !status.configuration().isVoter(member.id());
   }
 
   private void sends(Member member, NodeId to, RaftMessage message) {
@@ -239,8 +271,11 @@ public final class ProbeCounter
 
   @Override
   public void onReceive(Member member, NodeId from, PeerMessage message) {
+    acknowledged.remove(member.id());
     if (message instanceof PeerMessage.Protocol(_, var said)) {
       switch (said) {
+        case RaftMessage.AppendAccepted(_, var match) ->
+            acknowledged.put(member.id(), new Acknowledgement(match, member.time()));
         case RaftMessage.RequestVote(_, var last, _) ->
             logsSaid.put(new Question(member.id(), from), last);
         case RaftMessage.ReadIndex _ -> sinceHeartbeatReply.add(new Question(member.id(), from));
@@ -290,6 +325,27 @@ public final class ProbeCounter
             && member.submitted().termAt(committed) > 0
             && member.submitted().termAt(committed) < after.engine().epoch(),
         Probe.EARLIER_TERM_COMMITTED);
+    Acknowledgement last = acknowledged.get(member.id());
+    reachIf(
+        last != null
+            && after.engine().leads()
+            && committed <= last.index
+            && last.index <= after.engine().commitIndex()
+            && member.time() - last.at > PAUSE_NANOS,
+        Probe.RESPONSE_WAITS_FOR_PAUSE);
+    if (isLearner(member, before.engine())) {
+      learnerRuns(member.id(), before.engine(), after.engine());
+    }
+  }
+
+  private void learnerRuns(NodeId learner, Engine.Status before, Engine.Status after) {
+    if (after.leader().isPresent()) {
+      NodeId former = forgotten.remove(learner);
+      reachIf(
+          former != null && !former.equals(after.leader().get()), Probe.LEARNER_REPLACES_LEADER);
+    } else if (after.epoch() == before.epoch()) {
+      before.leader().ifPresent(silent -> forgotten.put(learner, silent));
+    }
   }
 
   // ---- clients

@@ -29,6 +29,7 @@ public final class LogState {
   private boolean recovering;
 
   private Optional<Long> continuedAt = Optional.empty();
+  private boolean hasSkippedEntries;
 
   private HardState hardState = HardState.INITIAL;
   private AcceptorState acceptances = new AcceptorState();
@@ -87,6 +88,7 @@ public final class LogState {
     if (kept > entries.size()) {
       continuedAt = continuedAt.or(() -> Optional.of(first.index()));
       requireNoGap();
+      hasSkippedEntries = true;
       return;
     }
     continuedAt = Optional.empty();
@@ -98,6 +100,11 @@ public final class LogState {
       entries.subList((int) kept, entries.size()).clear();
       entries.addAll(written);
     }
+  }
+
+  /// Whether its recovery has met entries that followed deleted segments.
+  public boolean hasSkippedEntries() {
+    return hasSkippedEntries;
   }
 
   private void requireNoGap() {
