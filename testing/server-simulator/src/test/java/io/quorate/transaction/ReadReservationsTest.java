@@ -232,6 +232,7 @@ class ReadReservationsTest {
     assertThat(failures).isZero();
   }
 
+  @SlowTest
   @Test
   void the_reservation_of_a_lost_client_expires() {
     TransactionPart seen = TransactionNodes.reading(TransactionNodes.absent("k0"));
@@ -340,6 +341,7 @@ class ReadReservationsTest {
   }
 
   /// Also without reservations, as with members of an older release.
+  @SlowTest
   @Test
   void reads_of_two_keyspaces_see_transactions_in_one_order() {
     for (int client = 0; client < 6; client++) {
