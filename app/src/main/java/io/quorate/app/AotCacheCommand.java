@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.bench.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.process.Quorate;
@@ -50,6 +51,7 @@ final class AotCacheCommand extends Subcommand {
   private static final int CLIENTS = 100;
   private static final long REQUESTS = 10_000;
   private static final int VALUE_SIZE = 256;
+  private static final int UPDATES = 6_000;
   private static final int LEASED = 20_000;
   private static final String PREFIX = "leased/";
 
@@ -67,12 +69,13 @@ final class AotCacheCommand extends Subcommand {
   private static void train(EngineName engine) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("quorate-training-");
     List<EtcdServer> servers = new ArrayList<>();
-    List<ServerProcess> nodes =
-        Quorate.cluster(folder, NODES, List.of("--engine=" + engine.word())).nodes();
+    LocalCluster cluster = Quorate.cluster(folder, NODES, List.of("--engine=" + engine.word()));
+    boolean isSecure = engine == EngineName.RAFT;
+    List<Endpoint> secure =
+        isSecure ? KubernetesLoad.secure(cluster, folder.resolve("tls")) : List.of();
+    List<ServerProcess> nodes = cluster.nodes();
     try {
-      for (ServerProcess node : nodes) {
-        servers.add(EtcdServer.start(ServerOptions.parse(node.flags())));
-      }
+      start(nodes, servers);
       List<Endpoint> endpoints = nodes.stream().map(ServerProcess::endpoint).toList();
       for (Operation operation :
           List.of(
@@ -82,10 +85,23 @@ final class AotCacheCommand extends Subcommand {
         load(endpoints, operation);
       }
       endLease(endpoints);
+      if (isSecure) {
+        try (KubernetesLoad load = new KubernetesLoad(secure)) {
+          load.warmUp(UPDATES);
+        }
+        servers.forEach(EtcdServer::close);
+        servers.clear();
+        start(nodes, servers); // with snapshots and state files
+      }
     } finally {
       servers.forEach(EtcdServer::close);
       LocalCluster.delete(folder);
     }
+  }
+
+  private static void start(List<ServerProcess> nodes, List<EtcdServer> servers) {
+    nodes.forEach(node -> servers.add(EtcdServer.start(ServerOptions.parse(node.flags()))));
+    servers.forEach(server -> server.ready().join());
   }
 
   /// A lease with many keys, and a watcher of them. Otherwise the first one that ends on a new

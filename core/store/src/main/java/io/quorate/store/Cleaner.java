@@ -187,8 +187,8 @@ final class Cleaner {
     private final Pace pace = new Pace(options.copiedBytesPerSecond());
     private final List<StateFile> unfinished = new ArrayList<>();
 
-    /// Segments that are not replaced. Those with a damaged page that is not repaired are added,
-    /// and those for which there is no room.
+    /// Segments that are not replaced: those with a damaged page that is not repaired, and those
+    /// for which there is no room.
     private final Set<Segment> staying = new HashSet<>();
 
     private final Map<DamagedPage.Id, List<Remnant>> remnants = log.remnants();

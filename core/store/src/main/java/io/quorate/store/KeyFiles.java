@@ -146,6 +146,18 @@ final class KeyFiles {
     return tree != null && tree.unwrittenMemory() > 2 * changedBytesMax() && !hasFailed;
   }
 
+  /// @return whether to write the keys now, because the node lacks memory
+  boolean hurry() {
+    KeyTree tree = keys;
+    boolean isDue =
+        !isRequested
+            && tree != null
+            && !tree.isPinned()
+            && tree.unwrittenMemory() > 2L * options.writeBytes();
+    isRequested |= isDue;
+    return isDue;
+  }
+
   void roomMayBeFree() {
     isRequested &= !hasFailed;
   }

@@ -184,6 +184,14 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     files.background(() -> true, _ -> log.flush());
   }
 
+  /// Frees the memory of the keys that have changed, if that is worth a snapshot. To be called on
+  /// the node's thread, also during a command.
+  public void writeKeysSoon() {
+    if (log.keyFiles().hurry()) {
+      files.requestSnapshot();
+    }
+  }
+
   /// What is known of damage in the files. From any thread.
   public FileHealth health() {
     return log.health();

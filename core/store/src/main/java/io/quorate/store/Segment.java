@@ -265,7 +265,7 @@ final class Segment {
 
   /// Passes on the changes from a revision on, for a start. If a page is damaged, the values of its
   /// changes may be others. If it has no length because it is lost, it has no changes: the
-  /// [Cleaner] writes such a page only when each copy of the keys has them.
+  /// [FormerKeys] have them in each copy.
   ///
   /// @param keys where the keys of damaged pages are
   /// @param end the first change after this segment

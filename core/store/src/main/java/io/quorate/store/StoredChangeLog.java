@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The changes of a keyspace in pages: one that is being written, some in memory, and most of them
 /// in files.
 ///
-/// The node's thread owns the log. In the background, [PageWriter] writes the files, [KeyFile]
-/// copies the keys, and [Cleaner] replaces files that are mostly obsolete.
+/// The node's thread owns the log. In the background, [PageWriter] writes the files, snapshots
+/// write the [KeyFiles], and [Cleaner] replaces files that are mostly obsolete.
 final class StoredChangeLog implements ChangeLog {
   private static final int PAGE_MEMORY = 20;
 

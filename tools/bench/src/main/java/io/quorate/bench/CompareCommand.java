@@ -33,7 +33,10 @@ import picocli.CommandLine.Option;
       "store puts exactly the same keys and values into a new cluster of each. It measures memory,"
           + " bytes written, ranges of 500 keys, a restart, and puts while all old versions are"
           + " compacted. Compare memory there: before the other workloads, etcd gets fewer"
-          + " requests."
+          + " requests.",
+      "",
+      "kubernetes updates objects of 6 KB by compare-and-swap, 200 a second, with mTLS and a watcher of"
+          + " each member. It measures servers that have just started, and warm ones."
     })
 final class CompareCommand extends ComparisonCommand {
   /// etcd is compiled ahead of time and needs no warm-up, but the load generator does.
@@ -96,7 +99,7 @@ final class CompareCommand extends ComparisonCommand {
   @Option(
       names = "--store-rounds",
       paramLabel = "N",
-      description = "Rounds of the workload store (default: ${DEFAULT-VALUE}).")
+      description = "Rounds of the workloads store and kubernetes (default: ${DEFAULT-VALUE}).")
   private int storeRounds = 1;
 
   @Option(
@@ -166,9 +169,16 @@ final class CompareCommand extends ComparisonCommand {
     List<Comparison.Result> results = new ArrayList<>();
     for (Workload workload : toMeasure) {
       results.add(
-          workload.isStore()
-              ? compareStores(workload, ours, theirs)
-              : compare(workload, ours, theirs));
+          switch (workload.name()) {
+            case Workload.STORE -> {
+              StoreWorkload store = new StoreWorkload(storePuts, storeKeys, valueSize);
+              ProgressDisplay progress = new ProgressDisplay(progress());
+              yield compareNew(workload, ours, theirs, cluster -> store.measure(cluster, progress));
+            }
+            case Workload.KUBERNETES ->
+                compareNew(workload, ours, theirs, KubernetesWorkload::measure);
+            default -> compare(workload, ours, theirs);
+          });
     }
     return new Comparison(setting(ours.side(), theirs.side(), theirWarmUp()), startUp, results);
   }
@@ -214,18 +224,22 @@ final class CompareCommand extends ComparisonCommand {
     return Comparison.Result.of(workload, ourRounds, theirRounds);
   }
 
-  private Comparison.Result compareStores(
-      Workload workload, MeasuredCluster ours, MeasuredCluster theirs) throws InterruptedException {
-    StoreWorkload store = new StoreWorkload(storePuts, storeKeys, valueSize);
-    ProgressDisplay progress = new ProgressDisplay(progress());
+  /// Starts a cluster afresh, and measures it.
+  private interface OfNewCluster {
+    Map<Metric, Double> measure(MeasuredCluster cluster) throws InterruptedException;
+  }
+
+  private Comparison.Result compareNew(
+      Workload workload, MeasuredCluster ours, MeasuredCluster theirs, OfNewCluster each)
+      throws InterruptedException {
     List<Map<Metric, Double>> ourRounds = new ArrayList<>();
     List<Map<Metric, Double>> theirRounds = new ArrayList<>();
     for (int round = 1; round <= storeRounds; round++) {
-      say("store: round %d of %d", round, storeRounds);
+      say("%s: round %d of %d", workload.name(), round, storeRounds);
       inTurns(
           round,
-          () -> ourRounds.add(store.measure(ours, progress)),
-          () -> theirRounds.add(store.measure(theirs, progress)));
+          () -> ourRounds.add(each.measure(ours)),
+          () -> theirRounds.add(each.measure(theirs)));
     }
     // The other workloads expect clusters without data.
     ours.startAfresh();

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -108,11 +109,21 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
   }
 
   private void print(Result result, PrintWriter out) {
-    boolean store = result.workload().equals(Workload.STORE);
-    Table table =
-        ComparedServer.table(
-            store ? storeTitle() : loadTitle(result), setting.ours(), setting.theirs());
-    for (Metric metric : store ? Metric.OF_STORE : Metric.OF_LOAD) {
+    switch (result.workload()) {
+      case Workload.STORE -> print(result, storeTitle(), Metric.OF_STORE, out);
+      case Workload.KUBERNETES ->
+          print(
+              result,
+              "kubernetes, %d updates/s with mTLS".formatted(KubernetesWorkload.RATE),
+              Metric.OF_KUBERNETES,
+              out);
+      default -> print(result, loadTitle(result), Metric.OF_LOAD, out);
+    }
+  }
+
+  private void print(Result result, String title, Set<Metric> metrics, PrintWriter out) {
+    Table table = ComparedServer.table(title, setting.ours(), setting.theirs());
+    for (Metric metric : metrics) {
       Double ratio = result.ratios().get(metric);
       table.row(
           metric.label(),

@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.MetricsPage;
+import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Found;
@@ -74,12 +75,28 @@ final class MeasuredCluster {
   ///
   /// @return the time from the start of the three processes until each of them knows its leader
   Duration startAfresh() {
-    cluster.close();
-    cluster = next();
-    warmedUp.clear();
+    replace();
     long start = System.nanoTime();
     cluster.start();
     return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private void replace() {
+    cluster.close();
+    cluster = next();
+    warmedUp.clear();
+  }
+
+  /// As [#startAfresh]; see [KubernetesLoad#secure].
+  List<Endpoint> startAfreshWithTls() {
+    replace();
+    try {
+      List<Endpoint> endpoints = KubernetesLoad.secure(cluster, folder.resolve("tls"));
+      cluster.start();
+      return endpoints;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Stops all nodes, as a service manager does, and starts them again.
@@ -153,6 +170,17 @@ final class MeasuredCluster {
           (syncsAfter.getAsDouble() - syncsBefore.getAsDouble()) / requests);
     }
     return sample;
+  }
+
+  /// Of all nodes since their start.
+  Duration processorTime() {
+    return processorTimes().stream().reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// The sum of the most memory that each node has had; empty on systems that do not tell.
+  OptionalDouble peakMegabytes() {
+    OptionalLong peak = sum(pages("status").stream().map(page -> page.bytes("VmHWM")).toList());
+    return peak.stream().mapToDouble(bytes -> bytes / 1e6).findFirst();
   }
 
   private List<Duration> processorTimes() {

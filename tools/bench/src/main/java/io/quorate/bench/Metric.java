@@ -24,14 +24,22 @@ enum Metric {
   restartedRangesPerSecond("  the first after the restart, /s", "%,.0f"),
   putP999Millis("puts at a constant rate: p99.9, ms", "%,.1f"),
   compactingPutP999Millis("  during the compaction: p99.9, ms", "%,.1f"),
-  compactionSeconds("compaction, s", "%,.2f");
+  compactionSeconds("compaction, s", "%,.2f"),
+  coldCpuMicros("first 30 s: CPU of all nodes, us/update", "%,.0f"),
+  coldP99Millis("  latency p99, ms", "%,.1f"),
+  coldPeakMegabytes("  peak memory of all nodes, MB", "%,.0f"),
+  warmCpuMicros("after a warm-up: CPU of all nodes, us/update", "%,.0f"),
+  warmP99Millis("  latency p99, ms", "%,.1f");
 
   /// The metrics of a round of load.
   static final Set<Metric> OF_LOAD =
       Collections.unmodifiableSet(EnumSet.range(requestsPerSecond, failedRequests));
 
   /// The metrics of [StoreWorkload].
-  static final Set<Metric> OF_STORE = ofStore();
+  static final Set<Metric> OF_STORE = withMemory(writtenPerByte, compactionSeconds);
+
+  /// The metrics of [KubernetesWorkload].
+  static final Set<Metric> OF_KUBERNETES = withMemory(coldCpuMicros, warmP99Millis);
 
   private final String label;
   private final String format;
@@ -41,9 +49,9 @@ enum Metric {
     this.format = format;
   }
 
-  private static Set<Metric> ofStore() {
-    Set<Metric> metrics = EnumSet.range(failedRequests, compactionSeconds);
-    metrics.addAll(EnumSet.of(residentMegabytes, ownMegabytes, mappedMegabytes));
+  private static Set<Metric> withMemory(Metric first, Metric last) {
+    Set<Metric> metrics = EnumSet.range(first, last);
+    metrics.addAll(EnumSet.of(residentMegabytes, ownMegabytes, mappedMegabytes, failedRequests));
     return Collections.unmodifiableSet(metrics);
   }
 

@@ -17,6 +17,9 @@ record Workload(String operation, boolean single) {
   /// This one is not a load from another process: see [StoreWorkload].
   static final String STORE = "store";
 
+  /// Neither is this one: see [KubernetesWorkload].
+  static final String KUBERNETES = "kubernetes";
+
   /// How many keys a request of `scan` reads.
   static final int SCANNED_KEYS = 500;
 
@@ -61,16 +64,12 @@ record Workload(String operation, boolean single) {
   private static List<String> names() {
     return Stream.concat(
             REQUESTS.stream().flatMap(name -> Stream.of(name, name + SINGLE)),
-            Stream.of(WATCH, LEASE, STORE))
+            Stream.of(WATCH, LEASE, STORE, KUBERNETES))
         .toList();
   }
 
   String name() {
     return single ? operation + SINGLE : operation;
-  }
-
-  boolean isStore() {
-    return operation.equals(STORE);
   }
 
   private String subcommand() {

@@ -29,9 +29,9 @@ public final class KeyTree extends KeyMap {
   private static final int SMALL = Node.CAPACITY / 4;
 
   /// About how much memory a key takes in addition to its length, and an older version of one.
-  private static final int KEY_MEMORY = 64;
+  static final int KEY_MEMORY = 64;
 
-  private static final int OLDER_VERSION_MEMORY = 28;
+  static final int OLDER_VERSION_MEMORY = 28;
 
   private NodeRef root;
   private long epoch;
@@ -101,7 +101,7 @@ public final class KeyTree extends KeyMap {
   public KeyTreeView view() {
     appended = null;
     epoch++;
-    return new KeyTreeView(root, epoch - 1);
+    return new KeyTreeView(root, epoch - 1, memory);
   }
 
   // ---- files
@@ -122,11 +122,6 @@ public final class KeyTree extends KeyMap {
   /// keys are changed.
   public long neededMemory(int keys) {
     return isPinned ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
-  }
-
-  /// About how much memory it takes to delete the living keys of a range.
-  public static long memoryToDelete(long keys, int keyLength) {
-    return keys * (2L * (KEY_MEMORY + keyLength) + OLDER_VERSION_MEMORY);
   }
 
   /// From now on no node leaves memory, if the files ask [#isPinned].

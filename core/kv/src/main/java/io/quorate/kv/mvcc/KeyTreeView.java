@@ -1,5 +1,6 @@
 package io.quorate.kv.mvcc;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.ReadCancelledException;
 import java.util.function.BooleanSupplier;
 
@@ -7,13 +8,15 @@ import java.util.function.BooleanSupplier;
 public final class KeyTreeView extends KeyMap {
   private final NodeRef root;
   private final long number;
+  private final long memory;
   private final BooleanSupplier isCancelled;
 
-  KeyTreeView(NodeRef root, long number) {
-    this(root, number, () -> false);
+  KeyTreeView(NodeRef root, long number, long memory) {
+    this(root, number, memory, () -> false);
   }
 
-  private KeyTreeView(NodeRef root, long number, BooleanSupplier isCancelled) {
+  private KeyTreeView(NodeRef root, long number, long memory, BooleanSupplier isCancelled) {
+    this.memory = memory;
     this.root = root;
     this.number = number;
     this.isCancelled = isCancelled;
@@ -22,12 +25,32 @@ public final class KeyTreeView extends KeyMap {
   /// Returns the same view, but visits throw a [ReadCancelledException] as soon as the condition
   /// holds.
   public KeyTreeView cancelledWhen(BooleanSupplier isCancelled) {
-    return new KeyTreeView(root, number, isCancelled);
+    return new KeyTreeView(root, number, memory, isCancelled);
   }
 
   /// The number of the view. Those of later views are greater.
   public long number() {
     return number;
+  }
+
+  /// See [KeyTree#memory].
+  public long memory() {
+    return memory;
+  }
+
+  /// About how much memory the living keys of a range take when they are deleted, if all are as
+  /// long as the first one.
+  public long memoryToDelete(Bytes from, Bytes end) {
+    int[] length = {0};
+    visitLiving(
+        from,
+        end,
+        first -> {
+          length[0] = first.key().length();
+          return false;
+        });
+    return (long) count(from, end)
+        * (KeyTree.KEY_MEMORY + KeyTree.OLDER_VERSION_MEMORY + length[0]);
   }
 
   @Override

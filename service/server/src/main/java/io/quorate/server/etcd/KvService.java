@@ -171,13 +171,15 @@ final class KvService {
             options,
             request,
             request.serializable(),
-            store -> store.range(request),
+            store -> store.hasKeysInMemory(request) ? store.range(request) : store.view(),
             reply,
-            result -> {
-              if (result instanceof KvResponse.Range response && !response.isInMemory()) {
-                reply.answerBy(workers.reads(), () -> answer.accept(result));
-              } else {
-                answer.accept(result);
+            found -> {
+              switch (found) {
+                case KvView view ->
+                    reply.answerBy(workers.reads(), () -> answer.accept(view.range(request)));
+                case KvResponse.Range range when !range.isInMemory() ->
+                    reply.answerBy(workers.reads(), () -> answer.accept(range));
+                default -> answer.accept((RangeResult) found);
               }
             });
   }

@@ -195,6 +195,9 @@ public final class Keyspace {
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
     compactIfDue(compaction);
+    if (size.lacksMemory()) {
+      keys.replica().writeKeysSoon();
+    }
     if (status().engine().leads()) {
       deletions.free(size.isNearLimit());
       ownHistory.limit();

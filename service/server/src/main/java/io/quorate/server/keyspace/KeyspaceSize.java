@@ -51,6 +51,16 @@ public final class KeyspaceSize {
     return hasRoom;
   }
 
+  /// The limit for the memory of all keyspaces.
+  long memoryMax() {
+    return memory.limit().bytes();
+  }
+
+  /// Whether that limit is reached, or will be soon.
+  boolean lacksMemory() {
+    return memory.shortage().isPresent();
+  }
+
   private boolean allows(long growth) {
     return quota().allows(growth, bytesInUse()) && memory.allows(growth);
   }

@@ -22,6 +22,7 @@ final class FormatSurface {
           new Format("session commands", 1, "runtime.session.SessionTable", "FORMAT"),
           new Format("key-value commands", 1, "kv.KvCodec", "QUOTA_VERSION"),
           new Format("key-value results", 1, "kv.KvResultCodec", "VERSION"),
+          new Format("keyspace in state files", 1, "store.SavedLog", "FORMAT"),
           new Format("keys in a snapshot", 1, "kv.SnapshotFormat", "FORMAT_VERSION_WITH_LEASES"),
           new Format(
               "metadata of a prepared transaction",

@@ -64,8 +64,8 @@ public enum Probe {
   UNREADABLE_DISK("a node does not start because a read fails"),
   WIPED_NODE_REFUSED("a peer rejects a node that has lost its disk"),
   CORRUPT_FRAME_DROPPED("a corrupted frame is detected"),
-  KEYS_COPIED("a store copies its keys to a file"),
-  COPIED_KEYS_READ("a starting node reads keys from a copy"),
+  KEYS_COPIED("a store writes its keys to a file"),
+  COPIED_KEYS_READ("a starting node has keys in a file"),
   FILE_CLEANED("a store replaces a file that is mostly obsolete"),
   FILE_DIVIDED("a store ends a file early because the disk is full"),
   FILES_FETCHED("a node installs a snapshot with files of a peer");

@@ -46,6 +46,15 @@ public final class FaultyDisk {
     return content;
   }
 
+  /// Whether a state file has nodes of keys. One that was deleted may have had some.
+  boolean hasKeys(String file) {
+    if (!content.list().contains(file)) {
+      return true;
+    }
+    String text = new String(content.content(file), ISO_8859_1);
+    return text.contains("QKE") || text.contains("YS\0\0"); // a byte of its magic may be altered
+  }
+
   /// Whether an operation has failed since the process started, or may have failed for lack of
   /// space.
   boolean hasFailed() {
@@ -216,6 +225,17 @@ public final class FaultyDisk {
         });
   }
 
+  /// Alters each page of keys, in both halves of their files.
+  void destroyKeys() {
+    for (String file : content.list()) {
+      if (ProcessDisk.isStateFile(file) && hasKeys(file)) {
+        for (int at = 0; at < content.content(file).length; at += 40) {
+          damage(new ByteLocation(file, at + 9 < content.content(file).length ? at + 9 : at));
+        }
+      }
+    }
+  }
+
   /// Alters a random byte of the log or a snapshot, and returns which.
   ///
   /// Bytes that are zero stay so, and no byte becomes zero: sectors of zeros mean that nothing was
@@ -236,6 +256,11 @@ public final class FaultyDisk {
   private Optional<String> alter(boolean values) {
     List<String> files = new ArrayList<>(content.list());
     files.removeIf(file -> ProcessDisk.isStateFile(file) != values || isReasonToGiveUp(file));
+    if (values
+        && hasDamagedValues()
+        && damagedValues.keySet().stream().anyMatch(it -> hasKeys(it.file))) {
+      files.removeIf(this::hasKeys); // one half of each stays intact
+    }
     while (!files.isEmpty()) {
       Optional<ByteLocation> chosen = undamagedByte(files.remove(random.nextInt(files.size())));
       if (chosen.isPresent()) {

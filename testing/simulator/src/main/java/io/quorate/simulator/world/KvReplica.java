@@ -1,4 +1,5 @@
 package io.quorate.simulator.world;
+import java.io.UncheckedIOException;
 
 import io.quorate.kv.HashResult;
 import io.quorate.kv.KvHash;
@@ -29,7 +30,7 @@ public final class KvReplica extends HostedReplica {
   boolean isReadable() {
     try {
       return hash() instanceof KvHash;
-    } catch (LostValueException | UnavailableValueException _) {
+    } catch (LostValueException | UnavailableValueException | UncheckedIOException _) {
       return false;
     }
   }

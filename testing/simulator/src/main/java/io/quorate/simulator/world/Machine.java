@@ -572,10 +572,14 @@ public final class Machine {
     }
   }
 
-  /// A state file is about to be read, and not by a background task.
+  /// A state file is about to be read, and not by a background task. A query may read pages of keys
+  /// there.
   void readsValues(String file) {
     NODES_DO_NOT_WAIT_FOR_DISKS.require(
-        !isNodeRunning, "the thread of node %s reads values from %s", id, file);
+        !isNodeRunning || disk.hasKeys(file),
+        "the thread of node %s reads values from %s",
+        id,
+        file);
   }
 
   void runIfAlive(SimulatedProcess process, Runnable action) {

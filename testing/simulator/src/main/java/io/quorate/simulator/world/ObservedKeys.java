@@ -20,7 +20,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
   }
 
   static KvStateMachine of(Member member) {
-    return new KvStateMachine(OPTIONS, new PageCache(4096), new ObservedKeys(member));
+    return new KvStateMachine(OPTIONS, new PageCache(4096, 2000), new ObservedKeys(member));
   }
 
   @Override

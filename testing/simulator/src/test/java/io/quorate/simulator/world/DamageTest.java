@@ -114,6 +114,20 @@ class DamageTest {
     world.await("commands are executed", Duration.ofSeconds(5), () -> isExecuting(world));
   }
 
+  @Test
+  void a_member_that_has_lost_both_copies_of_its_keys_fetches_the_state() {
+    World world = worldWithValues();
+    Machine damaged = world.machine(3);
+    damaged.stop();
+    damaged.disk().destroyKeys();
+    damaged.start();
+    world.await("it rebuilds its disk", Duration.ofSeconds(3), damaged::isRebuilding);
+    world.await(
+        "it is intact",
+        Duration.ofSeconds(10),
+        () -> !damaged.isRebuilding() && world.isConverged() && world.group().isIntact());
+  }
+
   private static World worldWithValues() {
     World world = new World(1, 3, Settings.TIGHT, false, List.of());
     world.start();

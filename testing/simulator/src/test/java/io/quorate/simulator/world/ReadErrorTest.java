@@ -29,8 +29,11 @@ class ReadErrorTest {
     }
     List<Machine> givers = world.machines().stream().filter(each -> each != late).toList();
     List<Optional<NodeProcess>> lives = givers.stream().map(Machine::node).toList();
-    givers.forEach(Machine::failNextRead);
     late.start();
+    for (int i = 0; i < 1000 && !probes.reached().containsKey(Probe.SNAPSHOT_UNAVAILABLE); i++) {
+      givers.forEach(Machine::failNextRead); // it may hit a page of the keys
+      world.advance(Duration.ofMillis(1));
+    }
     world.await("ReplicasCatchUp", SOON, world::isConverged);
     assertThat(probes.reached()).containsKeys(Probe.SNAPSHOT_UNAVAILABLE, Probe.SNAPSHOT_SENT);
     assertThat(givers.stream().map(Machine::node)).isEqualTo(lives);

@@ -1,0 +1,175 @@
+package io.quorate.bench;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.ClientTls;
+import io.quorate.client.Compare;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Op;
+import io.quorate.client.Outcome;
+import io.quorate.client.ReadLevel;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchOptions;
+import io.quorate.net.tls.KeyPairFiles;
+import io.quorate.net.tls.SelfSigned;
+import io.quorate.net.tls.Tls;
+import io.quorate.net.tls.TlsFileException;
+import io.quorate.net.tls.TlsOptions.Trust;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/// What kube-apiservers ask of their store: each member has a client with a certificate, which
+/// watches all objects with their previous values, and updates some by compare-and-swap.
+public final class KubernetesLoad implements AutoCloseable {
+  private static final String PREFIX = "/registry/pods/default/";
+  private static final int OBJECTS = 1500;
+  private static final int OBJECT_BYTES = 6000;
+  private static final int OUTSTANDING_MAX = 64;
+
+  /// After so many updates, a client reads an object.
+  private static final int UPDATES_PER_READ = 4;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /// @param failed requests without an answer
+  record Result(LatencySample latencies, long failed) {}
+
+  private final List<EtcdClient> clients = new ArrayList<>();
+  private final AtomicLongArray revisions = new AtomicLongArray(OBJECTS);
+  private final SplittableRandom random = new SplittableRandom(1);
+  private long sent;
+
+  public KubernetesLoad(List<Endpoint> endpoints) {
+    for (Endpoint endpoint : endpoints) {
+      EtcdClient client = EtcdClient.of(endpoint, TIMEOUT);
+      clients.add(client);
+      follow(
+          client.watch(KeyRange.prefix(Bytes.utf8(PREFIX)), WatchOptions.DEFAULT.withPrevious()));
+    }
+  }
+
+  private static void follow(Watch watch) {
+    var _ = watch.nextAsync().thenRunAsync(() -> follow(watch));
+  }
+
+  /// Gives the nodes of a cluster that was not started yet mTLS between each other, and on a second
+  /// port for clients.
+  ///
+  /// @param folder for the certificate
+  /// @return these ports
+  public static List<Endpoint> secure(LocalCluster cluster, Path folder) throws IOException {
+    KeyPairFiles files = SelfSigned.in(folder, List.of("127.0.0.1"), 1);
+    Tls tls;
+    try {
+      tls = ClientTls.load(Optional.of(files.certificate()), Optional.of(files), Trust.VERIFIED);
+    } catch (TlsFileException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    String members =
+        cluster.nodes().stream()
+            .map(node -> node.name() + "=" + securePeerUrl(node))
+            .collect(Collectors.joining(","));
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (ServerProcess node : cluster.nodes()) {
+      Endpoint secure =
+          new Endpoint("127.0.0.1", LocalCluster.freePorts(1).getFirst()).withTls(tls);
+      endpoints.add(secure);
+      List<String> flags = new ArrayList<>();
+      flags.add("--listen-client-urls=http://%s,%s".formatted(node.endpoint(), secure));
+      flags.add("--listen-peer-urls=" + securePeerUrl(node));
+      flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
+      flags.add("--initial-cluster=" + members);
+      for (String port : List.of("--", "--peer-")) {
+        flags.add(port + "cert-file=" + files.certificate());
+        flags.add(port + "key-file=" + files.key());
+        flags.add(port + "trusted-ca-file=" + files.certificate());
+        flags.add(port + "client-cert-auth");
+      }
+      cluster.withFlags(node, flags.toArray(String[]::new));
+    }
+    return endpoints;
+  }
+
+  private static String securePeerUrl(ServerProcess node) {
+    return node.peerUrl().replace("http:", "https:");
+  }
+
+  /// Makes so many updates as fast as possible.
+  public void warmUp(int updates) throws InterruptedException {
+    var _ = update(updates, 0);
+  }
+
+  /// Makes updates at a constant rate. The latency of each counts from the time when it was due.
+  ///
+  /// @param intervalNanos 0 for as fast as possible
+  Result update(int updates, long intervalNanos) throws InterruptedException {
+    Semaphore outstanding = new Semaphore(OUTSTANDING_MAX);
+    Queue<Long> latencies = new ConcurrentLinkedQueue<>();
+    AtomicLong failed = new AtomicLong();
+    long begun = System.nanoTime();
+    for (int i = 0; i < updates; i++) {
+      long due = begun + i * intervalNanos;
+      while (System.nanoTime() - due < 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      outstanding.acquire();
+      var _ =
+          updateNext()
+              .whenComplete((isDone, _) -> {
+                latencies.add(System.nanoTime() - due);
+                failed.addAndGet(Boolean.TRUE.equals(isDone) ? 0 : 1);
+                outstanding.release();
+              });
+    }
+    outstanding.acquire(OUTSTANDING_MAX);
+    return new Result(LatencySample.of(latencies), failed.get());
+  }
+
+  private CompletableFuture<Boolean> updateNext() {
+    EtcdClient client = clients.get((int) (sent % clients.size()));
+    int number = (int) (sent * 7919 % OBJECTS);
+    Bytes key = Bytes.utf8(PREFIX + "pod-" + number);
+    byte[] value = new byte[OBJECT_BYTES];
+    random.nextBytes(value);
+    if (++sent % UPDATES_PER_READ == 0) {
+      var _ = client.getAsync(key, ReadLevel.LINEARIZABLE);
+    }
+    Txn txn =
+        Txn.when(Compare.modRevision(key, Compare.Relation.EQUAL, revisions.get(number)))
+            .then(Op.put(key, Bytes.wrap(value)))
+            .otherwise(Op.get(key));
+    return client
+        .txnAsync(txn)
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Done<TxnResult>(var result)) {
+            revisions.set(
+                number, result.first().map(KeyValue::modRevision).orElse(result.revision()));
+          }
+          return outcome instanceof Outcome.Done;
+        });
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(EtcdClient::close);
+  }
+}
