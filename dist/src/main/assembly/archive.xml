@@ -37,6 +37,7 @@
       <directory>${maven.multiModuleProjectDirectory}/app/target</directory>
       <outputDirectory>lib</outputDirectory>
       <includes>
+        <include>commands.aot</include>
         <include>server.aot</include>
         <include>server.aot.jdk</include>
       </includes>

@@ -3,7 +3,6 @@ package io.quorate.app;
 import io.quorate.bench.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.Subcommand;
-import io.quorate.cli.process.Quorate;
 import io.quorate.client.Amount;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -15,11 +14,9 @@ import io.quorate.client.LoadPlan;
 import io.quorate.client.Operation;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Watch;
-import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
-import io.quorate.server.flags.LogOptions;
-import io.quorate.server.flags.LogOutput;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
@@ -28,86 +25,118 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
-/// `quorate aot-cache`: runs three nodes in this process under load for a few seconds, with each
-/// engine.
+/// `quorate aot-cache`: the training runs for the AOT caches (JEP 483 and 515), which contain
+/// loaded and linked classes and method profiles.
 ///
-/// The launcher starts it with the JVM options that turn this training run into the AOT cache (JEP
-/// 483 and 515). The cache contains loaded and linked classes and method profiles, so that a server
-/// starts faster.
+/// A JVM loads all classes of its cache when it starts. So each cache is recorded by a process that
+/// does nothing else: one member of a cluster under load, and one that runs the usual commands. The
+/// other members and the clients run here. The launcher names the JVM options and the files.
 @Command(
     name = "aot-cache",
-    header = "Prepares fast server starts with the installed JDK.",
+    header = "Prepares fast starts with the installed JDK.",
     description = {
       "",
-      "Replaces the AOT cache beside the jars, which only one version of the JDK can use.",
+      "Replaces the AOT caches beside the jars, which only one version of the JDK can use.",
       "Run it after the installation of another JDK, as the owner of the files."
     })
 @SuppressWarnings("deprecation") // the load generator is deprecated for users only
 final class AotCacheCommand extends Subcommand {
   private static final int NODES = 3;
+  private static final List<String> FLAGS =
+      List.of("--snapshot-count=400", "--snapshot-catchup-entries=100");
   private static final int CLIENTS = 100;
-  private static final long REQUESTS = 10_000;
+  private static final long REQUESTS = 4_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int VALUE_SIZE = 256;
-  private static final int UPDATES = 6_000;
-  private static final int LEASED = 20_000;
+  private static final int UPDATES = 2_000;
+  private static final int LEASED = 10_000;
   private static final String PREFIX = "leased/";
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    LogbackSetup.configure(
-        new LogOptions(
-            LogOptions.Level.INFO, LogOptions.Format.JSON, List.of(new LogOutput.StandardError())));
-    for (EngineName engine : EngineName.values()) {
-      train(engine);
-    }
-    return 0;
-  }
-
-  private static void train(EngineName engine) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("quorate-training-");
-    List<EtcdServer> servers = new ArrayList<>();
-    LocalCluster cluster = Quorate.cluster(folder, NODES, List.of("--engine=" + engine.word()));
-    boolean isSecure = engine == EngineName.RAFT;
-    List<Endpoint> secure =
-        isSecure ? KubernetesLoad.secure(cluster, folder.resolve("tls")) : List.of();
-    List<ServerProcess> nodes = cluster.nodes();
-    try {
-      start(nodes, servers);
-      List<Endpoint> endpoints = nodes.stream().map(ServerProcess::endpoint).toList();
-      for (Operation operation :
-          List.of(
-              new Operation.Put(VALUE_SIZE),
-              new Operation.Range(ReadLevel.LINEARIZABLE, VALUE_SIZE),
-              new Operation.Txn(2, VALUE_SIZE))) {
-        load(endpoints, operation);
+    List<EtcdServer> others = new ArrayList<>();
+    try (LocalCluster cluster =
+        new LocalCluster(folder, NODES, recording("server", ServerCommand.NAME), FLAGS)) {
+      List<Endpoint> secure = KubernetesLoad.secure(cluster, folder.resolve("tls"));
+      ServerProcess recorded = cluster.nodes().getFirst();
+
+      for (ServerProcess node : cluster.others(recorded)) {
+        others.add(EtcdServer.start(ServerOptions.parse(node.flags())));
       }
-      endLease(endpoints);
-      if (isSecure) {
-        try (KubernetesLoad load = new KubernetesLoad(secure)) {
-          load.warmUp(UPDATES);
-        }
-        servers.forEach(EtcdServer::close);
-        servers.clear();
-        start(nodes, servers); // with snapshots and state files
+      others.forEach(server -> server.ready().join());
+      try (KubernetesLoad load = new KubernetesLoad(secure.subList(1, NODES))) {
+        load.warmUp(UPDATES / 4); // so that it loads a snapshot, as at a restart
       }
+      recorded.start();
+      cluster.awaitReady(recorded);
+      for (int role = 0; role < 2; role++) {
+        moveLeader(cluster, role == 0 ? cluster.nodes().getLast() : recorded);
+        train(recorded.endpoint(), secure);
+      }
+      endLease(List.of(recorded.endpoint()));
+
+      Process commands =
+          recordCommands(recorded.endpoint(), secure.getFirst(), folder.resolve("tls"));
+      int exitCode = commands.waitFor();
+      recorded.stop();
+      return exitCode;
     } finally {
-      servers.forEach(EtcdServer::close);
+      others.forEach(EtcdServer::close);
       LocalCluster.delete(folder);
     }
   }
 
-  private static void start(List<ServerProcess> nodes, List<EtcdServer> servers) {
-    nodes.forEach(node -> servers.add(EtcdServer.start(ServerOptions.parse(node.flags()))));
-    servers.forEach(server -> server.ready().join());
+  /// The command line of a JVM that writes a cache when it ends.
+  private static List<String> recording(String cache, String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(property(cache + ".options").split(" +", -1)));
+    command.add("-XX:AOTCacheOutput=" + property(cache + ".file"));
+    command.add(cache.equals("server") ? Main.class.getName() : CommandTraining.class.getName());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private static String property(String name) {
+    return Optional.ofNullable(System.getProperty("quorate.aot." + name))
+        .orElseThrow(() -> new CheckFailedException("only the launcher 'quorate' can run this"));
+  }
+
+  private static Process recordCommands(Endpoint plain, Endpoint secure, Path tls)
+      throws IOException {
+    return new ProcessBuilder(
+            recording("commands", plain.toString(), secure.toString(), tls.toString()))
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
+  private void moveLeader(LocalCluster cluster, ServerProcess target) {
+    try (EtcdClient client = EtcdClient.of(target.endpoint(), TIMEOUT)) {
+      String member = Long.toHexString(client.status().memberId());
+      var _ =
+          QuorateCommand.run(
+              out(), err(), "move-leader", member, "--endpoints=" + cluster.endpoints());
+    }
+  }
+
+  private static void train(Endpoint recorded, List<Endpoint> secure) throws InterruptedException {
+    try (KubernetesLoad load = new KubernetesLoad(secure)) {
+      load.warmUp(UPDATES);
+    }
+    load(List.of(recorded), new Operation.Put(VALUE_SIZE));
+    load(List.of(recorded), new Operation.Range(ReadLevel.LINEARIZABLE, VALUE_SIZE));
   }
 
   /// A lease with many keys, and a watcher of them. Otherwise the first one that ends on a new
   /// server would take twice as long.
   private static void endLease(List<Endpoint> endpoints) throws InterruptedException {
-    try (EtcdClient client = EtcdClient.of(endpoints, Duration.ofSeconds(10));
+    try (EtcdClient client = EtcdClient.of(endpoints, TIMEOUT);
         Watch watch = client.watch(KeyRange.prefix(Bytes.utf8(PREFIX)))) {
       Lease lease = client.lease(Duration.ofSeconds(60));
       List<CompletableFuture<?>> puts = new ArrayList<>();
@@ -132,7 +161,7 @@ final class AotCacheCommand extends Subcommand {
             false,
             0,
             new Amount.Requests(REQUESTS),
-            Duration.ofSeconds(10),
+            TIMEOUT,
             1,
             1);
     try (LoadGenerator generator = LoadGenerator.connect(plan, _ -> {})) {

@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import io.quorate.check.CheckCommand;
 import io.quorate.cli.StandardOutput;
+import io.quorate.client.CommandThread;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import io.quorate.simulate.SimulateCommand;
@@ -13,27 +14,37 @@ import java.util.Locale;
 /// The entry point. It starts a server directly and all other commands by [QuorateCommand], because
 /// the annotations of all commands would double the start time of a server.
 public final class Main {
+  /// The commands that need more than one thread for their connections.
+  private static final List<String> MANY_CONNECTIONS =
+      List.of("bench", "verify", "migrate", "demo", "console", "aot-cache");
+
   private Main() {}
 
   public static void main(String[] arguments) {
     // Scripts parse numbers, so their format does not depend on the locale.
     Locale.setDefault(Locale.ROOT);
-    System.exit(
+    LogbackProvider.install();
+    int exitCode =
         isCommand(ServerCommand.NAME, arguments)
             ? ServerCommand.run(Arrays.asList(arguments).subList(1, arguments.length))
-            : runTool(arguments));
+            : runTool(arguments);
+    CommandThread.end();
+    System.exit(exitCode);
   }
 
   private static boolean isCommand(String name, String[] arguments) {
     return arguments.length > 0 && arguments[0].equals(name);
   }
 
-  private static int runTool(String[] arguments) {
+  static int runTool(String[] arguments) {
     // Tools log only warnings and errors. A server configures its log by flags. The checker has
     // nothing to log, and the log would take a sixth of its start.
     if (!isCommand(CheckCommand.NAME, arguments)) {
       LogbackSetup.configure(
           new LogOptions(LogOptions.Level.WARN, LogOptions.Format.CONSOLE, logOutputs(arguments)));
+    }
+    if (MANY_CONNECTIONS.stream().noneMatch(name -> isCommand(name, arguments))) {
+      CommandThread.use();
     }
     return QuorateCommand.run(
         StandardOutput.ofProcess(System.out.charset()), standardError(), arguments);

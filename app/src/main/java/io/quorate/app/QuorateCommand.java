@@ -183,6 +183,15 @@ final class QuorateCommand implements Runnable {
     return switch (name) {
       case ConsoleCommand.NAME -> alone(name, new ConsoleCommand());
       case CheckCommand.NAME -> alone(name, new CheckCommand());
+      case "get" -> alone(name, new GetCommand());
+      case "put" -> alone(name, new PutCommand());
+      case "del" -> alone(name, new DeleteCommand());
+      case "watch" -> alone(name, new WatchCommand());
+      case "lease" -> alone(name, new LeaseCommand());
+      case "lock" -> alone(name, new LockCommand());
+      case "member" -> alone(name, new MemberCommand());
+      case "endpoint" -> alone(name, new EndpointCommand());
+      case "status" -> alone(name, new StatusCommand());
       default -> commandLine();
     };
   }
@@ -216,7 +225,12 @@ final class QuorateCommand implements Runnable {
   }
 
   static int run(PrintWriter out, PrintWriter err, String... arguments) {
-    CommandLine command = commandLine(arguments.length > 0 ? arguments[0] : "");
+    CommandLine command =
+        commandLine(
+            Stream.of(arguments)
+                .dropWhile(word -> word.startsWith("--") && word.contains("="))
+                .findFirst()
+                .orElse(""));
     command
         .getCommandSpec()
         .versionProvider(() -> VersionCommand.text().lines().toArray(String[]::new));

@@ -25,7 +25,7 @@ public final class PageCache {
   private static final int OVERHEAD = 128;
 
   /// For a node that has nothing else to do.
-  public static final long DEFAULT_BYTES = 16 << 20;
+  public static final long DEFAULT_BYTES = 8 << 20;
 
   private final long bytesMax;
   private final KeyCache keys;
@@ -33,9 +33,9 @@ public final class PageCache {
   private final ConcurrentLinkedQueue<Entry> added = new ConcurrentLinkedQueue<>();
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
-  /// With twice as much for keys.
+  /// With three times as much for keys.
   public PageCache(long bytesMax) {
-    this(bytesMax, 2 * bytesMax);
+    this(bytesMax, 3 * bytesMax);
   }
 
   /// @param keyBytesMax for keys that are also in files

@@ -64,6 +64,7 @@ final class Channels {
             .directExecutor()
             .proxyDetector(address -> null)
             .maxInboundMessageSize(Integer.MAX_VALUE);
+    CommandThread.configure(channel);
     if (endpoint.tls().isEmpty()) {
       return channel.usePlaintext();
     }
