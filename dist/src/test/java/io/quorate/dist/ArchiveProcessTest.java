@@ -115,6 +115,16 @@ class ArchiveProcessTest {
         .contains(used);
   }
 
+  @ParameterizedTest
+  @CsvSource({"512m, 352321536", "2G, 1862270976"})
+  void one_setting_limits_the_memory_of_a_server(String memory, String heapBytes) throws Exception {
+    ProcessBuilder command =
+        new ProcessBuilder(installation.resolve("bin/quorate").toString(), "server", "--version");
+    command.environment().put("QUORATE_MEMORY", memory);
+    command.environment().put("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
+    assertThat(output(command)).containsPattern(" MaxHeapSize += " + heapBytes);
+  }
+
   @Test
   void a_link_named_etcd_is_the_server() throws Exception {
     Path launcher = installation.resolve("bin/quorate");

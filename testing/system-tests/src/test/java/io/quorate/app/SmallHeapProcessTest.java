@@ -15,6 +15,7 @@ import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Lease;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Written;
@@ -61,7 +62,38 @@ class SmallHeapProcessTest {
 
   @TempDir private Path folder;
 
-  /// Only keys are limited by the heap: values are in files.
+  @Test
+  void a_server_has_more_keys_than_fit_into_its_heap() throws Exception {
+    List<String> command = Quorate.java(Main.class.getName(), "-Xmx96m");
+    command.add(ServerCommand.NAME);
+    try (LocalCluster cluster =
+        new LocalCluster(folder, 1, command, List.of("--log-format=console"))) {
+      ServerProcess server = cluster.nodes().getFirst();
+      cluster.start();
+      int keys = (120 << 20) / KEY_BYTES;
+      try (EtcdClient client = clientOf(server)) {
+        for (int i = 0; i < keys; i++) {
+          assertThat(client.put(longKey(i), key(i))).isInstanceOf(Outcome.Done.class);
+        }
+      }
+      server.kill();
+      cluster.start();
+      try (EtcdClient client = clientOf(server)) {
+        for (int i = 0; i < keys; i += 7) {
+          assertThat(client.get(longKey(i), ReadLevel.SERIALIZABLE).keyValues())
+              .singleElement()
+              .extracting(KeyValue::value)
+              .isEqualTo(key(i));
+        }
+        assertThat(client.delete(KeyRange.prefix(Bytes.utf8("key"))).toString())
+            .contains("delete smaller ranges");
+        assertThat(client.delete(KeyRange.prefix(Bytes.utf8("key100"))))
+            .isInstanceOf(Outcome.Done.class);
+      }
+    }
+  }
+
+  /// Keys with leases stay in memory.
   @Test
   void a_full_server_restarts_with_the_same_heap_and_names_the_heap_it_needs_if_smaller()
       throws Exception {
@@ -73,23 +105,23 @@ class SmallHeapProcessTest {
         new LocalCluster(folder, 1, command, List.of("--log-format=console"))) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
-      int written = fill(server, 0);
-      assertThat(written * KEY_BYTES).isBetween(20 << 20, 36 << 20);
-
-      server.kill();
-      cluster.start();
       try (EtcdClient client = clientOf(server)) {
+        Lease lease = client.lease(Duration.ofHours(1));
+        int written = fill(client, lease, 0);
+        assertThat(written * KEY_BYTES).isBetween(10 << 20, 36 << 20);
+
+        server.kill();
+        cluster.start();
         for (int i = 0; i < written; i++) {
           assertThat(client.get(longKey(i), ReadLevel.SERIALIZABLE).keyValues())
               .singleElement()
               .extracting(KeyValue::value)
               .isEqualTo(key(i));
         }
-        assertThat(fill(server, written)).isLessThan(written / 20);
+        assertThat((written + fill(client, lease, written)) * KEY_BYTES).isLessThan(36 << 20);
         assertThat(client.delete(longKey(0))).isInstanceOf(Outcome.Done.class);
+        server.kill();
       }
-
-      server.kill();
       Files.writeString(options, "-Xmx32m");
       server.start();
       assertThat(server.exitCode()).isEqualTo(1);
@@ -110,22 +142,23 @@ class SmallHeapProcessTest {
             folder, 1, command, List.of("--log-format=console", "--quorate-disarm-alarms"))) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
-      int written = fill(server, 0);
       try (EtcdClient client = clientOf(server)) {
+        Lease lease = client.lease(Duration.ofHours(1));
+        int written = fill(client, lease, 0);
         assertThat(client.getPrefix(Bytes.utf8("none"), ReadLevel.LINEARIZABLE).keyValues())
             .isEmpty();
         var deleted = (Outcome.Done<Deleted>) client.delete(KeyRange.prefix(Bytes.utf8("key")));
         assertThat(client.compactPhysically(deleted.value().revision()))
             .isInstanceOf(Outcome.Done.class);
+        // The keys are freed in the background.
+        AtomicInteger again = new AtomicInteger();
+        var _ =
+            LocalCluster.await(
+                "room for half as many keys",
+                () ->
+                    Optional.of(again.addAndGet(fill(client, lease, again.get())))
+                        .filter(count -> count > written / 2));
       }
-      // The keys are freed in the background.
-      AtomicInteger again = new AtomicInteger();
-      var _ =
-          LocalCluster.await(
-              "room for half as many keys",
-              () ->
-                  Optional.of(again.addAndGet(fill(server, again.get())))
-                      .filter(count -> count > written / 2));
     }
   }
 
@@ -235,14 +268,12 @@ class SmallHeapProcessTest {
   }
 
   /// Writes long keys until the server refuses one, and returns how many it accepted.
-  private static int fill(ServerProcess server, int first) {
-    try (EtcdClient client = clientOf(server)) {
-      for (int i = first; true; i++) {
-        Outcome<Written> outcome = client.put(longKey(i), key(i));
-        if (!(outcome instanceof Outcome.Done)) {
-          assertThat(outcome).isEqualTo(new Outcome.Failed<>(FULL));
-          return i - first;
-        }
+  private static int fill(EtcdClient client, Lease lease, int first) {
+    for (int i = first; true; i++) {
+      Outcome<Written> outcome = client.put(longKey(i), key(i), lease);
+      if (!(outcome instanceof Outcome.Done)) {
+        assertThat(outcome).isEqualTo(new Outcome.Failed<>(FULL));
+        return i - first;
       }
     }
   }

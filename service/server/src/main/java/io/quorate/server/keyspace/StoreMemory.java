@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The memory that the keys of all keyspaces take on this server, and its limit. The limit ensures
-/// that the server can load the data again after a restart. As with a keyspace's quota, only client
-/// requests are refused; entries of the log are always applied.
+/// The memory that all keyspaces take on this server apart from caches, and its limit. The limit
+/// ensures that the server can load the data again after a restart. As with a keyspace's quota,
+/// only client requests are refused; entries of the log are always applied.
 ///
 /// Thread-safe.
 public final class StoreMemory {
@@ -37,11 +37,11 @@ public final class StoreMemory {
     this(limit, PageCache.DEFAULT_BYTES, StoreOptions.DEFAULT);
   }
 
-  /// @param pageBytes for values that are also in files
+  /// @param pageBytes for values that are also in files. Keys get up to three times as much
   public StoreMemory(Quota limit, long pageBytes, StoreOptions files) {
     this.limit = limit;
     this.files = files;
-    this.pages = new PageCache(pageBytes);
+    this.pages = new PageCache(pageBytes, Math.min(3 * pageBytes, limit.bytes() / 5));
   }
 
   PageCache pages() {
