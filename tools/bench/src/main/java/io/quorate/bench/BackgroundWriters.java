@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /// Clients that write continuously: with a short pause after a success, and an immediate retry
 /// after a failure.
@@ -26,22 +27,27 @@ final class BackgroundWriters implements AutoCloseable {
   private final List<EtcdClient> clients = new ArrayList<>();
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile Optional<Watch> watch = Optional.empty();
-  private volatile boolean stopped;
+  private final LoadLoop loop;
 
   /// Waits for the first acknowledged put that was sent after a moment.
   private record Watch(long sinceNanos, CompletableFuture<Long> acknowledgedNanos) {}
+
+  private BackgroundWriters(List<ServerProcess> nodes, int count, Duration deadline) {
+    List<BooleanSupplier> writers = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      EtcdClient client = EtcdClient.of(nodes.get(i % nodes.size()).endpoint(), deadline);
+      clients.add(client);
+      Bytes key = Bytes.utf8("failover/" + i);
+      writers.add(() -> client.put(key, key) instanceof Outcome.Done<?>);
+    }
+    this.loop = LoadLoop.closed(writers, this::ended);
+  }
 
   /// Starts clients on these nodes and waits until their writes succeed.
   ///
   /// @param deadline of each put
   static BackgroundWriters on(List<ServerProcess> nodes, int count, Duration deadline) {
-    BackgroundWriters load = new BackgroundWriters();
-    for (int i = 0; i < count; i++) {
-      EtcdClient client = EtcdClient.of(nodes.get(i % nodes.size()).endpoint(), deadline);
-      load.clients.add(client);
-      Bytes key = Bytes.utf8("failover/" + i);
-      Thread.ofVirtual().start(() -> load.write(client, key));
-    }
+    BackgroundWriters load = new BackgroundWriters(nodes, count, deadline);
     LocalCluster.await(
         "successful writes",
         () ->
@@ -50,20 +56,15 @@ final class BackgroundWriters implements AutoCloseable {
     return load;
   }
 
-  private void write(EtcdClient client, Bytes key) {
-    while (!stopped) {
-      long sentNanos = System.nanoTime();
-      if (client.put(key, key) instanceof Outcome.Done<?>) {
-        long nowNanos = System.nanoTime();
-        watch
-            .filter(each -> sentNanos - each.sinceNanos >= 0)
-            .ifPresent(each -> each.acknowledgedNanos.complete(nowNanos));
-        acknowledged.incrementAndGet();
-        LockSupport.parkNanos(PAUSE_NANOS);
-      } else {
-        LockSupport.parkNanos(RETRY_NANOS);
-      }
+  private void ended(long sentNanos, boolean isDone) {
+    if (isDone) {
+      long nowNanos = System.nanoTime();
+      watch
+          .filter(each -> sentNanos - each.sinceNanos >= 0)
+          .ifPresent(each -> each.acknowledgedNanos.complete(nowNanos));
+      acknowledged.incrementAndGet();
     }
+    LockSupport.parkNanos(isDone ? PAUSE_NANOS : RETRY_NANOS);
   }
 
   /// The time at which the first put that is sent from now on is acknowledged.
@@ -77,7 +78,7 @@ final class BackgroundWriters implements AutoCloseable {
 
   @Override
   public void close() {
-    stopped = true;
+    loop.stop();
     clients.forEach(EtcdClient::close);
   }
 }

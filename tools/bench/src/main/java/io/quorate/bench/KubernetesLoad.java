@@ -27,14 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// What kube-apiservers ask of their store: each member has a client with a certificate, which
@@ -50,13 +45,9 @@ public final class KubernetesLoad implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /// @param failed requests without an answer
-  record Result(LatencySample latencies, long failed) {}
-
   private final List<EtcdClient> clients = new ArrayList<>();
   private final AtomicLongArray revisions = new AtomicLongArray(OBJECTS);
   private final SplittableRandom random = new SplittableRandom(1);
-  private long sent;
 
   public KubernetesLoad(List<Endpoint> endpoints) {
     for (Endpoint endpoint : endpoints) {
@@ -121,36 +112,20 @@ public final class KubernetesLoad implements AutoCloseable {
   /// Makes updates at a constant rate. The latency of each counts from the time when it was due.
   ///
   /// @param intervalNanos 0 for as fast as possible
-  Result update(int updates, long intervalNanos) throws InterruptedException {
-    Semaphore outstanding = new Semaphore(OUTSTANDING_MAX);
-    Queue<Long> latencies = new ConcurrentLinkedQueue<>();
-    AtomicLong failed = new AtomicLong();
-    long begun = System.nanoTime();
-    for (int i = 0; i < updates; i++) {
-      long due = begun + i * intervalNanos;
-      while (System.nanoTime() - due < 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      outstanding.acquire();
-      var _ =
-          updateNext()
-              .whenComplete((isDone, _) -> {
-                latencies.add(System.nanoTime() - due);
-                failed.addAndGet(Boolean.TRUE.equals(isDone) ? 0 : 1);
-                outstanding.release();
-              });
-    }
-    outstanding.acquire(OUTSTANDING_MAX);
-    return new Result(LatencySample.of(latencies), failed.get());
+  LoadLoop.Tally update(int updates, long intervalNanos) throws InterruptedException {
+    LoadLoop.Tally tally = new LoadLoop.Tally();
+    LoadLoop.open(new LoadLoop.Rate(intervalNanos, updates, OUTSTANDING_MAX), this::update, tally)
+        .await();
+    return tally;
   }
 
-  private CompletableFuture<Boolean> updateNext() {
+  private CompletableFuture<Boolean> update(long sent) {
     EtcdClient client = clients.get((int) (sent % clients.size()));
     int number = (int) (sent * 7919 % OBJECTS);
     Bytes key = Bytes.utf8(PREFIX + "pod-" + number);
     byte[] value = new byte[OBJECT_BYTES];
     random.nextBytes(value);
-    if (++sent % UPDATES_PER_READ == 0) {
+    if (sent % UPDATES_PER_READ == 0) {
       var _ = client.getAsync(key, ReadLevel.LINEARIZABLE);
     }
     Txn txn =

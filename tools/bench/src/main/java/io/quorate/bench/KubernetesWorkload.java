@@ -40,7 +40,7 @@ final class KubernetesWorkload {
       throws InterruptedException {
     int updates = RATE * (int) WINDOW.toSeconds();
     Duration before = cluster.processorTime();
-    KubernetesLoad.Result result = load.update(updates, WINDOW.toNanos() / updates);
+    LoadLoop.Tally result = load.update(updates, WINDOW.toNanos() / updates);
     sample.put(cpu, cluster.processorTime().minus(before).toNanos() / 1e3 / updates);
     sample.put(p99, result.latencies().millis(0.99));
     return result.failed();

@@ -8,7 +8,7 @@ import io.quorate.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 
 /// Open-loop load: puts at a constant rate, each sent at its due time without waiting for earlier
 /// ones, and measured from that time. Each put also belongs to a period with or without some
@@ -32,11 +32,11 @@ final class OpenLoopPuts {
       double p99Millis,
       double p999Millis,
       double longestMillis) {
-    private static Puts of(List<Long> nanos, long failed) {
-      LatencySample took = LatencySample.of(nanos);
+    private static Puts of(LoadLoop.Tally tally) {
+      LatencySample took = tally.latencies();
       return new Puts(
           took.count(),
-          failed,
+          tally.failed(),
           took.millis(0.5),
           took.millis(0.99),
           took.millis(0.999),
@@ -67,22 +67,18 @@ final class OpenLoopPuts {
   }
 
   private final List<EtcdClient> connections;
-  private final long intervalNanos;
-  private final long begun = System.nanoTime();
-  private final ActivityPeriods episodes = new ActivityPeriods(begun);
-  private final Thread sender = Thread.ofPlatform().daemon().unstarted(this::send);
-  private volatile boolean over;
-
-  // Guarded by this object's lock.
-  private final List<Long> without = new ArrayList<>();
-  private final List<Long> during = new ArrayList<>();
-  private long failedWithout;
-  private long failedDuring;
-  private long unanswered;
+  private final ActivityPeriods episodes = new ActivityPeriods(System.nanoTime());
+  private final LoadLoop.Tally without = new LoadLoop.Tally();
+  private final LoadLoop.Tally during = new LoadLoop.Tally();
+  private final LoadLoop loop;
 
   private OpenLoopPuts(List<EtcdClient> connections, int rate) {
     this.connections = connections;
-    this.intervalNanos = Duration.ofSeconds(1).toNanos() / rate;
+    this.loop =
+        LoadLoop.open(
+            LoadLoop.Rate.perSecond(rate),
+            this::put,
+            (due, isDone) -> (episodes.activeSince(due) ? during : without).ended(due, isDone));
   }
 
   /// Connects to all of these servers and starts writing.
@@ -94,9 +90,7 @@ final class OpenLoopPuts {
       connections.add(EtcdClient.of(nodes.get(i % nodes.size()).endpoint(), TIMEOUT));
       var _ = connections.getLast().put(key(i), VALUE);
     }
-    OpenLoopPuts puts = new OpenLoopPuts(connections, rate);
-    puts.sender.start();
-    return puts;
+    return new OpenLoopPuts(connections, rate);
   }
 
   private static Bytes key(int connection) {
@@ -111,62 +105,25 @@ final class OpenLoopPuts {
 
   /// Stops and waits for the missing answers.
   Result end() throws InterruptedException {
-    over = true;
-    sender.join();
-    awaitAnswers();
+    loop.stop().await();
     connections.forEach(EtcdClient::close);
-    return result();
+    return new Result(Puts.of(without), Puts.of(during));
   }
 
   /// The number of successful puts.
-  synchronized long done() {
-    return (long) without.size() + during.size();
+  long done() {
+    return without.done() + during.done();
   }
 
-  synchronized long failed() {
-    return failedWithout + failedDuring;
+  long failed() {
+    return without.failed() + during.failed();
   }
 
-  private void send() {
-    for (int number = 0; !over; number++) {
-      long due = begun + number * intervalNanos;
-      while (System.nanoTime() - due < 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      int connection = number % connections.size();
-      sent();
-      var _ =
-          connections
-              .get(connection)
-              .putAsync(key(connection), VALUE)
-              .thenAccept(outcome -> answered(due, outcome instanceof Outcome.Done<?>));
-    }
-  }
-
-  private synchronized void sent() {
-    unanswered++;
-  }
-
-  private synchronized void answered(long due, boolean done) {
-    boolean meanwhile = episodes.activeSince(due);
-    if (done) {
-      (meanwhile ? during : without).add(System.nanoTime() - due);
-    } else if (meanwhile) {
-      failedDuring++;
-    } else {
-      failedWithout++;
-    }
-    unanswered--;
-    notifyAll();
-  }
-
-  private synchronized void awaitAnswers() throws InterruptedException {
-    while (unanswered > 0) {
-      wait();
-    }
-  }
-
-  private synchronized Result result() {
-    return new Result(Puts.of(without, failedWithout), Puts.of(during, failedDuring));
+  private CompletableFuture<Boolean> put(long number) {
+    int connection = (int) (number % connections.size());
+    return connections
+        .get(connection)
+        .putAsync(key(connection), VALUE)
+        .thenApply(Outcome.Done.class::isInstance);
   }
 }

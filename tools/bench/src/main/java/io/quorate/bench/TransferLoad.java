@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// Clients that transfer money between accounts until they are stopped. A new account has a balance
 /// of 0.
@@ -28,14 +29,15 @@ final class TransferLoad implements AutoCloseable {
 
   private final Plan plan;
   private final List<Transactions> connections = new ArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private final ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
+  private final LoadLoop.Tally tally = new LoadLoop.Tally();
   private final AtomicLong attempts = new AtomicLong();
-  private final AtomicLong notDone = new AtomicLong();
-  private volatile boolean over;
+  private final LoadLoop loop;
 
-  private TransferLoad(Plan plan) {
+  private TransferLoad(List<Endpoint> nodes, Plan plan, Duration timeout) {
     this.plan = plan;
+    nodes.forEach(node -> connections.add(Transactions.of(List.of(node), timeout)));
+    this.loop =
+        LoadLoop.closed(IntStream.range(0, plan.clients).mapToObj(this::client).toList(), tally);
   }
 
   /// The keyspaces of the accounts, which must exist.
@@ -47,25 +49,13 @@ final class TransferLoad implements AutoCloseable {
   ///
   /// @param timeout of each transfer
   static TransferLoad on(List<Endpoint> nodes, Plan plan, Duration timeout) {
-    TransferLoad load = new TransferLoad(plan);
-    nodes.forEach(node -> load.connections.add(Transactions.of(List.of(node), timeout)));
-    for (int client = 0; client < plan.clients; client++) {
-      Transactions transactions = load.connections.get(client % nodes.size());
-      SplittableRandom random = new SplittableRandom(client);
-      load.threads.add(Thread.ofVirtual().start(() -> load.work(transactions, random)));
-    }
-    return load;
+    return new TransferLoad(nodes, plan, timeout);
   }
 
-  private void work(Transactions transactions, SplittableRandom random) {
-    while (!over) {
-      long begun = System.nanoTime();
-      if (transfer(transactions, random) instanceof Outcome.Done<?>) {
-        nanos.add(System.nanoTime() - begun);
-      } else {
-        notDone.incrementAndGet();
-      }
-    }
+  private BooleanSupplier client(int number) {
+    Transactions transactions = connections.get(number % connections.size());
+    SplittableRandom random = new SplittableRandom(number);
+    return () -> transfer(transactions, random) instanceof Outcome.Done<?>;
   }
 
   private Outcome<Boolean> transfer(Transactions transactions, SplittableRandom random) {
@@ -96,27 +86,24 @@ final class TransferLoad implements AutoCloseable {
 
   /// The number of committed transfers.
   long done() {
-    return nanos.size();
+    return tally.done();
   }
 
   /// The results until the load was closed.
   Result result() {
-    return new Result(attempts.get(), notDone.get(), LatencySample.of(nanos));
+    return new Result(attempts.get(), tally.failed(), tally.latencies());
   }
 
   /// Starts no further transfers.
   void stop() {
-    over = true;
+    loop.stop();
   }
 
   /// Waits for the running transfers.
   @Override
   public void close() {
-    stop();
     try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
+      loop.stop().await();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
