@@ -394,6 +394,36 @@ class StateFilesTest {
     assertThat(texts(node)).hasSize(30);
   }
 
+  @Test
+  void a_member_that_knows_the_former_format_gets_a_snapshot_that_was_taken_for_it() {
+    TestNode node = node(1).asLeader();
+    submit(node, 1, 30);
+    node.receive(TWO, new Version(Version.PAGED_KEYS - 1, false));
+    SnapshotRequest request = new SnapshotRequest(GROUP, 5, 0, 0);
+    node.receive(TWO, request);
+    assertThat(node.sentTo(TWO, SnapshotUnavailable.class)).hasSize(1);
+    node.receive(TWO, request);
+    assertThat(node.sentTo(TWO, SnapshotBlock.class)).hasSize(1);
+  }
+
+  @Test
+  void snapshots_that_the_state_requests_do_not_displace_one_that_is_being_fetched()
+      throws IOException {
+    TestNode node = node(1).asLeader();
+    submit(node, 1, 30);
+    node.receive(TWO, PRESENT);
+    Snapshot fetched = snapshots(node).getLast();
+    node.receive(TWO, new SnapshotRequest(GROUP, 5, 0, 0));
+    long base = node.status().baseIndex();
+    for (int i = 31; i < 35; i++) {
+      states.getLast().record();
+      submit(node, i, i);
+    }
+    assertThat(snapshots(node)).hasSize(2).startsWith(fetched);
+    assertThat(snapshots(node).getLast().index()).isGreaterThan(fetched.index() + 2);
+    assertThat(node.status().baseIndex()).isEqualTo(base);
+  }
+
   /// It may just have connected. A node of the earliest release never says what it is.
   @Test
   void a_node_of_unknown_release_gets_a_complete_snapshot_after_a_while() throws IOException {

@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.kv.mvcc.NodeRef;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +11,8 @@ import java.util.function.Predicate;
 /// [PageCache], and is separate because each write passes through that one and would displace the
 /// keys.
 final class KeyCache {
-  private record Entry(NodeRef node, long bytes) {}
+  /// @param node a weak reference, because it keeps the files of a dropped keyspace open
+  private record Entry(WeakReference<NodeRef> node, long bytes) {}
 
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
@@ -35,7 +37,7 @@ final class KeyCache {
 
   void add(NodeRef node, long memory) {
     bytes.addAndGet(memory);
-    added.add(new Entry(node, memory));
+    added.add(new Entry(new WeakReference<>(node), memory));
   }
 
   /// Called on the node's thread, between commands.
@@ -47,7 +49,8 @@ final class KeyCache {
     }
     for (int spared = 0; bytes.get() > bytesMax && !entries.isEmpty(); ) {
       Entry oldest = entries.remove();
-      if (oldest.node.takeWasRead() && oldest.node.isCurrent() && spared++ < entries.size()) {
+      NodeRef node = oldest.node.get();
+      if (node != null && node.takeWasRead() && node.isCurrent() && spared++ < entries.size()) {
         entries.add(oldest);
       } else {
         evict(oldest);
@@ -60,7 +63,8 @@ final class KeyCache {
     takeAdded();
     for (int left = entries.size(); left > 0; left--) {
       Entry next = entries.remove();
-      if (condition.test(next.node)) {
+      NodeRef node = next.node.get();
+      if (node == null || condition.test(node)) {
         evict(next);
       } else {
         entries.add(next);
@@ -76,7 +80,10 @@ final class KeyCache {
   }
 
   private void evict(Entry entry) {
-    entry.node.evict();
+    NodeRef node = entry.node.get();
+    if (node != null) {
+      node.evict();
+    }
     bytes.addAndGet(-entry.bytes);
   }
 }

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Nodes of the keys' tree in two state files with the same pages. Nothing else on this disk could
 /// replace a node: the log of changes has lost the deletions, and their keys would exist again.
@@ -33,9 +32,6 @@ final class KeyFile implements NodeFile {
   private final StateFile first;
   private final StateFile second;
 
-  /// Nodes that refer to this file may refer to later ones, too, and this keeps them open.
-  private volatile @Nullable KeyFile next;
-
   /// Whether the keys have moved to later files, or were replaced by others.
   private volatile boolean isRetired;
 
@@ -46,10 +42,6 @@ final class KeyFile implements NodeFile {
     this.number = number;
     this.first = first;
     this.second = second;
-  }
-
-  void precede(KeyFile later) {
-    next = later;
   }
 
   void retire() {
@@ -87,16 +79,6 @@ final class KeyFile implements NodeFile {
   @Override
   public long number() {
     return number;
-  }
-
-  @Override
-  public NodeFile withNumber(long wanted) {
-    for (KeyFile file = this; file != null; file = file.next) {
-      if (file.number == wanted) {
-        return file;
-      }
-    }
-    throw new IllegalStateException("no file of keys %d follows %s".formatted(wanted, first));
   }
 
   @Override

@@ -1,4 +1,5 @@
 package io.quorate.store;
+import java.util.stream.Stream;
 
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
@@ -49,8 +50,8 @@ final class KeyFiles {
   /// The number of the last file that is known to be damaged.
   private final AtomicLong damagedUpTo = new AtomicLong(-1);
 
-  /// Whether a snapshot was requested, and has not written the keys yet. If it could not, the next
-  /// one is requested when there [may be room][#roomMayBeFree].
+  /// Whether a snapshot was requested, and has not written the keys yet. The node tries again if it
+  /// fails.
   private volatile boolean isRequested;
 
   private volatile boolean hasFailed;
@@ -70,12 +71,10 @@ final class KeyFiles {
   }
 
   /// The next file that a snapshot names.
-  Durable restore(List<Durable> before, long number, StateFile.Part first, StateFile.Part second) {
+  Durable restore(long number, StateFile.Part first, StateFile.Part second) {
     KeyFile file = new KeyFile(this, number, first.file(), second.file());
     used.addAll(List.of(first.file(), second.file()));
-    if (!before.isEmpty()) {
-      before.getLast().file().precede(file);
-    }
+
     return new Durable(file, first, second);
   }
 
@@ -139,11 +138,11 @@ final class KeyFiles {
         && present.root.node().bytes() > fileBytes() / 4;
   }
 
-  /// Whether a compaction has to wait before it changes more nodes. Not if there is no room to
-  /// write them: then it is the remedy.
+  /// Whether a compaction has to wait before it changes more nodes. It goes further if there is no
+  /// room to write them: then it is the remedy.
   boolean isBehind() {
     KeyTree tree = keys;
-    return tree != null && tree.unwrittenMemory() > 2 * changedBytesMax() && !hasFailed;
+    return tree != null && tree.unwrittenMemory() > (hasFailed ? 4 : 2) * changedBytesMax();
   }
 
   /// @return whether to write the keys now, because the node lacks memory
@@ -156,10 +155,6 @@ final class KeyFiles {
             && tree.unwrittenMemory() > 2L * options.writeBytes();
     isRequested |= isDue;
     return isDue;
-  }
-
-  void roomMayBeFree() {
-    isRequested &= !hasFailed;
   }
 
   private long fileBytes() {
@@ -186,7 +181,7 @@ final class KeyFiles {
   Saved write(Checkpoint checkpoint, long revision) throws IOException {
     long firstFile = firstFileToKeep();
     Writer writer = new Writer(firstFile);
-    hasFailed = true;
+    boolean isWritten = false;
     try {
       Checkpoint.Root root = checkpoint.write(writer, firstFile);
       writer.sync();
@@ -195,18 +190,20 @@ final class KeyFiles {
       saved = written;
       open = writer.file;
       writer.created.clear();
-      hasFailed = false;
+      isWritten = true;
       isRequested = false;
       return written;
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } finally {
+      hasFailed = !isWritten;
       writer.created.forEach(this::release);
       replaceFormerCopy(null);
     }
   }
 
-  /// One snapshot moves a limited amount, unless few nodes are left.
+  /// One snapshot moves a limited amount, unless few nodes are left, and nothing if the last one
+  /// had no room.
   private long firstFileToKeep() {
     Saved present = saved;
     if (present == null) {
@@ -215,7 +212,8 @@ final class KeyFiles {
     long bytesMax = 2 * fileBytes() + changedBytesMax() / 2;
     boolean isSmall = present.root.node().bytes() <= bytesMax;
     List<Durable> left = present.files;
-    for (long moved = 0; (isSmall || moved < bytesMax) && isToClean(left, present); ) {
+    for (long moved = 0;
+        !hasFailed && (isSmall || moved < bytesMax) && isToClean(left, present); ) {
       moved += left.getFirst().first().length();
       left = left.subList(1, left.size());
     }
@@ -236,7 +234,8 @@ final class KeyFiles {
 
   /// Appends the pages of one snapshot.
   private final class Writer implements Checkpoint.Output<IOException> {
-    private final List<Durable> files = new ArrayList<>(files());
+    private final List<Durable> files = new ArrayList<>(KeyFiles.this.files());
+    private List<NodeFile> all = files.stream().<NodeFile>map(Durable::file).toList();
     private final List<StateFile> created = new ArrayList<>();
     private final Pace pace = new Pace(options.copiedBytesPerSecond());
     private @Nullable KeyFile file;
@@ -255,9 +254,7 @@ final class KeyFiles {
         sync();
         long number = files.isEmpty() ? 0 : files.getLast().file().number() + 1;
         target = new KeyFile(KeyFiles.this, number, create(created), create(created));
-        if (!files.isEmpty()) {
-          files.getLast().file().precede(target);
-        }
+        all = Stream.concat(all.stream(), Stream.of(target)).toList();
         file = target;
       }
       isSynced = false;
@@ -266,8 +263,8 @@ final class KeyFiles {
     }
 
     @Override
-    public NodeFile file() {
-      return Objects.requireNonNull(file);
+    public List<NodeFile> files() {
+      return all;
     }
 
     void sync() throws IOException {

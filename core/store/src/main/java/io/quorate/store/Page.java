@@ -147,31 +147,6 @@ final class Page {
       return change;
     }
 
-    /// Takes as little as possible, because it is done for every change.
-    private void copyWithoutValue(Encoder out) {
-      int end = end();
-      int from = position;
-      int lengthAt = (int) out.size();
-      out.u32(0);
-      varint(); // revision
-      varint(); // sub
-      boolean isDeletion = (content.at(position++) & DELETION) != 0;
-      int keyLength = (int) varint();
-      position += keyLength;
-      if (!isDeletion) {
-        varint(); // create revision
-        varint(); // version
-        varint(); // lease
-        out.raw(content.slice(from, position - from));
-        long length = varint();
-        out.varint(Encoder.varintSize(length)).varint(length);
-        from = position + (int) length;
-      }
-      out.raw(content.slice(from, end - from));
-      out.setU32(lengthAt, (int) out.size() - lengthAt - Integer.BYTES);
-      position = end;
-    }
-
     /// Reads the length of a change.
     private int end() {
       int length = (int) (content.word(position) >>> Integer.SIZE);

@@ -1,4 +1,5 @@
 package io.quorate.store;
+import io.quorate.kv.mvcc.NodeFile;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
@@ -178,9 +179,10 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
     long number = in.varint();
     List<KeyFile.Durable> files = new ArrayList<>();
     for (int i = 0; i < parts.size(); i += 2) {
-      files.add(log.keyFiles().restore(files, number++, parts.get(i), parts.get(i + 1)));
+      files.add(log.keyFiles().restore(number++, parts.get(i), parts.get(i + 1)));
     }
-    Checkpoint.Root root = Checkpoint.Root.decode(in, files.getFirst().file());
+    Checkpoint.Root root =
+        Checkpoint.Root.decode(in, files.stream().<NodeFile>map(KeyFile.Durable::file).toList());
     return log.keyFiles().restore(new KeyFiles.Saved(List.copyOf(files), root, revision));
   }
 

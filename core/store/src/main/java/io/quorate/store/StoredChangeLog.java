@@ -304,7 +304,6 @@ final class StoredChangeLog implements ChangeLog {
   /// may fill the disk for a moment.
   private void roomMayBeFree() {
     cleaner.repaired();
-    keyFiles.roomMayBeFree();
   }
 
   /// See [io.quorate.runtime.StateMachine#checkFiles].

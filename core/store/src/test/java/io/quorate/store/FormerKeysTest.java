@@ -111,6 +111,7 @@ class FormerKeysTest {
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
     former.saveTo(saved);
     assertThat(saved.toByteArray()[0]).isEqualTo((byte) SavedLog.FORMER_FORMAT);
+    assertThat(state.withSessions().view().inFormerFormat().files()).hasSameSizeAs(former.files());
     KvOperation.Range all = new KvOperation.Range(ALL, ALL);
     assertThat(restart(former).store().range(all)).isEqualTo(expected.store().range(all));
   }

@@ -20,6 +20,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -221,6 +222,45 @@ class PagedKeysTest {
     apply(new Command.Compact(model.revision(), false));
     settle();
     assertThat(keyFileBytes()).isLessThan(before / 10);
+  }
+
+  /// A deleted file takes space until it is closed.
+  @Test
+  void a_long_view_keeps_no_file_open_that_was_written_after_it() throws IOException {
+    fill(3000);
+    restart();
+    KvView view = state.store().view();
+    files.created.clear();
+    List<WeakReference<StateFile>> later = new ArrayList<>();
+    for (int i = 0; i < 6000; i++) {
+      apply(new Command.Put(key(i * 97 % 3000), Bytes.EMPTY));
+      settle();
+      keyFiles().stream()
+          .map(StateFile.Part::file)
+          .filter(files.created::remove)
+          .forEach(file -> later.add(new WeakReference<>(file)));
+    }
+    files.released.clear();
+    System.gc();
+    assertThat(later).hasSizeGreaterThan(4 * keyFiles().size());
+    assertThat(later).filteredOn(file -> file.get() != null).hasSizeLessThan(2 * keyFiles().size());
+    assertThat(view.count()).isEqualTo(3000);
+  }
+
+  @Test
+  void a_compaction_waits_for_the_snapshot_that_frees_its_memory() throws IOException {
+    fill(20_000);
+    for (int i = 0; i < 20_000; i += 10) {
+      apply(new Command.Put(key(i), Bytes.EMPTY));
+    }
+    restart();
+    apply(new Command.Compact(model.revision(), false));
+
+    while (state.runMaintenance() | files.proceed()) {}
+    assertThat(state.store().isCompactionDone()).isFalse();
+    assertThat(state.store().memoryInUse()).isLessThan(model.memoryInUse() / 4);
+    settle();
+    assertThat(state.store().isCompactionDone()).isTrue();
   }
 
   private void damage(StateFile.Part part, int at) {

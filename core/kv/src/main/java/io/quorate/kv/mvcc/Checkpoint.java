@@ -17,8 +17,8 @@ public final class Checkpoint {
     /// Returns the offset of the page in [#file].
     long append(ByteBuffer page) throws E;
 
-    /// The file with the last page.
-    NodeFile file();
+    /// All files, up to the one with the last page. An immutable list.
+    List<NodeFile> files();
   }
 
   /// A whole tree in files. See [KeyTree] for its numbers.
@@ -27,12 +27,11 @@ public final class Checkpoint {
       node.encode(out.varint(footprint).varint(memory).u8(hadLeases ? 1 : 0));
     }
 
-    /// @param first the oldest file
-    public static <E extends Exception> Root decode(Decoder<E> in, NodeFile first) throws E {
+    public static <E extends Exception> Root decode(Decoder<E> in, List<NodeFile> files) throws E {
       long footprint = in.varint();
       long memory = in.varint();
       boolean hadLeases = in.u8() != 0;
-      return new Root(StoredNode.decode(in, first), footprint, memory, hadLeases);
+      return new Root(StoredNode.decode(in, files), footprint, memory, hadLeases);
     }
   }
 
@@ -85,7 +84,12 @@ public final class Checkpoint {
     long offset = out.append(page.asBuffer());
     int length = Math.toIntExact(page.size());
     return new StoredNode(
-        out.file(), offset, length, out.file(), length, leaf.obsoleteFrom(), leaf.hasLeases());
+        List.of(out.files().getLast()),
+        offset,
+        length,
+        length,
+        leaf.obsoleteFrom(),
+        leaf.hasLeases());
   }
 
   private <E extends Exception> StoredNode write(Branch branch, Output<E> out, long firstFile)
@@ -97,18 +101,24 @@ public final class Checkpoint {
     page.clear();
     NodePages.encode(branch, children, page);
     long offset = out.append(page.asBuffer());
-    NodeFile oldest = out.file();
+    long newest = out.files().getLast().number();
+    long oldest = newest;
     long bytes = page.size();
     long obsoleteFrom = StoredNode.NEVER;
     boolean hasLeases = false;
     for (StoredNode child : children) {
-      oldest = child.oldest().number() < oldest.number() ? child.oldest() : oldest;
+      oldest = Math.min(oldest, child.oldest().number());
       bytes += child.bytes();
       obsoleteFrom = Math.min(obsoleteFrom, child.obsoleteFrom());
       hasLeases |= child.hasLeases();
     }
     return new StoredNode(
-        out.file(), offset, Math.toIntExact(page.size()), oldest, bytes, obsoleteFrom, hasLeases);
+        StoredNode.between(oldest, newest, out.files()),
+        offset,
+        Math.toIntExact(page.size()),
+        bytes,
+        obsoleteFrom,
+        hasLeases);
   }
 
   /// All pages are durable. Only now may their nodes leave memory.

@@ -3,6 +3,7 @@ package io.quorate.kv.mvcc;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.HeldViews;
 import io.quorate.kv.KeyValue;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,7 @@ public final class KeyTree extends KeyMap {
 
   /// Begins to write the present nodes.
   public Checkpoint checkpoint() {
+    Arrays.fill(path, null); // a branch that has left the tree would keep its files open
     checkpointed = epoch;
     long present = changed;
     return new Checkpoint(this, () -> written = present);

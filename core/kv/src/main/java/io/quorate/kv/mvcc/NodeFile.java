@@ -3,13 +3,10 @@ package io.quorate.kv.mvcc;
 import io.quorate.bytes.Bytes;
 
 /// A file with nodes of a [KeyTree], and the cache for them. Any thread may use it. It stays
-/// readable as long as it is referred to, and so do all later files.
+/// readable as long as it is referred to.
 public interface NodeFile {
-  /// Later files have higher numbers.
+  /// The next file has the next number.
   long number();
-
-  /// This file or a later one.
-  NodeFile withNumber(long number);
 
   /// May wait for a disk.
   Bytes read(long offset, int length);

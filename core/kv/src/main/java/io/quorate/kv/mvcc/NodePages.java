@@ -51,7 +51,7 @@ final class NodePages {
       int kind = in.u8();
       return switch (kind) {
         case LEAF -> leaf(in, ref);
-        case BRANCH -> branch(in, at.oldest(), ref);
+        case BRANCH -> branch(in, at.files(), ref);
         default -> throw in.malformed("unknown kind of node %d".formatted(kind));
       };
     } catch (MalformedSnapshotException e) {
@@ -68,7 +68,8 @@ final class NodePages {
     return Leaf.of(entries, ref);
   }
 
-  private static Branch branch(Decoder<MalformedSnapshotException> in, NodeFile first, NodeRef ref)
+  private static Branch branch(
+      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
       throws MalformedSnapshotException {
     Branch branch = Branch.stored(ref);
     Bytes bound = Bytes.EMPTY;
@@ -76,7 +77,7 @@ final class NodePages {
       bound = branch.size() == 0 ? bound : KeyPages.decodeKey(in, bound);
       int live = Math.toIntExact(in.varint());
       long valueBytes = in.varint();
-      branch.add(bound, new NodeRef(StoredNode.decode(in, first)), live, valueBytes);
+      branch.add(bound, new NodeRef(StoredNode.decode(in, files)), live, valueBytes);
     }
     return branch;
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// two copies of it in memory do no harm.
 public final class NodeRef {
   /// What refers to a node in a file takes about so much memory.
-  static final int MEMORY = 80;
+  static final int MEMORY = 96;
 
   /// How a reader uses the cache.
   enum Access {
@@ -69,7 +69,7 @@ public final class NodeRef {
   void keep(Node read, StoredNode from) {
     if (node == null) {
       node = read;
-      if (stored == from) {
+      if (from.equals(stored)) {
         from.file().cache(this, read.memory() + from.length());
       } else {
         node = null;

@@ -329,6 +329,11 @@ public final class Sessions<S extends StateMachine<R>, R>
       state.saveTo(out);
     }
 
+    @Override
+    public View inFormerFormat() throws IOException {
+      return new SessionsView(sessions, state.inFormerFormat());
+    }
+
     private void writeSessions(OutputStream out) throws IOException {
       sessions.writeTo(out);
     }

@@ -39,6 +39,7 @@ final class SnapshotFiles {
   private long totalBytes;
 
   private Optional<Snapshot> previous = Optional.empty();
+  private boolean isPreviousKept;
 
   /// The number of reads that are under way, by snapshot.
   private final Map<Snapshot, Integer> reads = new HashMap<>();
@@ -89,13 +90,23 @@ final class SnapshotFiles {
     return Stream.concat(newest.stream(), previous.stream());
   }
 
+  /// The next snapshot that is added does not displace this one, which a member is fetching.
+  void keep(Snapshot fetched) {
+    isPreviousKept = previous.equals(Optional.of(fetched));
+  }
+
   /// Takes over a complete snapshot. It is deleted if it is older than the newest one, which may be
   /// another member's that has arrived meanwhile. A snapshot at the same index replaces one that is
   /// damaged, or that needs state files which the state does not need any more.
   void add(Snapshot snapshot) {
     need(snapshot);
     long newestIndex = newest.map(Snapshot::index).orElse(0L);
-    if (snapshot.index() > newestIndex) {
+    boolean keepsPrevious = isPreviousKept;
+    isPreviousKept = false;
+    if (snapshot.index() > newestIndex && keepsPrevious) {
+      newest.ifPresent(this::delete);
+      setNewest(snapshot);
+    } else if (snapshot.index() > newestIndex) {
       previous.ifPresent(this::delete);
       previous = newest;
       setNewest(snapshot);

@@ -40,6 +40,8 @@ public final class SnapshotSender {
   /// Until then a member that has requested blocks may request more.
   private long sendingUntil;
 
+  private Optional<Snapshot> lastSent = Optional.empty();
+
   /// When members have requested blocks last.
   private final Map<NodeId, Long> askedAt = new HashMap<>();
 
@@ -62,6 +64,10 @@ public final class SnapshotSender {
   /// Whether a member is fetching a snapshot.
   boolean isSending() {
     return node.now() < sendingUntil;
+  }
+
+  Optional<Snapshot> beingSent() {
+    return lastSent.filter(_ -> isSending());
   }
 
   /// A member requests blocks. One of an earlier release may not be able to read this replica's
@@ -131,6 +137,7 @@ public final class SnapshotSender {
     long timeout = SnapshotFetch.sourceTimeoutNanos(node.options);
     long last = offset == 0 ? now : askedAt.getOrDefault(to, now);
     askedAt.put(to, now);
+    lastSent = Optional.of(snapshot);
     sendingUntil = Math.max(sendingUntil, now + Math.max(timeout, BLOCK_TIMES * (now - last)));
     if (!readingFor.add(to)) {
       return;

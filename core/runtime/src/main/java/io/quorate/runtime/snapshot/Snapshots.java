@@ -83,6 +83,9 @@ public final class Snapshots implements SnapshotFetch.Client {
 
   private Optional<Snapshot> inFormerFormat = Optional.empty();
 
+  /// The last snapshot could not be written, and the state machine waits for one.
+  private boolean isToRepeat;
+
   private boolean taking;
 
   /// The snapshot that is being taken will replace the whole log, because members that are added
@@ -186,7 +189,7 @@ public final class Snapshots implements SnapshotFetch.Client {
         !taking
             && !dropped
             && fetch.filter(current -> current.index() == appliedIndex).isEmpty()
-            && (((wanted || keepsMuch()) && appliedIndex >= index())
+            && (((wanted || keepsMuch() || isToTakeAgain()) && appliedIndex >= index())
                 || (appliedIndex > index() && (demanded || isLogLong())));
     if (!isDue) {
       node.snapshotTurns.withdraw(this);
@@ -208,6 +211,14 @@ public final class Snapshots implements SnapshotFetch.Client {
   /// more, for example after a compaction. An idle group would keep that forever.
   private boolean keepsMuch() {
     return isWorthFreeing(files.unneededBytes())
+        && node.now() - replaceAt >= 0
+        && !isBeingFetched();
+  }
+
+  /// A minute after a requested snapshot has failed, or one was taken in the former format: a start
+  /// from that needs much memory.
+  private boolean isToTakeAgain() {
+    return (isToRepeat || files.newest().filter(this::isInFormerFormat).isPresent())
         && node.now() - replaceAt >= 0
         && !isBeingFetched();
   }
@@ -351,7 +362,10 @@ public final class Snapshots implements SnapshotFetch.Client {
     int met = requests;
     replacesLog = wanted && hasNoOthers();
     boolean keepsNothing = demanded || replacesLog;
-    boolean hasWaited = demanded || isBeingFetched();
+    // The state machine may need snapshots far more often than a member can fetch one.
+    boolean isForState = requests > metRequests && !isLogLong();
+    boolean hasWaited = demanded || (isBeingFetched() && !isForState);
+    isToRepeat = false;
     boolean complete = wantedByOldMember || hasOldMember();
     taking = true;
     demanded = false;
@@ -372,7 +386,13 @@ public final class Snapshots implements SnapshotFetch.Client {
           () -> write(facts, view, complete, isFormer),
           written -> {
             ended();
-            inFormerFormat = isFormer ? written : inFormerFormat;
+            if (isFormer) {
+              inFormerFormat = written;
+              replaceAt = node.now() + REPLACE_AGAIN_NANOS;
+            }
+            if (!hasWaited) {
+              sender.beingSent().ifPresent(files::keep);
+            }
             written.ifPresentOrElse(
                 snapshot -> taken(snapshot, met, keepsNothing, hasWaited), this::notTaken);
           });
@@ -429,6 +449,7 @@ public final class Snapshots implements SnapshotFetch.Client {
   }
 
   private void notTaken() {
+    isToRepeat = metRequests < requests;
     replaceAt = node.now() + REPLACE_AGAIN_NANOS;
     files.makeRoom();
   }

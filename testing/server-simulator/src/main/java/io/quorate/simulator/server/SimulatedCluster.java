@@ -71,7 +71,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
 
   /// The id of the next member that is added.
   long joining() {
-    return founders.voters().size() + 1;
+    return founders.voters().size() + 1L;
   }
 
   /// Whether most values are only in files.
