@@ -14,7 +14,7 @@ public final class Checkpoint {
   ///
   /// @param <E> thrown if it cannot
   public interface Output<E extends Exception> {
-    /// Returns the offset of the page in [#file].
+    /// Returns the offset of the page in the last of [#files].
     long append(ByteBuffer page) throws E;
 
     /// All files, up to the one with the last page. An immutable list.
