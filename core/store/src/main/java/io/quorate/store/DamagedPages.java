@@ -75,8 +75,8 @@ final class DamagedPages implements MissingChanges.Listener {
 
   // ---- for readers, on any thread
 
-  /// @throws LostValueException if the page is damaged, and no other member has it
-  /// @throws UnavailableValueException if it is damaged, and being repaired
+  /// @throws io.quorate.kv.LostValueException if the page is damaged, and no other member has it
+  /// @throws io.quorate.kv.UnavailableValueException if it is damaged, and being repaired
   void requireIntact(StateFile file, int at) {
     if (!damages.isEmpty()) {
       DamagedPage known = damages.get(new DamagedPage.Id(file, at));

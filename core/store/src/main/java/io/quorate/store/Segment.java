@@ -251,7 +251,7 @@ final class Segment {
   ///
   /// @throws LostValueException if it is damaged, and no other member has it
   /// @throws UnavailableValueException if it is damaged, and being repaired
-  /// @throws UncheckedIOException if the disk has failed, and this node stops
+  /// @throws java.io.UncheckedIOException if the disk has failed, and this node stops
   Page page(int at) {
     Page page = pages.getAcquire(at);
     if (page == null) {
