@@ -40,9 +40,9 @@ import java.util.function.Predicate;
 ///
 /// Thread-safe. Answers are delivered on the node's thread.
 public final class KeyspaceRequests {
-  /// How long a write is retried while its keys are locked. Not longer than the usual timeout of a
-  /// request.
-  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
+  /// How long a write is retried while its keys are locked or leaders change. Not longer than the
+  /// usual timeout of a request.
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
   private final long clusterId;
   private final KeyspaceEntry entry;
@@ -83,28 +83,45 @@ public final class KeyspaceRequests {
   // ---- commands
 
   /// Executes a command. Passes the result to `done`, or an error to the reply. If keys are locked,
-  /// it waits for the transactions that hold the locks and retries.
+  /// it waits for the transactions that hold the locks and retries. A command that was lost with a
+  /// leader goes to the next one: it has not been executed, and etcd's clients would not repeat it.
   public void write(Command command, OpenCall reply, Consumer<KvResponse> done) {
     Bytes plain = KvGroup.encode(command);
-    if (isTooLong(plain, reply)) {
-      return;
+    if (!isTooLong(plain, reply)) {
+      write(plain, isRepeatable(command), now.getAsLong(), reply, done);
     }
+  }
+
+  private void write(
+      Bytes command, boolean repeatable, long begun, OpenCall reply, Consumer<KvResponse> done) {
     submitUntilUnlocked(
         again ->
             keys.group()
                 .submit(
                     reply.client(),
-                    plain,
+                    command,
                     outcome -> {
-                      if (outcome instanceof Outcome.Refused(var reason) && isRepeatable(command)) {
-                        failed.increment();
-                        reply.fail(Errors.withoutEffect(Errors.ofRepeatable(reason)));
-                      } else {
+                      if (!(outcome instanceof Outcome.Refused(var reason))) {
                         complete(outcome, false, reply, done, again);
+                        return;
+                      }
+                      failed.increment();
+                      if (reason == Reason.LEADER_CHANGED
+                          && mayRetry(begun)
+                          && !reply.isAbandoned()) {
+                        write(command, repeatable, begun, reply, done);
+                      } else {
+                        reply.fail(
+                            Errors.withoutEffect(
+                                repeatable ? Errors.ofRepeatable(reason) : Errors.of(reason)));
                       }
                     }),
-        now.getAsLong(),
+        begun,
         () -> reply.fail(Errors.withoutEffect(Errors.LOCKED)));
+  }
+
+  private boolean mayRetry(long begun) {
+    return now.getAsLong() - begun < RETRY_TIMEOUT.toNanos();
   }
 
   /// Whether clients of etcd repeat this write at another member.
@@ -161,7 +178,7 @@ public final class KeyspaceRequests {
   }
 
   /// Submits a command, and repeats it while it fails because of locked keys. Transactions normally
-  /// release their locks soon, even if their coordinator fails. After [#LOCK_TIMEOUT] the client
+  /// release their locks soon, even if their coordinator fails. After [#RETRY_TIMEOUT] the client
   /// gets an error.
   ///
   /// @param attempt submits the command; it calls its argument with the transactions that hold the
@@ -176,8 +193,7 @@ public final class KeyspaceRequests {
             store -> holders.stream().noneMatch(store::isPrepared),
             (_, _) -> true,
             outcome -> {
-              if (outcome instanceof Outcome.Done<?>
-                  && now.getAsLong() - begun < LOCK_TIMEOUT.toNanos()) {
+              if (outcome instanceof Outcome.Done<?> && mayRetry(begun)) {
                 submitUntilUnlocked(attempt, begun, refuse);
               } else {
                 refuse.run();
