@@ -169,6 +169,10 @@
 # servers and can never be changed. Other keyspaces can use another one.
 #engine: raft
 
+# More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace
+# instead of default.
+#listen-keyspace-urls: ''
+
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
 #quorate-lease-drift-percent: 0
 

@@ -1,24 +1,34 @@
 package io.quorate.server.flags;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The addresses of a server. The hosts of listening addresses are IP addresses or `localhost`.
 ///
+/// @param listenKeyspaces addresses for clients whose requests use another keyspace than the
+///   default
 /// @param listenHttp separate addresses for clients that use HTTP without gRPC. If there are any,
 ///   [#listenClients] serves only gRPC
 /// @param listenMonitoring additional addresses for metrics and health; may be empty
 public record Addresses(
     List<HttpUrl> listenPeers,
     List<ServerUrl> listenClients,
+    List<OfKeyspace> listenKeyspaces,
     List<ServerUrl> listenHttp,
     List<ServerUrl> listenMonitoring,
     List<HttpUrl> advertisePeers,
     List<ServerUrl> advertiseClients) {
+  /// An address that selects a keyspace for clients that cannot name one.
+  public record OfKeyspace(String keyspace, ServerUrl url) {}
+
   public Addresses {
+    listenKeyspaces = List.copyOf(listenKeyspaces);
     listenPeers = List.copyOf(listenPeers);
     listenClients = List.copyOf(listenClients);
     listenHttp = List.copyOf(listenHttp);
@@ -42,10 +52,15 @@ public record Addresses(
     List<ServerUrl> listenClients = listening(flags, EtcdFlag.LISTEN_CLIENT_URLS);
     requireAny(listenClients, EtcdFlag.LISTEN_CLIENT_URLS);
     List<ServerUrl> listenHttp = listening(flags, EtcdFlag.LISTEN_CLIENT_HTTP_URLS);
-    refuseShared(listenHttp, listenClients);
+    List<OfKeyspace> listenKeyspaces = ofKeyspaces(flags);
+    Map<ServerUrl, EtcdFlag> taken = new HashMap<>();
+    listenClients.forEach(url -> taken.put(url.withoutTls(), EtcdFlag.LISTEN_CLIENT_URLS));
+    listenHttp.forEach(url -> take(url, EtcdFlag.LISTEN_CLIENT_HTTP_URLS, taken));
+    listenKeyspaces.forEach(each -> take(each.url(), EtcdFlag.LISTEN_KEYSPACE_URLS, taken));
     return new Addresses(
         listenPeers,
         listenClients,
+        listenKeyspaces,
         listenHttp,
         listening(flags, EtcdFlag.LISTEN_METRICS_URLS),
         advertisePeers(flags, listenPeers, defaultHost),
@@ -54,7 +69,9 @@ public record Addresses(
 
   /// All addresses on which the server listens for anyone but its peers.
   public Stream<ServerUrl> listenAll() {
-    return Stream.of(listenClients, listenHttp, listenMonitoring).flatMap(List::stream);
+    List<ServerUrl> ofKeyspaces = listenKeyspaces.stream().map(OfKeyspace::url).toList();
+    return Stream.of(listenClients, ofKeyspaces, listenHttp, listenMonitoring)
+        .flatMap(List::stream);
   }
 
   private static List<HttpUrl> advertisePeers(
@@ -101,14 +118,30 @@ public record Addresses(
     return urls;
   }
 
-  private static void refuseShared(List<ServerUrl> http, List<ServerUrl> clients) {
-    for (ServerUrl url : http) {
-      if (clients.stream().anyMatch(other -> other.withoutTls().equals(url.withoutTls()))) {
+  private static List<OfKeyspace> ofKeyspaces(ServerFlags flags) {
+    EtcdFlag flag = EtcdFlag.LISTEN_KEYSPACE_URLS;
+    List<OfKeyspace> addresses = new ArrayList<>();
+    for (String text : flags.list(flag)) {
+      int equals = text.indexOf('=');
+      if (equals <= 0) {
         throw HttpUrl.refused(
-            url.toString(),
-            source(EtcdFlag.LISTEN_CLIENT_HTTP_URLS),
-            "--listen-client-urls contains the same address; use another port");
+            text, source(flag), "name the keyspace, as in events=http://127.0.0.1:2479");
       }
+      ServerUrl url = ServerUrl.parse(text.substring(equals + 1).strip(), source(flag));
+      requireIpAddress(url, flag);
+      addresses.add(new OfKeyspace(text.substring(0, equals).strip(), url));
+    }
+    return addresses;
+  }
+
+  /// @param taken the flags that have addresses already
+  private static void take(ServerUrl url, EtcdFlag flag, Map<ServerUrl, EtcdFlag> taken) {
+    EtcdFlag other = taken.put(url.withoutTls(), flag);
+    if (other != null) {
+      throw HttpUrl.refused(
+          url.toString(),
+          source(flag),
+          source(other) + " contains the same address; use another port");
     }
   }
 

@@ -532,6 +532,12 @@ public enum EtcdFlag {
       "",
       "Allowed common names in client certificates. In etcd, only the configuration file has this"
           + " setting."),
+  LISTEN_KEYSPACE_URLS(
+      OWN,
+      list(),
+      "",
+      "More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace"
+          + " instead of default."),
   QUORATE_LEASE_DRIFT_PERCENT(
       OWN,
       integer(0, 50),

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The feature gates of etcd 3.6, set by `--feature-gates`.
+/// The feature gates of etcd 3.6 and 3.7, set by `--feature-gates`.
 // Supports are a sealed family of immutable records, but the checker sees only an interface.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum FeatureGate {
@@ -18,12 +18,17 @@ public enum FeatureGate {
       "AllBeta",
       false,
       "Sets the default of all beta gates.",
-      new Support.NoEffect("the only beta gate is TxnModeWriteWithSharedBuffer")),
+      new Support.NoEffect("none of the beta gates has an effect")),
   COMPACT_HASH_CHECK(
       "CompactHashCheck",
       false,
       "The leader compares hashes of compacted revisions with its followers.",
       Support.alwaysCompared()),
+  FAST_LEASE_KEEP_ALIVE(
+      "FastLeaseKeepAlive",
+      true,
+      "Renews leases without waiting for the applied index.",
+      new Support.NoEffect("it tunes etcd's own renewals, which work differently here")),
   INITIAL_CORRUPT_CHECK(
       "InitialCorruptCheck",
       false,
@@ -40,6 +45,11 @@ public enum FeatureGate {
       "Stores the replicated remaining times on disk.",
       new Support.Refused(
           "after a restart of most members, each lease lasts for its full time again")),
+  PRIORITY_REQUEST(
+      "PriorityRequest",
+      false,
+      "Prefers some requests, such as revocations of leases, under overload.",
+      new Support.NoEffect("requests have no priorities")),
   SET_MEMBER_LOCAL_ADDR(
       "SetMemberLocalAddr",
       false,

@@ -34,6 +34,7 @@ class ServerOptionsTest {
                 List.of(CLIENT),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of(PEER),
                 List.of(CLIENT)));
     assertThat(options.cluster().members()).containsOnlyKeys("default");
@@ -321,5 +322,17 @@ class ServerOptionsTest {
     assertThatThrownBy(() -> CommandLine.of(listen).options())
         .hasMessageContaining("--zookeeper-tls-listen")
         .hasMessageContaining("--cert-file");
+  }
+
+  @Test
+  void an_address_of_a_keyspace_needs_a_name_and_a_port_of_its_own() {
+    assertThat(CommandLine.of("--listen-keyspace-urls=http://127.0.0.1:2479").complaint())
+        .contains("--listen-keyspace-urls", "name the keyspace");
+    assertThat(CommandLine.of("--listen-keyspace-urls=events=http://localhost:2379").complaint())
+        .contains("--listen-client-urls contains the same address");
+    assertThat(
+            CommandLine.of("--listen-keyspace-urls=a=http://localhost:1,b=http://localhost:1")
+                .complaint())
+        .contains("--listen-keyspace-urls contains the same address");
   }
 }

@@ -60,7 +60,7 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
                     .methods(),
                 new ClusterService(keyspace, membership).methods(),
                 auth.methods(),
-                new MaintenanceService(keyspace, membership, alarms, workers).methods(),
+                new MaintenanceService(keyspace, selector, membership, alarms, workers).methods(),
                 LockService.methods(selector, queues),
                 ElectionService.methods(selector, queues, watches::dispatcher))
             .<ApiMethod>flatMap(List::stream)

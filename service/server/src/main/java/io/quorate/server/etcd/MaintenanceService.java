@@ -5,6 +5,8 @@ import io.quorate.api.etcd.DefragmentResponse;
 import io.quorate.api.etcd.DowngradeInfo;
 import io.quorate.api.etcd.HashKVRequest;
 import io.quorate.api.etcd.HashKVResponse;
+import io.quorate.api.etcd.HashRequest;
+import io.quorate.api.etcd.HashResponse;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.MoveLeaderRequest;
 import io.quorate.api.etcd.MoveLeaderResponse;
@@ -22,23 +24,31 @@ import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongReadReply;
+import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.List;
+import java.util.function.Function;
 
 /// etcd's `Maintenance` service: status, alarms, hashes for comparing replicas, transfer of
-/// leadership, and downgrades.
+/// leadership, and downgrades. Status, hashes and leadership are those of the selected keyspace.
 final class MaintenanceService {
-  private final Keyspace keyspace;
+  private final Keyspace defaultKeyspace;
+  private final KeyspaceSelector selector;
   private final Membership membership;
   private final Alarms alarms;
   private final WorkerThreads workers;
 
   MaintenanceService(
-      Keyspace keyspace, Membership membership, Alarms alarms, WorkerThreads workers) {
-    this.keyspace = keyspace;
+      Keyspace defaultKeyspace,
+      KeyspaceSelector selector,
+      Membership membership,
+      Alarms alarms,
+      WorkerThreads workers) {
+    this.defaultKeyspace = defaultKeyspace;
+    this.selector = selector;
     this.membership = membership;
     this.alarms = alarms;
     this.workers = workers;
@@ -47,24 +57,30 @@ final class MaintenanceService {
   List<UnaryMethod<?, ?>> methods() {
     return List.of(
         new UnaryMethod<>(
-            MaintenanceGrpc.getAlarmMethod(), new AlarmRequests(keyspace, alarms)::answer),
+            MaintenanceGrpc.getAlarmMethod(), new AlarmRequests(defaultKeyspace, alarms)::answer),
         new UnaryMethod<>(MaintenanceGrpc.getDefragmentMethod(), MaintenanceService::defragment),
-        new UnaryMethod<>(MaintenanceGrpc.getStatusMethod(), this::status),
-        new UnaryMethod<>(MaintenanceGrpc.getHashKVMethod(), this::hashKv),
-        new UnaryMethod<>(MaintenanceGrpc.getMoveLeaderMethod(), this::moveLeader),
+        selector.method(MaintenanceGrpc.getStatusMethod(), Function.identity(), this::status),
+        selector.method(MaintenanceGrpc.getHashMethod(), Function.identity(), this::hash),
+        selector.method(MaintenanceGrpc.getHashKVMethod(), Function.identity(), this::hashKv),
+        selector.method(
+            MaintenanceGrpc.getMoveLeaderMethod(),
+            Function.identity(),
+            MaintenanceService::moveLeader),
         new UnaryMethod<>(
             MaintenanceGrpc.getDowngradeMethod(),
-            (request, reply) -> Downgrade.answer(keyspace, request, reply)));
+            (request, reply) -> Downgrade.answer(defaultKeyspace, request, reply)));
   }
 
-  private void status(StatusRequest request, Reply<StatusResponse> reply) {
+  private void status(Keyspace keyspace, StatusRequest request, Reply<StatusResponse> reply) {
     keyspace
         .requests()
         .read(
             Consistency.SERIALIZABLE,
             KvStore::revision,
             reply,
-            revision -> reply.answerBy(workers.monitoring(), () -> reply.answer(status(revision))));
+            revision ->
+                reply.answerBy(
+                    workers.monitoring(), () -> reply.answer(status(keyspace, revision))));
   }
 
   /// Nothing in the store is unused, so both sizes are the same. Scripts defragment a member whose
@@ -72,7 +88,7 @@ final class MaintenanceService {
   ///
   /// A joining server may become a voter in the keyspace's group before it has received the member
   /// list. It reports itself as a learner as long as it handles requests as one.
-  private StatusResponse status(long revision) {
+  private StatusResponse status(Keyspace keyspace, long revision) {
     ReplicaStatus status = keyspace.status();
     StatusResponse.Builder builder =
         StatusResponse.newBuilder()
@@ -106,7 +122,8 @@ final class MaintenanceService {
   }
 
   /// As in etcd, only the leader accepts this request, and the response is empty.
-  private void moveLeader(MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
+  private static void moveLeader(
+      Keyspace keyspace, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
     keyspace
         .requests()
         .moveLeader(
@@ -115,10 +132,38 @@ final class MaintenanceService {
             () -> reply.answer(MoveLeaderResponse.getDefaultInstance()));
   }
 
-  /// Hashes the keys of this replica only. To compare replicas, a client requests the same revision
-  /// from each of them.
-  private void hashKv(HashKVRequest request, Reply<HashKVResponse> client) {
-    LongReadReply<HashKVResponse> reply = new LongReadReply<>(keyspace, client);
+  /// etcd hashes its database file here, which Quorate does not have. This is the hash of all keys.
+  private void hash(Keyspace keyspace, HashRequest request, Reply<HashResponse> reply) {
+    hash(
+        keyspace,
+        0,
+        reply,
+        hash ->
+            HashResponse.newBuilder()
+                .setHeader(keyspace.header(hash.revision()))
+                .setHash(hash.hash())
+                .build());
+  }
+
+  /// To compare replicas, a client requests the same revision from each of them.
+  private void hashKv(Keyspace keyspace, HashKVRequest request, Reply<HashKVResponse> reply) {
+    hash(
+        keyspace,
+        request.getRevision(),
+        reply,
+        hash ->
+            HashKVResponse.newBuilder()
+                .setHeader(keyspace.header(hash.revision()))
+                .setHash(hash.hash())
+                .setCompactRevision(hash.compactRevision())
+                .setHashRevision(hash.hashRevision())
+                .build());
+  }
+
+  /// Hashes the keys of this replica only.
+  private <A> void hash(
+      Keyspace keyspace, long revision, Reply<A> client, Function<KvHash, A> answer) {
+    LongReadReply<A> reply = new LongReadReply<>(keyspace, client);
     keyspace
         .requests()
         .read(
@@ -129,15 +174,8 @@ final class MaintenanceService {
                 reply.answerBy(
                     workers.hashes(),
                     () -> {
-                      switch (read.view().hash(request.getRevision())) {
-                        case KvHash hash ->
-                            reply.answer(
-                                HashKVResponse.newBuilder()
-                                    .setHeader(keyspace.header(hash.revision()))
-                                    .setHash(hash.hash())
-                                    .setCompactRevision(hash.compactRevision())
-                                    .setHashRevision(hash.hashRevision())
-                                    .build());
+                      switch (read.view().hash(revision)) {
+                        case KvHash hash -> reply.answer(answer.apply(hash));
                         case KvError error -> reply.fail(Errors.of(error));
                       }
                     }));

@@ -194,7 +194,7 @@ public final class RequiredAccess {
       case MemberListRequest list -> !list.getLinearizable();
       case AlarmRequest alarm -> alarm.getAction() == AlarmAction.GET;
       case WatchRequest watch -> !watch.hasCreateRequest();
-      case StatusRequest _, DescribeRequest _, HashKVRequest _ -> true;
+      case StatusRequest _, DescribeRequest _, HashRequest _, HashKVRequest _ -> true;
       default -> false;
     };
   }

@@ -17,7 +17,15 @@ public final class PageRouter implements RequestHandler {
 
   private final Map<String, Page> pages;
 
+  private final String keyspace;
+
   public PageRouter(List<Page> pages) {
+    this(pages, "");
+  }
+
+  /// @param keyspace that of requests which name none; the empty text for the default
+  public PageRouter(List<Page> pages, String keyspace) {
+    this.keyspace = keyspace;
     this.pages = pages.stream().collect(Collectors.toMap(Page::path, Function.identity()));
   }
 
@@ -30,7 +38,7 @@ public final class PageRouter implements RequestHandler {
     } else if (page == null) {
       reply.accept(refusal(request.path(), HttpResponseStatus.NOT_FOUND));
     } else if (isCheck || page.method().equals(request.method())) {
-      page.handler().handle(request, reply);
+      page.handler().handle(request.orInKeyspace(keyspace), reply);
     } else {
       reply.accept(
           refusal(request.path(), HttpResponseStatus.METHOD_NOT_ALLOWED).allowing(page.method()));

@@ -20,6 +20,13 @@ public record Request(
     String authorization,
     boolean isNamed,
     Bytes body) {
+  /// This request with a keyspace, unless it names one.
+  Request orInKeyspace(String name) {
+    return keyspace.isEmpty()
+        ? new Request(method, path, parameters, name, authorization, isNamed, body)
+        : this;
+  }
+
   /// The first value of a parameter, or the empty text.
   String parameter(String name) {
     List<String> values = parameters.getOrDefault(name, List.of());

@@ -8,6 +8,9 @@ import io.quorate.grpc.GrpcMethods;
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.flags.Addresses;
+import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ServerUrl;
@@ -17,6 +20,7 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
+import io.quorate.server.metadata.AddressKeyspace;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
@@ -78,22 +82,20 @@ public final class ServerPorts implements AutoCloseable {
       List<ServerInterceptor> interceptors,
       List<Page> pages)
       throws IOException {
-    GrpcMethods methods = new GrpcMethods(services, interceptors);
     List<ServerUrl> separate = options.addresses().listenHttp();
+    GrpcMethods methods = new GrpcMethods(services, interceptors);
+    PageRouter router = new PageRouter(separate.isEmpty() ? pages : List.of());
     for (ServerUrl url : options.addresses().listenClients()) {
-      open(
-          url,
-          limit.entrance(bounds.connectionsMax()),
-          forClients,
-          listener ->
-              ClientPort.open(
-                  listener,
-                  loops,
-                  ClientPort.limits(options, bounds),
-                  memory,
-                  calls,
-                  methods,
-                  connections(separate.isEmpty() ? pages : List.of())));
+      openWithGrpc(url, calls, methods, router);
+    }
+    for (Addresses.OfKeyspace address : options.addresses().listenKeyspaces()) {
+      List<ServerInterceptor> selecting = new ArrayList<>(interceptors);
+      selecting.add(new AddressKeyspace(requireName(address.keyspace())));
+      openWithGrpc(
+          address.url(),
+          calls,
+          new GrpcMethods(services, selecting),
+          new PageRouter(pages, address.keyspace()));
     }
     for (ServerUrl url : separate) {
       open(
@@ -102,6 +104,32 @@ public final class ServerPorts implements AutoCloseable {
           forClients,
           listener -> openWithoutGrpc(listener, pages));
     }
+  }
+
+  private static String requireName(String keyspace) {
+    if (!KeyspaceEntry.isName(keyspace)) {
+      throw new FlagException(
+          "--listen-keyspace-urls has the invalid keyspace name '%s': use %s"
+              .formatted(keyspace, KeyspaceEntry.NAME_RULE));
+    }
+    return keyspace;
+  }
+
+  private void openWithGrpc(ServerUrl url, CallCounts calls, GrpcMethods methods, PageRouter pages)
+      throws IOException {
+    open(
+        url,
+        limit.entrance(bounds.connectionsMax()),
+        forClients,
+        listener ->
+            ClientPort.open(
+                listener,
+                loops,
+                ClientPort.limits(options, bounds),
+                memory,
+                calls,
+                methods,
+                connections(pages)));
   }
 
   /// Opens separate ports for monitoring. As in etcd, they use the TLS settings of the client
@@ -140,7 +168,7 @@ public final class ServerPorts implements AutoCloseable {
         memory,
         new CallCounts(List.of()),
         new GrpcMethods(List.of(), List.of()),
-        connections(pages));
+        connections(new PageRouter(pages)));
   }
 
   private interface Opening {
@@ -176,11 +204,10 @@ public final class ServerPorts implements AutoCloseable {
     };
   }
 
-  private HttpConnections connections(List<Page> pages) {
+  private HttpConnections connections(PageRouter pages) {
     HttpLimits limits =
         HttpLimits.forMessages(ClientPort.messageBytesMax(options), bounds.stallTimeout());
-    return new HttpConnections(
-        limits, memory, new Origins(options.origins()), new PageRouter(pages));
+    return new HttpConnections(limits, memory, new Origins(options.origins()), pages);
   }
 
   /// Stops accepting calls from clients, and waits for open ones for a limited time.
