@@ -21,7 +21,7 @@ RUN ln -s /opt/quorate/bin/quorate /opt/jre/bin/jcmd /usr/local/bin/ && \
     useradd --uid 10001 --home-dir /var/lib/quorate --no-create-home --shell /usr/sbin/nologin quorate && \
     install --directory --owner=quorate --group=quorate --mode=700 /var/lib/quorate
 
-# The heap, which holds all keys, takes half of the container's memory.
+# The heap may take half of the container's memory, because nothing else needs it.
 ENV JAVA_HOME=/opt/jre \
     QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50 \
     ETCD_DATA_DIR=/var/lib/quorate/data \
