@@ -333,8 +333,9 @@ class MembersProcessTest {
 
   /// As in etcd, a member cannot be added if the cluster would then have no majority of started
   /// voters. A server counts as started when it has published its name, shortly after it is ready.
+  /// A founder has a name from the beginning, but a client URL only when it has started.
   private static void awaitStarted(ServerProcess through, ServerProcess joined) {
-    awaitMembers(through, list -> list.contains("started, " + joined.name()));
+    awaitMembers(through, list -> list.contains(":" + joined.endpoint().port() + ","));
   }
 
   /// A change may be decided a moment after its client has given up.
