@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// long as any of its keys.
 final class SnapshotReader {
   private final ChunkReader chunks;
-  private KeyTree keys = new KeyTree();
+  private KeyTree keys;
   private final ChangeLog log;
 
   /// The versions, ordered by key until all are there. That they fit into memory is sure, because
@@ -44,6 +44,7 @@ final class SnapshotReader {
     this.chunks = new ChunkReader(chunks.iterator());
 
     this.log = log;
+    this.keys = log.newKeys();
   }
 
   <E extends Exception> KvStore read(KvStore.StoredKeys<E> stored)

@@ -1,5 +1,4 @@
 package io.quorate.store;
-import java.util.stream.Stream;
 
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
@@ -18,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The files with the nodes of the keys' tree. Each snapshot appends the nodes that have changed,
@@ -80,7 +80,7 @@ final class KeyFiles {
 
   KeyTree restore(Saved stored) {
     saved = stored;
-    KeyTree restored = new KeyTree(stored.root);
+    KeyTree restored = new KeyTree(stored.root, new KeyPaging());
     keys = restored;
     return restored;
   }

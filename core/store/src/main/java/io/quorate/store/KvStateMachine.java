@@ -15,7 +15,6 @@ import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ColdNodes;
-import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.runtime.Execution;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
@@ -353,7 +352,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     try {
       StoredChangeLog loadedLog = newLog();
       KvStore.StoredKeys<IOException> keys =
-          parts.isEmpty() ? _ -> new KeyTree() : SavedLog.read(in, parts, loadedLog);
+          parts.isEmpty() ? _ -> loadedLog.newKeys() : SavedLog.read(in, parts, loadedLog);
       KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), keys, loadedLog);
       loadedLog.restored(loaded);
       return () -> {
@@ -392,7 +391,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     StoredChangeLog loadedLog = newLog();
     loadedLog.writeKeysAtOnce(true);
     try {
-      store = history.passTo(new HistoryLoader(new KeyTree(), loadedLog));
+      store = history.passTo(new HistoryLoader(loadedLog.newKeys(), loadedLog));
     } catch (MalformedSnapshotException e) {
       throw new IOException(e.getMessage(), e);
     } catch (UncheckedIOException e) {

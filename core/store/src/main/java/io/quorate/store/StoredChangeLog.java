@@ -156,6 +156,11 @@ final class StoredChangeLog implements ChangeLog {
     return unwrittenBytes() + loggedBytes / options.pageBytes() * PAGE_MEMORY;
   }
 
+  @Override
+  public KeyTree newKeys() {
+    return new KeyTree(new KeyPaging());
+  }
+
   long unwrittenBytes() {
     return writer.unwrittenBytes() + (open == null ? 0 : open.length());
   }

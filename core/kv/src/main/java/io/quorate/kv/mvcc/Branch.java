@@ -19,7 +19,7 @@ final class Branch extends Node {
 
   private Branch(
       long epoch,
-      @Nullable NodeRef ref,
+      NodeRef ref,
       SortedKeys bounds,
       @Nullable NodeRef[] children,
       int[] counts,
@@ -31,11 +31,12 @@ final class Branch extends Node {
     this.counts = counts;
     this.valueBytes = valueBytes;
     this.size = size;
+    attach();
   }
 
   /// Returns a branch with one child.
   static Branch above(Node child, long epoch) {
-    Branch branch = empty(epoch, null);
+    Branch branch = empty(epoch, child.ref.another());
     branch.add(Bytes.EMPTY, child.ref, child.live(), child.valueBytes());
     return branch;
   }
@@ -45,7 +46,7 @@ final class Branch extends Node {
     return empty(STORED, ref);
   }
 
-  private static Branch empty(long epoch, @Nullable NodeRef ref) {
+  private static Branch empty(long epoch, NodeRef ref) {
     return new Branch(
         epoch,
         ref,
@@ -164,7 +165,13 @@ final class Branch extends Node {
   @Override
   Branch copy(long epoch) {
     return new Branch(
-        epoch, null, bounds.copy(), children.clone(), counts.clone(), valueBytes.clone(), size);
+        epoch,
+        ref.another(),
+        bounds.copy(),
+        children.clone(),
+        counts.clone(),
+        valueBytes.clone(),
+        size);
   }
 
   @Override
@@ -180,7 +187,7 @@ final class Branch extends Node {
     // The bound of what is now the right branch's first child stands above both.
     bounds.remove(from - 1);
     Branch right =
-        new Branch(epoch, null, movedBounds, moved, movedCounts, movedBytes, size - from);
+        new Branch(epoch, ref.another(), movedBounds, moved, movedCounts, movedBytes, size - from);
     size = from;
     return right;
   }

@@ -41,7 +41,7 @@ public final class KeyTree extends KeyMap {
   private boolean hadLeases;
   private long keptDeletions;
   private long replacedLease;
-  private volatile boolean isPinned;
+
   private boolean waitsForNodes;
 
   /// The last epoch that a checkpoint has; [Node#STORED] before the first one.
@@ -51,8 +51,7 @@ public final class KeyTree extends KeyMap {
   /// what is added to such nodes.
   private long changed;
 
-  /// [#changed] at the last checkpoint that is durable; negative if there is none.
-  private volatile long written = -1;
+  private final Paging paging;
 
   private final HeldViews readers = new HeldViews();
   private final HeldViews copies = new HeldViews();
@@ -65,17 +64,25 @@ public final class KeyTree extends KeyMap {
   /// The last leaf, to which the path leads, while keys are only appended.
   private @Nullable Leaf appended;
 
+  /// A tree that stays in memory.
   public KeyTree() {
-    root = new Leaf(epoch).ref;
+    this(new NoPaging());
+  }
+
+  /// @param paging one that no other tree has
+  public KeyTree(Paging paging) {
+    this.paging = paging;
+    root = new Leaf(epoch, paging.newRef()).ref;
   }
 
   /// A tree that is in files. Nothing is read yet.
-  public KeyTree(Checkpoint.Root stored) {
-    root = new NodeRef(stored.node());
+  public KeyTree(Checkpoint.Root stored, Paging paging) {
+    this.paging = paging;
+    root = paging.newRef().to(stored.node());
     footprint = stored.footprint();
     memory = stored.memory();
     hadLeases = stored.hadLeases();
-    written = 0;
+    paging.setWritten(0);
   }
 
   @Override
@@ -112,32 +119,33 @@ public final class KeyTree extends KeyMap {
     Arrays.fill(path, null); // a branch that has left the tree would keep its files open
     checkpointed = epoch;
     long present = changed;
-    return new Checkpoint(this, () -> written = present);
+    return new Checkpoint(this, () -> paging.setWritten(present));
   }
 
   /// About how much memory the nodes take that are in no file.
   public long unwrittenMemory() {
+    long written = paging.written();
     return written < 0 ? memory : Math.min(memory, changed - written);
   }
 
   /// About how much memory the tree takes that a cache cannot free, also while so many scattered
   /// keys are changed.
   public long neededMemory(int keys) {
-    return isPinned ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
+    return isPinned() ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
   }
 
   /// From now on no node leaves memory, if the files ask [#isPinned].
   public void pin() {
-    isPinned = true;
+    paging.pin();
   }
 
   public boolean isPinned() {
-    return isPinned;
+    return paging.isPinned();
   }
 
   /// Whether a key can be found and changed without a file.
   public boolean isInMemory(Bytes key) {
-    if (isPinned || written < 0) {
+    if (isPinned() || paging.written() < 0) {
       return true;
     }
     Node node = root.ifInMemory();
@@ -149,8 +157,8 @@ public final class KeyTree extends KeyMap {
 
   /// As [#isInMemory(Bytes)], for a range. False also if it has more than so many nodes.
   public boolean isInMemory(Bytes from, Bytes end, int nodesMax) {
-    return isPinned
-        || written < 0
+    return isPinned()
+        || paging.written() < 0
         || (isInMemory(from) && isInMemory(end) && nodesLeft(root, from, end, nodesMax) >= 0);
   }
 
@@ -569,7 +577,7 @@ public final class KeyTree extends KeyMap {
       node = parent;
     }
     while (root.ifInMemory() instanceof Branch top && top.size() <= 1) {
-      root = top.size() == 1 ? top.ref(0) : new Leaf(epoch).ref;
+      root = top.size() == 1 ? top.ref(0) : new Leaf(epoch, paging.newRef()).ref;
     }
   }
 

@@ -38,14 +38,15 @@ final class Leaf extends Node {
   private int live;
   private long valueBytes;
 
-  Leaf(long epoch) {
-    this(epoch, null, new PackedKeys(), new long[CAPACITY * NUMBERS]);
+  Leaf(long epoch, NodeRef ref) {
+    this(epoch, ref, new PackedKeys(), new long[CAPACITY * NUMBERS]);
   }
 
-  private Leaf(long epoch, @Nullable NodeRef ref, PackedKeys keys, long[] numbers) {
+  private Leaf(long epoch, NodeRef ref, PackedKeys keys, long[] numbers) {
     super(epoch, ref);
     this.keys = keys;
     this.numbers = numbers;
+    attach();
   }
 
   /// A leaf that was read from a file.
@@ -273,7 +274,7 @@ final class Leaf extends Node {
 
   @Override
   Leaf copy(long epoch) {
-    Leaf copy = new Leaf(epoch, null, keys.copy(), numbers.clone());
+    Leaf copy = new Leaf(epoch, ref.another(), keys.copy(), numbers.clone());
     copy.leases = leases == null ? null : leases.clone();
     copy.older = older == null ? null : older.copy();
     copy.live = live;
@@ -283,7 +284,7 @@ final class Leaf extends Node {
 
   @Override
   Leaf split(int from, long epoch) {
-    Leaf right = new Leaf(epoch);
+    Leaf right = new Leaf(epoch, ref.another());
     right.append(this, from);
     live -= right.live;
     valueBytes -= right.valueBytes;

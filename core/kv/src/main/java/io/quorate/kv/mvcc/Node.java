@@ -1,13 +1,12 @@
 package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /// A node of a [KeyTree].
 ///
 /// A node belongs to the epoch in which it was created. The writer changes nodes of the current
 /// epoch in place and copies all others first, because views may read them.
-abstract sealed class Node permits Leaf, Branch {
+public abstract sealed class Node permits Leaf, Branch {
   /// The maximum number of keys or children. Larger nodes make the copies after a view more
   /// expensive, smaller ones make the tree deeper.
   static final int CAPACITY = 32;
@@ -18,10 +17,17 @@ abstract sealed class Node permits Leaf, Branch {
   final long epoch;
   final NodeRef ref;
 
-  /// @param ref of a node that was read from a file; null for a new one
-  Node(long epoch, @Nullable NodeRef ref) {
+  /// @param ref a new one, unless the node was read from a file
+  Node(long epoch, NodeRef ref) {
     this.epoch = epoch;
-    this.ref = ref == null ? new NodeRef(this) : ref;
+    this.ref = ref;
+  }
+
+  /// Ends a constructor. A node from a file enters its reference only if the cache keeps it.
+  final void attach() {
+    if (epoch != STORED) {
+      ref.setNode(this);
+    }
   }
 
   /// The number of keys or children.

@@ -77,7 +77,7 @@ final class NodePages {
       bound = branch.size() == 0 ? bound : KeyPages.decodeKey(in, bound);
       int live = Math.toIntExact(in.varint());
       long valueBytes = in.varint();
-      branch.add(bound, new NodeRef(StoredNode.decode(in, files)), live, valueBytes);
+      branch.add(bound, ref.another().to(StoredNode.decode(in, files)), live, valueBytes);
     }
     return branch;
   }

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// they all see when the node is written or evicted.
 ///
 /// Only nodes of views are written, and those never change. So any thread may read one again, and
-/// two copies of it in memory do no harm.
-public final class NodeRef {
+/// two copies of it in memory do no harm. The [Paging] of a tree makes its references, which hold
+/// the two variables so that all threads see their changes in one order.
+public abstract class NodeRef {
   /// What refers to a node in a file takes about so much memory.
   static final int MEMORY = 96;
 
@@ -19,33 +20,33 @@ public final class NodeRef {
     ONCE
   }
 
-  private volatile @Nullable Node node;
-  private volatile @Nullable StoredNode stored;
-
   // Hints for the cache.
   private boolean wasRead;
   private boolean isReplaced;
 
-  NodeRef(Node node) {
-    this.node = node;
-  }
+  protected NodeRef() {}
 
-  NodeRef(StoredNode stored) {
-    this.stored = stored;
-  }
+  protected abstract @Nullable Node ifInMemory();
+
+  protected abstract void setNode(@Nullable Node inMemory);
 
   /// Null if the node was never written.
-  public @Nullable StoredNode stored() {
-    return stored;
-  }
+  public abstract @Nullable StoredNode stored();
 
-  @Nullable Node ifInMemory() {
-    return node;
-  }
+  protected abstract void setStored(StoredNode at);
 
+  /// A new reference for the same tree, without a node yet.
+  protected abstract NodeRef another();
+
+  /// Lets a new reference refer to a node in a file.
+  NodeRef to(StoredNode at) {
+    setStored(at);
+    return this;
+  }
   /// Returns the node, from its file if necessary.
+
   Node get(Access access) {
-    Node known = node;
+    Node known = ifInMemory();
     if (known == null) {
       return read(access);
     }
@@ -56,7 +57,7 @@ public final class NodeRef {
   }
 
   private Node read(Access access) {
-    StoredNode from = Objects.requireNonNull(stored);
+    StoredNode from = Objects.requireNonNull(stored());
     Node read = NodePages.decode(from.file().read(from.offset(), from.length()), from, this);
     if (access != Access.ONCE && from.file().hasRoom(access == Access.SCAN)) {
       keep(read, from);
@@ -67,12 +68,12 @@ public final class NodeRef {
   /// Keeps a node that was read in memory, unless it has moved to another file meanwhile: its
   /// children would keep the old files open.
   void keep(Node read, StoredNode from) {
-    if (node == null) {
-      node = read;
-      if (from.equals(stored)) {
+    if (ifInMemory() == null) {
+      setNode(read);
+      if (from.equals(stored())) {
         from.file().cache(this, read.memory() + from.length());
       } else {
-        node = null;
+        setNode(null);
       }
     }
   }
@@ -81,11 +82,11 @@ public final class NodeRef {
   ///
   /// @param branch the copy in memory whose children have learnt their places; null for a leaf
   void written(StoredNode at, @Nullable Branch branch) {
-    boolean wasStored = stored != null;
-    stored = at;
-    Node known = node;
+    boolean wasStored = stored() != null;
+    setStored(at);
+    Node known = ifInMemory();
     if (branch != null && known != branch) {
-      node = null;
+      setNode(null);
     } else if (!wasStored && known != null && !isReplaced) {
       at.file().cache(this, known.memory() + at.length());
     }
@@ -96,23 +97,23 @@ public final class NodeRef {
   /// @return whether it stays in memory as long as a view has it
   boolean replaced() {
     isReplaced = true;
-    StoredNode at = stored;
+    StoredNode at = stored();
     if (at == null || at.file().isPinned()) {
       return true;
     }
-    if (node instanceof Leaf) {
-      node = null;
+    if (ifInMemory() instanceof Leaf) {
+      setNode(null);
     }
     return false;
   }
 
   boolean mayHaveObsolete(long revision) {
-    StoredNode at = stored;
+    StoredNode at = stored();
     return at == null || at.obsoleteFrom() <= revision;
   }
 
   boolean mayHaveLeases() {
-    StoredNode at = stored;
+    StoredNode at = stored();
     return at == null || at.hasLeases();
   }
 
@@ -120,7 +121,7 @@ public final class NodeRef {
 
   /// Whether the node is in memory, and the present tree may have it.
   public boolean isCurrent() {
-    return node != null && !isReplaced;
+    return ifInMemory() != null && !isReplaced;
   }
 
   /// Whether it was looked at since the last call.
@@ -132,8 +133,8 @@ public final class NodeRef {
 
   /// Frees the memory of a node that is in a file.
   public void evict() {
-    if (!Objects.requireNonNull(stored).file().isPinned()) {
-      node = null;
+    if (!Objects.requireNonNull(stored()).file().isPinned()) {
+      setNode(null);
     }
   }
 }

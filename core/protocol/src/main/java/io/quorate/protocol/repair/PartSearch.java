@@ -4,12 +4,14 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.repair.Situation.Ability;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /// Asks the other members, one after the other, for the parts of the state that are damaged here.
 /// What none could help with is asked again in the next round, after a pause. There may be many
@@ -39,6 +41,7 @@ public final class PartSearch {
   }
 
   private final NodeId self;
+  private final UnaryOperator<Bytes> digest;
   private final Requests requests;
   private State state = new State.Idle();
   private Bytes question = Bytes.EMPTY;
@@ -54,7 +57,10 @@ public final class PartSearch {
   private final Set<NodeId> ignored = new TreeSet<>();
 
   private long partsTaken;
-  private final Set<Question> round = new LinkedHashSet<>();
+
+  /// The digests of the questions in this round.
+  private final Set<Bytes> round = new LinkedHashSet<>();
+
   private long nextRoundAt;
 
   /// The time between the next round and the one after it.
@@ -62,7 +68,9 @@ public final class PartSearch {
 
   /// @param origin requests are numbered from there; another one for each process
   /// @param timeoutNanos the shortest time that a member gets for its answer
-  public PartSearch(NodeId self, long origin, long timeoutNanos) {
+  /// @param digest stands for a question where many are remembered, since each may be long
+  public PartSearch(NodeId self, long origin, long timeoutNanos, UnaryOperator<Bytes> digest) {
+    this.digest = digest;
     this.self = self;
     this.requests = new Requests(origin, timeoutNanos);
   }
@@ -145,7 +153,7 @@ public final class PartSearch {
       requests.askAnew();
       isSecondPoll = false;
     }
-    if (round.add(Question.of(question))) {
+    if (round.add(digest.apply(question))) {
       return askAll(at);
     }
     state = new State.Pausing(nextRoundAt);
@@ -257,7 +265,7 @@ public final class PartSearch {
   /// The answer to [SearchEffect.GiveUp].
   public List<SearchEffect> givenUp(boolean isDurable, Situation at) {
     if (!isDurable) {
-      return List.of(new SearchEffect.NotFound(poll.silent, Set.of(self)));
+      return List.of(new SearchEffect.NotFound(poll.silent, Collections.singleton(self)));
     }
     if (isSecondPoll || at.lostElsewhere() <= at.appliedIndex()) {
       return List.of(new SearchEffect.Lost(Math.min(at.appliedIndex(), at.lostElsewhere())));

@@ -3,7 +3,6 @@ package io.quorate.runtime.snapshot;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.repair.PartSearch;
-import io.quorate.protocol.repair.Question;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.PeerMessage.StatePartRequest;

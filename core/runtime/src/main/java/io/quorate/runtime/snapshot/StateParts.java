@@ -48,7 +48,11 @@ public final class StateParts {
     this.node = node;
     this.snapshots = snapshots;
     this.search =
-        new PartSearch(node.self, node.origin, SnapshotFetch.sourceTimeoutNanos(node.options));
+        new PartSearch(
+            node.self,
+            node.origin,
+            SnapshotFetch.sourceTimeoutNanos(node.options),
+            text -> Question.of(text).digest());
     this.sender = new PartSender(replica, node, snapshots, search);
   }
 
