@@ -104,7 +104,8 @@ class BackupCommandsTest {
       var _ = client.inKeyspace("orders").put(KEY, Bytes.utf8("two"));
       assertThat(run("snapshot", "save", folder.resolve("one.db"), "--endpoints", endpoint))
           .isZero();
-      assertThat(err.toString()).contains("Left out: empty, orders", "quorate backup");
+      assertThat(err.toString())
+          .contains("The cluster has: default, empty, orders", "quorate backup");
       assertThat(run("backup", file, "--endpoints", endpoint)).as(err.toString()).isZero();
       assertThat(out.toString()).contains("orders");
     }

@@ -23,30 +23,26 @@ final class SaveCommand extends BackupWriting {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "The keyspace to save (default: the one of etcd's clients).")
+      description = "The keyspace to save (default: that of the address, usually default).")
   private @Nullable String keyspace;
 
   @Override
   void fetch(EtcdClient client, OutputStream out) throws IOException {
     (keyspace == null ? client : client.inKeyspace(keyspace)).backup(out);
-    String saved = keyspace == null ? "default" : keyspace;
+    String saved = keyspace == null ? "the keyspace of this address" : "keyspace " + keyspace;
     try {
-      List<String> others =
-          client.keyspaces().stream()
-              .map(Keyspace::name)
-              .filter(name -> !name.equals(saved))
-              .toList();
-      if (!others.isEmpty()) {
+      List<String> all = client.keyspaces().stream().map(Keyspace::name).toList();
+      if (all.size() > 1) {
         err()
             .printf(
-                "Only keyspace %s is in this backup. Left out: %s. 'quorate backup' saves all.%n",
-                saved, String.join(", ", others));
+                "Only %s is in this backup. The cluster has: %s. 'quorate backup' saves all.%n",
+                saved, String.join(", ", all));
       }
     } catch (EtcdException e) {
       if (!e.failure().code().equals("UNIMPLEMENTED")) { // etcd has no others
         err()
             .printf(
-                "Only keyspace %s is in this backup. The others cannot be listed: %s%n",
+                "Only %s is in this backup. The others cannot be listed: %s%n",
                 saved, e.getMessage());
       }
     }

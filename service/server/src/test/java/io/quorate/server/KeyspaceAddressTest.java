@@ -134,5 +134,6 @@ class KeyspaceAddressTest {
                 TestServer.TIGHT,
                 "--listen-keyspace-urls=Events=http://127.0.0.1:1"))
         .hasMessageContaining("invalid keyspace name 'Events'");
+    assertThat(folder.resolve("b")).doesNotExist();
   }
 }

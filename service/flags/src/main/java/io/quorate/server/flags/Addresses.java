@@ -67,10 +67,15 @@ public record Addresses(
         advertiseClients(flags, listenClients, defaultHost));
   }
 
+  /// The addresses of [#listenKeyspaces].
+  public List<ServerUrl> keyspaceUrls() {
+    return listenKeyspaces.stream().map(OfKeyspace::url).toList();
+  }
+
   /// All addresses on which the server listens for anyone but its peers.
   public Stream<ServerUrl> listenAll() {
-    List<ServerUrl> ofKeyspaces = listenKeyspaces.stream().map(OfKeyspace::url).toList();
-    return Stream.of(listenClients, ofKeyspaces, listenHttp, listenMonitoring)
+
+    return Stream.of(listenClients, keyspaceUrls(), listenHttp, listenMonitoring)
         .flatMap(List::stream);
   }
 

@@ -75,6 +75,7 @@ final class SecurityFlags {
             CLIENTS,
             List.of(
                 new Listening(EtcdFlag.LISTEN_CLIENT_URLS, addresses.listenClients()),
+                new Listening(EtcdFlag.LISTEN_KEYSPACE_URLS, addresses.keyspaceUrls()),
                 new Listening(EtcdFlag.LISTEN_CLIENT_HTTP_URLS, addresses.listenHttp()),
                 new Listening(EtcdFlag.LISTEN_METRICS_URLS, addresses.listenMonitoring()),
                 new Listening(EtcdFlag.ZOOKEEPER_TLS_LISTEN, listenZooKeeper())),

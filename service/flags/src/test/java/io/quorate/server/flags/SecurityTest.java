@@ -202,6 +202,14 @@ class SecurityTest {
         .containsExactly("--peer-auto-tls has no effect, because --peer-cert-file is given");
   }
 
+  @Test
+  void addresses_of_keyspaces_are_checked_like_those_of_other_clients() {
+    assertThat(security("--auto-tls", "--listen-keyspace-urls=a=http://127.0.0.1:1").warnings())
+        .anyMatch(warning -> warning.contains("--listen-keyspace-urls does not use TLS"));
+    assertThat(CommandLine.of("--listen-keyspace-urls=a=https://127.0.0.1:1").complaint())
+        .contains("--cert-file");
+  }
+
   private static Security security(String... arguments) {
     return CommandLine.of(arguments).options().security();
   }

@@ -1,6 +1,9 @@
 package io.quorate.server.port;
 
 import io.quorate.net.SocketError;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.flags.Addresses;
+import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ServerOptions;
@@ -17,13 +20,26 @@ public final class PortCheck {
 
   /// @throws IOException if an address is in use or belongs to another machine
   public static void require(ServerOptions options) throws IOException {
+    requireKeyspaceNames(options);
     require("peers at", options.addresses().listenPeers());
     require(
         "clients on",
-        options.addresses().listenClients().stream()
+        options
+            .addresses()
+            .listenAll()
             .filter(HttpUrl.class::isInstance)
             .map(HttpUrl.class::cast)
             .toList());
+  }
+
+  static void requireKeyspaceNames(ServerOptions options) {
+    for (Addresses.OfKeyspace address : options.addresses().listenKeyspaces()) {
+      if (!KeyspaceEntry.isName(address.keyspace())) {
+        throw new FlagException(
+            "--listen-keyspace-urls has the invalid keyspace name '%s': use %s"
+                .formatted(address.keyspace(), KeyspaceEntry.NAME_RULE));
+      }
+    }
   }
 
   private static void require(String users, List<HttpUrl> urls) throws IOException {

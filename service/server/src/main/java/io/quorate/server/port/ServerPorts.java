@@ -8,9 +8,7 @@ import io.quorate.grpc.GrpcMethods;
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
-import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.Addresses;
-import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ServerUrl;
@@ -82,6 +80,7 @@ public final class ServerPorts implements AutoCloseable {
       List<ServerInterceptor> interceptors,
       List<Page> pages)
       throws IOException {
+    PortCheck.requireKeyspaceNames(options);
     List<ServerUrl> separate = options.addresses().listenHttp();
     GrpcMethods methods = new GrpcMethods(services, interceptors);
     PageRouter router = new PageRouter(separate.isEmpty() ? pages : List.of());
@@ -90,7 +89,7 @@ public final class ServerPorts implements AutoCloseable {
     }
     for (Addresses.OfKeyspace address : options.addresses().listenKeyspaces()) {
       List<ServerInterceptor> selecting = new ArrayList<>(interceptors);
-      selecting.add(new AddressKeyspace(requireName(address.keyspace())));
+      selecting.add(new AddressKeyspace(address.keyspace()));
       openWithGrpc(
           address.url(),
           calls,
@@ -104,15 +103,6 @@ public final class ServerPorts implements AutoCloseable {
           forClients,
           listener -> openWithoutGrpc(listener, pages));
     }
-  }
-
-  private static String requireName(String keyspace) {
-    if (!KeyspaceEntry.isName(keyspace)) {
-      throw new FlagException(
-          "--listen-keyspace-urls has the invalid keyspace name '%s': use %s"
-              .formatted(keyspace, KeyspaceEntry.NAME_RULE));
-    }
-    return keyspace;
   }
 
   private void openWithGrpc(ServerUrl url, CallCounts calls, GrpcMethods methods, PageRouter pages)

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
       "",
       "A keyspace is a separate store with its own keys and its own revision. Clients select one"
           + " with the gRPC metadata or HTTP header 'quorate-keyspace'. Other etcd clients use the"
-          + " keyspace 'default', which always exists."
+          + " keyspace 'default', which always exists, or an address from --listen-keyspace-urls."
     },
     subcommands = {CreateCommand.class, ListCommand.class, DropCommand.class},
     footer = {

@@ -3,6 +3,7 @@ package io.quorate.cli.operate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The base of commands whose requests belong to one keyspace.
@@ -10,13 +11,14 @@ public abstract class KeyspaceRequestCommand extends RequestCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace of the request (default: ${DEFAULT-VALUE}).")
-  private String keyspace = "default";
+      description = "Keyspace of the request (default: that of the address, usually default).")
+  private @Nullable String keyspace;
 
   protected KeyspaceRequestCommand() {}
 
   @Override
   protected final EtcdClient connect(List<Endpoint> members) {
-    return super.connect(members).inKeyspace(keyspace);
+    EtcdClient client = super.connect(members);
+    return keyspace == null ? client : client.inKeyspace(keyspace);
   }
 }
