@@ -43,8 +43,8 @@ public abstract class NodeRef {
     setStored(at);
     return this;
   }
-  /// Returns the node, from its file if necessary.
 
+  /// Returns the node, from its file if necessary.
   Node get(Access access) {
     Node known = ifInMemory();
     if (known == null) {

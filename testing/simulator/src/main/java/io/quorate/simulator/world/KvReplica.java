@@ -1,11 +1,11 @@
 package io.quorate.simulator.world;
-import java.io.UncheckedIOException;
 
 import io.quorate.kv.HashResult;
 import io.quorate.kv.KvHash;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.store.KvGroup;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /// A replica of a key-value group that the simulation itself has created.
