@@ -127,7 +127,9 @@ class DocumentedCommandsTest {
   @ValueSource(strings = {"README.md", "docs/guide.md"})
   @Timeout(120)
   void the_commands_work_as_printed(String page) throws Exception {
-    int port = LocalCluster.freePorts(1).getFirst();
+    List<Integer> ports = LocalCluster.freePorts(2);
+    int port = ports.getFirst();
+    String events = "127.0.0.1:" + ports.getLast();
     DocumentedCommands commands = DocumentedCommands.of(ROOT.resolve(page));
     List<String> script =
         Stream.concat(
@@ -136,8 +138,11 @@ class DocumentedCommandsTest {
             .filter(line -> NOT_RUN.keySet().stream().noneMatch(line::startsWith))
             .map(line ->
                 line.replaceAll("(10\\.0\\.0\\.\\d|127\\.0\\.0\\.1):2379", "127.0.0.1:" + port))
+            .map(line -> line.replace("127.0.0.1:2479", events))
             .toList();
-    try (EtcdServer server = LoneServer.start(folder.resolve("data"), port);
+    try (EtcdServer server =
+            LoneServer.start(
+                folder.resolve("data"), port, "--listen-keyspace-urls=events=http://" + events);
         CommandShell shell = new CommandShell(folder, "127.0.0.1:" + port)) {
       server.ready().join();
       String printed = shell.run(String.join("\n", script));
