@@ -401,7 +401,7 @@ public final class KeyTree extends KeyMap {
     return next;
   }
 
-  /// Whether the last step of a compaction has come to [ColdNodes].
+  /// Whether the last step of a compaction stopped at a node that is not in memory.
   public boolean waitsForNodes() {
     return waitsForNodes;
   }
