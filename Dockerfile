@@ -1,6 +1,8 @@
 # An image with one server:
 #   mvn -DskipTests package && docker build -t quorate .
 #   docker run -p 2379:2379 -v quorate:/var/lib/quorate quorate
+# An image that replaces etcd's in kubeadm (docs/kubernetes.md):
+#   docker build --target etcd -t REGISTRY/etcd:3.6.5-quorate .
 
 FROM eclipse-temurin:25-jdk AS build
 ADD dist/target/quorate-*.tar.gz /opt/
@@ -11,19 +13,26 @@ RUN jlink --output /opt/jre --generate-cds-archive --add-modules \
 # Only the runtime that has created the AOT cache can use it.
 RUN JAVA_HOME=/opt/jre /opt/quorate/bin/quorate aot-cache
 
-FROM debian:stable-slim
+FROM debian:stable-slim AS files
 LABEL org.opencontainers.image.title="Quorate" \
       org.opencontainers.image.description="Distributed key-value server with etcd's API" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /opt/jre /opt/jre
 COPY --from=build /opt/quorate /opt/quorate
-RUN ln -s /opt/quorate/bin/quorate /opt/jre/bin/jcmd /usr/local/bin/ && \
-    useradd --uid 10001 --home-dir /var/lib/quorate --no-create-home --shell /usr/sbin/nologin quorate && \
+RUN ln -s /opt/quorate/bin/quorate /opt/jre/bin/jcmd /usr/local/bin/
+ENV JAVA_HOME=/opt/jre
+
+# kubeadm runs the command etcd as root, and sets everything with flags.
+FROM files AS etcd
+RUN for name in etcd etcdctl etcdutl; do ln -s /opt/quorate/bin/quorate /usr/local/bin/$name; done
+CMD ["etcd"]
+
+FROM files
+RUN useradd --uid 10001 --home-dir /var/lib/quorate --no-create-home --shell /usr/sbin/nologin quorate && \
     install --directory --owner=quorate --group=quorate --mode=700 /var/lib/quorate
 
 # The heap may take half of the container's memory, because nothing else needs it.
-ENV JAVA_HOME=/opt/jre \
-    QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50 \
+ENV QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50 \
     ETCD_DATA_DIR=/var/lib/quorate/data \
     ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
     ETCD_ADVERTISE_CLIENT_URLS=http://localhost:2379 \

@@ -54,6 +54,9 @@ spec:
               value: http://$(ETCD_NAME).quorate-members:2380
             - name: ETCD_ADVERTISE_CLIENT_URLS
               value: http://$(ETCD_NAME).quorate-members.$(NAMESPACE).svc:2379
+            # Without compaction, old versions would fill the volume.
+            - name: ETCD_AUTO_COMPACTION_RETENTION
+              value: 1h
           ports:
             - name: client
               containerPort: 2379
@@ -80,7 +83,7 @@ spec:
               port: metrics
             timeoutSeconds: 5
             periodSeconds: 5
-          # Half of the memory is the heap, which holds all keys.
+          # The heap may take half of the memory.
           resources:
             requests:
               cpu: 500m

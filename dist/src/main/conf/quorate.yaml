@@ -163,6 +163,12 @@
 # Largest number of learners in the cluster.
 #max-learners: 1
 
+# ---- Unsafe
+
+# Makes this server the only member of its cluster and keeps its data, as quorate recover-quorum
+# does. Acts once, even if the flag stays.
+#force-new-cluster: false
+
 # ---- Not in etcd
 
 # Consensus protocol of the default keyspace and of the cluster's own data. Must be the same on all

@@ -12,14 +12,10 @@ import io.quorate.transaction.InterruptedTransactions.Interrupted;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,8 +54,6 @@ import picocli.CommandLine.Option;
       "  quorate recover-quorum --data-dir n2.etcd --compare n4.etcd --yes"
     })
 final class RecoverQuorumCommand extends OfflineCommand {
-  private static final String RECORD = "recovered-quorum.txt";
-
   @Option(
       names = "--compare",
       split = ",",
@@ -98,7 +92,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
       static Part of(InterruptedTransactions.Part part) {
         return new Part(
             part.keyspace(),
-            word(part.state()),
+            QuorumRecovery.word(part.state()),
             part.keys().stream().map(Bytes::toUtf8).toList(),
             BinaryText.base64(part.keys()));
       }
@@ -107,12 +101,8 @@ final class RecoverQuorumCommand extends OfflineCommand {
     static Interruption of(Interrupted transaction) {
       return new Interruption(
           transaction.id().toString(),
-          word(transaction.status()),
+          QuorumRecovery.word(transaction.status()),
           transaction.parts().stream().map(Part::of).toList());
-    }
-
-    private static String word(Enum<?> constant) {
-      return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
   }
 
@@ -123,7 +113,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
       List<OtherMember> others = recovery.others();
       List<Interruption> transactions =
           recovery.transactions().stream().map(Interruption::of).toList();
-      List<String> report = new ArrayList<>(report(recovery, others));
+      List<String> report = new ArrayList<>(recovery.plan(others));
       report.addAll(table(transactions));
       report.forEach(out::println);
       if (json) {
@@ -131,13 +121,11 @@ final class RecoverQuorumCommand extends OfflineCommand {
       }
       refuseIfUnsafe(recovery, others);
       if (yes) {
-        record(intention(report));
-        recovery.execute();
-        record(List.of(Instant.now() + " done"));
+        recovery.execute(folder(), "quorate recover-quorum", intention(report));
         out.printf(
             "Recovered; see %s. Start the server as before, then add members with 'etcdctl member"
                 + " add'.%n",
-            folder().resolve(RECORD));
+            folder().resolve(QuorumRecovery.RECORD));
         out.println(
             "Never start a lost member with its old data again: it may continue the old cluster"
                 + " with other lost members.");
@@ -146,35 +134,6 @@ final class RecoverQuorumCommand extends OfflineCommand {
       }
     }
     return 0;
-  }
-
-  private List<String> report(QuorumRecovery recovery, List<OtherMember> others) {
-    List<String> lines = new ArrayList<>();
-    recovery
-        .damage()
-        .ifPresent(damage ->
-            lines.add(
-                "The data are damaged, and entries after the following ones may be lost: "
-                    + damage));
-    lines.add("Plan: %s becomes the only member.".formatted(recovery.identity()));
-    recovery.logs().forEach((name, extent) -> lines.add("  %s: %s".formatted(name, extent)));
-    recovery
-        .missing()
-        .forEach(
-            name -> lines.add("  %s: no data on this server; it becomes empty".formatted(name)));
-    for (OtherMember other : others) {
-      lines.add(
-          "  %x (%s) at %s is removed; %s"
-              .formatted(
-                  other.id(),
-                  other.name().isEmpty() ? "never started" : other.name(),
-                  String.join(",", other.peerUrls()),
-                  other.answers() ? "something answers there" : "nothing answers there"));
-    }
-    lines.add(
-        "Entries that only the lost members had are lost, even if they were acknowledged. Entries"
-            + " above that may not be committed yet become committed.");
-    return lines;
   }
 
   private static List<String> table(List<Interruption> transactions) {
@@ -197,17 +156,9 @@ final class RecoverQuorumCommand extends OfflineCommand {
 
   private void refuseIfUnsafe(QuorumRecovery recovery, List<OtherMember> others)
       throws IOException {
-    long voters = 1 + others.stream().filter(OtherMember::voter).count();
-    long alive = 1 + others.stream().filter(other -> other.voter() && other.answers()).count();
-    if (!recovery.isVoter()) {
-      throw new CheckFailedException(
-          "refused: this server is a learner, and its log may be incomplete");
-    }
-    boolean isAlone = voters == 1 && recovery.damage().isPresent();
-    if (alive > voters / 2 && !othersAreLost && !isAlone) {
-      throw new CheckFailedException(
-          "refused: %d of %d voters are reachable, including this server, which is a majority; start this server instead of recovering"
-              .formatted(alive, voters));
+    Optional<String> objection = recovery.objection(others, othersAreLost);
+    if (objection.isPresent()) {
+      throw new CheckFailedException("refused: " + objection.get());
     }
     for (Path folder : compared) {
       Path log = Files.isDirectory(folder.resolve("wal")) ? folder.resolve("wal") : folder;
@@ -233,28 +184,12 @@ final class RecoverQuorumCommand extends OfflineCommand {
   }
 
   private List<String> intention(List<String> report) {
-    List<String> lines = new ArrayList<>();
-    lines.add(Instant.now() + " quorate recover-quorum started");
-    lines.addAll(report);
+    List<String> lines = new ArrayList<>(report);
     compared.forEach(other ->
         lines.add("Compared with %s, which has no longer log.".formatted(other.toAbsolutePath())));
     if (othersAreLost) {
       lines.add("The operator confirmed with --force that the others are lost.");
     }
     return lines;
-  }
-
-  /// Writes the record durably before the change, so that it explains an interrupted one.
-  private void record(List<String> lines) throws IOException {
-    Path file = folder().resolve(RECORD);
-    Files.write(file, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    sync(file);
-    sync(folder());
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

@@ -125,6 +125,29 @@ class MigrateCommandTest {
     assertThat(leases.toString()).contains("found 0 leases");
   }
 
+  @Test
+  void the_end_of_a_lease_with_many_scattered_keys_keeps_its_revision() {
+    try (Lease lease = source().lease(Duration.ofSeconds(30))) {
+      for (int i = 0; i < 130; i++) {
+        source().put(Bytes.utf8("event" + i), Bytes.utf8("v"), lease);
+      }
+      put(source(), "event5-stays", "v");
+    }
+    put(source(), "later", "v");
+    assertThat(migrate("--until-equal", "--same-revisions")).as(err::toString).isZero();
+    assertThat(value(target(), "later")).isEqualTo(value(source(), "later"));
+    assertThat(keys(target())).hasSize(2);
+  }
+
+  @Test
+  void a_copy_that_must_keep_revisions_is_refused_without_the_history() {
+    fill(3);
+    source().compact(source().status().revision());
+    assertThat(migrate("--until-equal", "--same-revisions")).isOne();
+    assertThat(err.toString()).contains("revisions would differ", "--bump-revision 0");
+    assertThat(keys(target())).isEmpty();
+  }
+
   /// The first key in the order of creation has the lock.
   @Test
   void clients_keep_their_places_in_the_queue_for_a_lock() {

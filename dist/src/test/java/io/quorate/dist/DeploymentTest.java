@@ -60,6 +60,23 @@ class DeploymentTest {
   }
 
   @Test
+  void the_overlay_requires_certificates_of_clients_and_peers() {
+    String variable = "- name: (ETCD_\\w+)\\s+value: \"?([^\\s\"]+)";
+    Map<String, String> settings = settings(variable, pods);
+    settings.putAll(settings(variable, read("deploy/kubernetes-tls/servers.yaml")));
+    settings.replaceAll((_, value) ->
+        value.replace("$(ETCD_NAME)", "quorate-0").replace("$(NAMESPACE)", "default"));
+    settings.put("ETCD_NAME", "quorate-0");
+    assertIsMember("quorate-0", settings);
+    Addresses addresses = options(settings).addresses();
+    assertThat(addresses.listenClients()).hasToString("[https://0.0.0.0:2379]");
+    assertThat(addresses.listenPeers()).hasToString("[https://0.0.0.0:2380]");
+    assertThat(settings)
+        .containsEntry("ETCD_CLIENT_CERT_AUTH", "true")
+        .containsEntry("ETCD_PEER_CLIENT_CERT_AUTH", "true");
+  }
+
+  @Test
   void the_ports_of_pods_and_image_are_those_on_which_the_server_listens() {
     Addresses addresses = options(Map.of()).addresses();
     Map<String, String> ports = settings("- name: (\\w+)\\s+containerPort: (\\d+)", pods);

@@ -179,6 +179,11 @@ public final class KvStore {
         + leases.footprint();
   }
 
+  /// The part of [#memoryInUse] that the next snapshot frees: keys that have changed.
+  public long memoryUntilSnapshot() {
+    return keys.memoryUntilCheckpoint(leases.mostKeys());
+  }
+
   /// What long readers of views hold in addition to [#memoryInUse]. They have to register there.
   public HeldViews readers() {
     return keys.readers();

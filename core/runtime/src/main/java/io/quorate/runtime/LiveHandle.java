@@ -40,6 +40,13 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   }
 
   @Override
+  public void spreadLeaders(long fixed, List<Long> movable) {
+    if (!driver.isStopped()) {
+      driver.node.placement.spread(fixed, movable);
+    }
+  }
+
+  @Override
   public NodeLoop loop() {
     return driver.loop;
   }

@@ -92,6 +92,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
       return false;
     }
 
+    /// The execution of a command begins.
+    default void onApplying() {}
+
     /// A command was executed.
     default void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {}
 
@@ -214,6 +217,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public Execution<KvResult> begin(long index, Bytes command) {
+    listener.onApplying();
     Command decoded = KvCodec.decode(command);
     if (store.takesLong(decoded) || listener.isSlow(command)) {
       return new Execution.InBackground<>(

@@ -14,10 +14,13 @@ final class Buckets {
   static final String ROLES = "authRoles";
   static final String ALARM = "alarm";
 
+  /// Has the members as JSON, by their ids in hexadecimal.
+  static final String MEMBERS = "members";
+
   /// All that etcd expects. Our files have nothing in the last ones: a restored cluster has
   /// members, versions and alarms of its own.
   static final List<String> ALL =
-      List.of(KEY, META, LEASE, AUTH, USERS, ROLES, ALARM, "cluster", "members", "members_removed");
+      List.of(KEY, META, LEASE, AUTH, USERS, ROLES, ALARM, "cluster", MEMBERS, "members_removed");
 
   // In META. A compaction first writes its revision as scheduled, and when it is done, as finished.
   static final Bytes SCHEDULED_COMPACTION = Bytes.utf8("scheduledCompactRev");

@@ -247,6 +247,13 @@ public final class EtcdBackup implements Backup {
     return alarms;
   }
 
+  /// The members of the server's cluster, each as etcd's JSON.
+  List<String> members() throws IOException {
+    List<String> members = new ArrayList<>();
+    forEach(Buckets.MEMBERS, (_, member) -> members.add(member.toUtf8()));
+    return members;
+  }
+
   private <T> List<T> messages(String bucket, Parser<T> parser) throws IOException {
     List<T> messages = new ArrayList<>();
     forEach(bucket, (_, message) -> messages.add(parse(parser, message)));

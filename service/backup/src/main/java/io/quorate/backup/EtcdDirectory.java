@@ -1,15 +1,19 @@
 package io.quorate.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /// The data directory of a stopped etcd server, from 3.4 on. Nothing in it is changed.
 ///
@@ -113,6 +117,31 @@ public final class EtcdDirectory implements AutoCloseable {
 
   public EtcdBackup database() {
     return database;
+  }
+
+  /// The members, each as etcd's JSON. The restore of etcd 3.4 writes them only to the log. If the
+  /// server has run, former members may be among them.
+  public List<String> members() throws IOException {
+    List<String> stored = database.members();
+    return log.hasRun() && stored.size() >= log.founders().size() ? stored : log.founders();
+  }
+
+  /// Changes whenever a server or a restore writes to the directory. Reads no content.
+  public static String stamp(Path folder) throws IOException {
+    List<Path> all = new ArrayList<>(List.of(folder.resolve(DATABASE)));
+    if (Files.isDirectory(folder.resolve(LOG))) {
+      all.addAll(files(folder.resolve(LOG), ".wal"));
+    }
+    CRC32C checksum = new CRC32C();
+    for (Path file : all) {
+      if (Files.exists(file)) {
+        // Archives keep whole seconds.
+        long seconds = Files.getLastModifiedTime(file).toInstant().getEpochSecond();
+        checksum.update(
+            (file.getFileName() + " " + Files.size(file) + " " + seconds).getBytes(UTF_8));
+      }
+    }
+    return "%08x".formatted(checksum.getValue());
   }
 
   public EtcdLog log() {

@@ -39,12 +39,17 @@ import java.util.TreeSet;
 /// down. So all of them belong to its state, as they do for a server that starts again alone.
 public final class EtcdLog {
   private static final int ENTRY_TYPE = 1;
+  private static final int ENTRY_TERM = 2;
   private static final int ENTRY_INDEX = 3;
   private static final int ENTRY_DATA = 4;
+  private static final int STATE_TERM = 1;
   private static final int STATE_COMMIT = 3;
 
   /// In an entry, the type of those that do not change the members.
   private static final long REQUEST = 0;
+
+  /// In a change of the members, the new member as JSON.
+  private static final int CHANGE_CONTEXT = 4;
 
   // In the message `InternalRaftRequest`, which has one request in a field of its own.
   private static final int ID = 1;
@@ -87,7 +92,9 @@ public final class EtcdLog {
   private final long first;
   private final List<Place> entries = new ArrayList<>();
   private final Set<String> unsupported = new TreeSet<>();
+  private final List<String> founders = new ArrayList<>();
   private long committed;
+  private long term;
 
   private record Place(Path file, long position) {}
 
@@ -112,7 +119,9 @@ public final class EtcdLog {
         if (record.type() == LogRecords.ENTRY) {
           log.add(record);
         } else if (record.type() == LogRecords.STATE) {
-          log.committed = number(UnknownFieldSet.parseFrom(record.data()), STATE_COMMIT);
+          UnknownFieldSet state = UnknownFieldSet.parseFrom(record.data());
+          log.committed = number(state, STATE_COMMIT);
+          log.term = number(state, STATE_TERM);
         }
       }
     }
@@ -120,7 +129,13 @@ public final class EtcdLog {
   }
 
   private void add(LogRecords.LogRecord record) throws IOException {
-    long index = number(UnknownFieldSet.parseFrom(record.data()), ENTRY_INDEX);
+    UnknownFieldSet entry = UnknownFieldSet.parseFrom(record.data());
+    if (number(entry, ENTRY_TERM) == 1 && number(entry, ENTRY_TYPE) != REQUEST) {
+      founders.add(
+          bytes(UnknownFieldSet.parseFrom(bytes(entry, ENTRY_DATA)), CHANGE_CONTEXT)
+              .toStringUtf8());
+    }
+    long index = number(entry, ENTRY_INDEX);
     long next = first + entries.size();
     if (index > next) {
       throw new InvalidBackupException(
@@ -133,6 +148,16 @@ public final class EtcdLog {
       entries.subList((int) (index - first), entries.size()).clear();
       entries.add(new Place(record.file(), record.position()));
     }
+  }
+
+  /// Whether the server has taken part in an election. A restored directory begins with term 1.
+  public boolean hasRun() {
+    return term > 1;
+  }
+
+  /// The members with which the log begins, each as etcd's JSON. Empty if that part was not read.
+  List<String> founders() {
+    return List.copyOf(founders);
   }
 
   /// The number of entries.

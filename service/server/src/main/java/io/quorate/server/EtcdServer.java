@@ -17,6 +17,7 @@ import io.quorate.server.cluster.MemberInquiry;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.cluster.RestoredPeers;
 import io.quorate.server.extension.ProtocolPort;
+import io.quorate.server.flags.Addresses;
 import io.quorate.server.flags.ClusterIds;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.flags.FlagException;
@@ -31,6 +32,7 @@ import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.PeerMetrics;
@@ -116,8 +118,11 @@ public final class EtcdServer implements AutoCloseable {
     Optional<RestoredFrom> restored = RestoredFrom.read(options.dataFolder());
     handle.answerInquiries(asker ->
         core.membership().clusterInfo(clusterId, options.engine().word(), restored, asker));
-    restored.ifPresent(
-        from -> handle.checkNewPeers(new RestoredPeers(from, options.ids().memberIds(), inquiry)));
+    if (restored.isPresent()) {
+      Map<String, Long> founders =
+          RestoredFrom.founders(options.dataFolder()).orElse(options.ids().memberIds());
+      handle.checkNewPeers(new RestoredPeers(restored.get(), founders, inquiry));
+    }
     handle.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
     var _ = live.failure().thenAccept(failure::complete);
     var _ = live.removal().thenRun(() -> removal.complete(null));
@@ -132,6 +137,7 @@ public final class EtcdServer implements AutoCloseable {
     live.start();
     reconcilePeriodically();
     inquirePeriodically();
+    spreadLeadersPeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
     this.alarms = core.alarms(this::shortages);
@@ -254,9 +260,10 @@ public final class EtcdServer implements AutoCloseable {
   private static EtcdServer start(ServerOptions options, ServerLimits bounds, boolean synced) {
     ServerTls tls = ServerTls.load(options);
     Logins logins = new Logins(options.logins());
-    if (!ServerNode.hasData(options)) {
+    if (EtcdImport.hasSource(options) || !ServerNode.hasData(options)) {
       requireFreePorts(options);
     }
+    ServerNode.prepare(options);
     ServerNode node = ServerNode.open(options, bounds, tls.peers(), synced);
     try {
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
@@ -421,6 +428,28 @@ public final class EtcdServer implements AutoCloseable {
     repeat(
         Collections.min(List.of(options.timing().heartbeatInterval(), RECONCILE_INTERVAL_MAX)),
         core::reconcile);
+  }
+
+  /// Keyspaces with addresses of their own stand for separate clusters, so they get separate
+  /// leaders.
+  private void spreadLeadersPeriodically() {
+    List<String> names =
+        options.addresses().listenKeyspaces().stream()
+            .map(Addresses.OfKeyspace::keyspace)
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      repeat(
+          options.timing().electionTimeout().multipliedBy(3),
+          () ->
+              node.handle()
+                  .spreadLeaders(
+                      Keyspaces.DEFAULT_GROUP,
+                      names.stream()
+                          .flatMap(name -> core.keyspaces().find(name).stream())
+                          .map(keyspace -> keyspace.entry().group())
+                          .toList()));
+    }
   }
 
   /// Asks other members for changes that this server missed while it was down: it may have been

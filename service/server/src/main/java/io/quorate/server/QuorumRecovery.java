@@ -11,6 +11,7 @@ import io.quorate.runtime.session.Sessions;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.DurableText;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
@@ -28,8 +29,10 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,6 +44,9 @@ import java.util.TreeSet;
 /// Makes a stopped server the only member of its cluster, for the case that a majority of the
 /// members is permanently lost. Nothing is changed before [#execute].
 public final class QuorumRecovery implements AutoCloseable {
+  /// The file in the data directory that describes each recovery.
+  public static final String RECORD = "recovered-quorum.txt";
+
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /// At most so many keyspaces were created that only the lost members know.
@@ -166,6 +172,56 @@ public final class QuorumRecovery implements AutoCloseable {
     }
   }
 
+  /// What the server has and what may be lost, for the operator.
+  public List<String> plan(List<OtherMember> others) {
+    List<String> lines = new ArrayList<>();
+    damage()
+        .ifPresent(damage ->
+            lines.add(
+                "The data are damaged, and entries after the following ones may be lost: "
+                    + damage));
+    lines.add("Plan: %s becomes the only member.".formatted(identity()));
+    logs().forEach((name, extent) -> lines.add("  %s: %s".formatted(name, extent)));
+    missing()
+        .forEach(
+            name -> lines.add("  %s: no data on this server; it becomes empty".formatted(name)));
+    for (OtherMember other : others) {
+      lines.add(
+          "  %x (%s) at %s is removed; %s"
+              .formatted(
+                  other.id(),
+                  other.name().isEmpty() ? "never started" : other.name(),
+                  String.join(",", other.peerUrls()),
+                  other.answers() ? "something answers there" : "nothing answers there"));
+    }
+    lines.add(
+        "Entries that only the lost members had are lost, even if they were acknowledged. Entries"
+            + " above that may not be committed yet become committed.");
+    return lines;
+  }
+
+  /// The name of a transaction's state in reports.
+  public static String word(Enum<?> state) {
+    return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /// Why this server must not become the only member, or empty.
+  ///
+  /// @param othersAreLost whether the operator has confirmed that, although something answers
+  public Optional<String> objection(List<OtherMember> others, boolean othersAreLost) {
+    long voters = 1 + others.stream().filter(OtherMember::voter).count();
+    long alive = 1 + others.stream().filter(other -> other.voter() && other.answers()).count();
+    if (!isVoter()) {
+      return Optional.of("this server is a learner, and its log may be incomplete");
+    }
+    boolean isAlone = voters == 1 && damage().isPresent();
+    return alive > voters / 2 && !othersAreLost && !isAlone
+        ? Optional.of(
+            "%d of %d voters are reachable, including this server, which is a majority; start this server instead of recovering"
+                .formatted(alive, voters))
+        : Optional.empty();
+  }
+
   /// Compares with another data directory of the same cluster. Returns the name of a group whose
   /// log is longer there, if there is one.
   public Optional<String> behind(QuorumRecovery other) {
@@ -206,6 +262,18 @@ public final class QuorumRecovery implements AutoCloseable {
     }
     interrupted = transactions.list(decisions);
     return interrupted;
+  }
+
+  /// As [#execute()], and appends the report to [#RECORD]. It is durable before the change, so that
+  /// it explains an interrupted one.
+  ///
+  /// @param cause the command or flag that has asked for the recovery
+  public void execute(Path dataFolder, String cause, List<String> report) throws IOException {
+    List<String> lines = new ArrayList<>(List.of(Instant.now() + " " + cause + " started"));
+    lines.addAll(report);
+    DurableText.append(dataFolder.resolve(RECORD), lines);
+    execute();
+    DurableText.append(dataFolder.resolve(RECORD), List.of(Instant.now() + " done"));
   }
 
   /// Makes the server the only member and writes this to disk. To be called after [#transactions],

@@ -149,7 +149,11 @@ public final class ServerCommandLine {
       ServerOptions complete =
           options.discovery().isEmpty()
               ? options
-              : ServerOptions.from(FirstMembers.find(flags, options, ServerNode.hasData(options)));
+              : ServerOptions.from(
+                  FirstMembers.find(
+                      flags,
+                      options,
+                      EtcdImport.hasSource(options) || ServerNode.hasData(options)));
       EtcdServer server = EtcdServer.start(complete);
       var _ = server.ready().thenRun(serviceManager::ready);
       CompletableFuture<Integer> failed = server.failure().thenApply(ServerCommandLine::exitCode);

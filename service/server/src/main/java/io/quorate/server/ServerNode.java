@@ -54,8 +54,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk cannot be used; the message contains the reason
   static ServerNode open(ServerOptions options, ServerLimits bounds, Tls tls, boolean synced) {
-    requireNoOtherData(options);
-    Path log = logFolder(options);
+    Path log = options.logFolder();
     LocalMember localMember = localMember(options, tls, log);
     LOG.info(
         "starting node {} ({}) of cluster {}, compatible with etcd {}",
@@ -94,25 +93,28 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     return new ServerNode(localMember, live, nodeOptions, log);
   }
 
-  private static Path logFolder(ServerOptions options) {
-    return options.walFolder().orElse(options.dataFolder().resolve("wal"));
+  /// Changes the data directory as etcd's runbooks expect of a start.
+  ///
+  /// @throws FlagException if the server must not start with it
+  static void prepare(ServerOptions options) {
+    requireNoOtherData(options);
+    try {
+      EtcdImport.runIfDue(options);
+      ForcedNewCluster.runIfDue(options);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
   }
 
   /// Whether the server was started before with this data directory.
   static boolean hasData(ServerOptions options) {
-    return LiveNode.identity(logFolder(options)).isPresent();
+    return LiveNode.identity(options.logFolder()).isPresent();
   }
 
-  /// Beside the data of etcd or ZooKeeper, a server would begin an empty cluster.
+  /// Beside the data of ZooKeeper, a server would begin an empty cluster.
   static void requireNoOtherData(ServerOptions options) {
     Path folder = options.dataFolder();
-    if (Files.isDirectory(folder.resolve("member"))) {
-      throw new FlagException(
-          ("%s has the data of an etcd server. To continue with it, run 'quorate restore %s"
-                  + " --data-dir NEW' with the flags of the cluster, and start this server with"
-                  + " --data-dir=NEW")
-              .formatted(folder, folder));
-    }
+
     if (ZooKeeperDirectory.contains(folder) && !hasData(options)) {
       throw new FlagException(
           ("%s has the data of a ZooKeeper server. To continue with it, run 'quorate restore --from-zookeeper %s"

@@ -1,11 +1,9 @@
 package io.quorate.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,20 +15,17 @@ class ServerCommandLineTest {
   @TempDir private Path folder;
 
   @Test
-  void a_server_does_not_begin_an_empty_cluster_beside_the_data_of_etcd() throws IOException {
+  void a_server_does_not_begin_an_empty_cluster_beside_incomplete_data_of_etcd()
+      throws IOException {
     Files.createDirectories(folder.resolve("member/wal"));
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    assertThat(
-            ServerCommandLine.run(
-                List.of("--data-dir=" + folder),
-                Map.of(),
-                _ -> {},
-                System.out,
-                new PrintStream(err)))
-        .isEqualTo(64);
-    assertThat(err.toString(UTF_8))
-        .startsWith("quorate server: %s has the data of an etcd server.".formatted(folder))
-        .contains("quorate restore " + folder);
+    List<String> urls = FreePorts.find(2).stream().map(port -> "http://127.0.0.1:" + port).toList();
+    List<String> flags =
+        List.of(
+            "--data-dir=" + folder,
+            "--listen-client-urls=" + urls.get(0),
+            "--advertise-client-urls=" + urls.get(0),
+            "--listen-peer-urls=" + urls.get(1));
+    assertThat(ServerCommandLine.run(flags, Map.of(), _ -> {}, System.out, System.err)).isOne();
     assertThat(folder.resolve("wal")).doesNotExist();
   }
 }

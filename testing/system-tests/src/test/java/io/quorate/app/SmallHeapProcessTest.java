@@ -62,21 +62,18 @@ class SmallHeapProcessTest {
 
   @TempDir private Path folder;
 
-  /// Keys count against the memory until a snapshot has written them. A writer that is faster than
-  /// the disk is refused until then.
   @Test
   void a_server_has_more_keys_than_fit_into_its_heap() throws Exception {
     List<String> command = Quorate.java(Main.class.getName(), "-Xmx96m");
     command.add(ServerCommand.NAME);
     try (LocalCluster cluster =
-        new LocalCluster(
-            folder, 1, command, List.of("--log-format=console", "--quorate-disarm-alarms"))) {
+        new LocalCluster(folder, 1, command, List.of("--log-format=console"))) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
       int keys = (120 << 20) / KEY_BYTES;
       try (EtcdClient client = clientOf(server)) {
         for (int i = 0; i < keys; i++) {
-          putWhenThereIsRoom(client, i);
+          assertThat(client.put(longKey(i), key(i))).isInstanceOf(Outcome.Done.class);
         }
       }
       server.kill();
@@ -94,16 +91,6 @@ class SmallHeapProcessTest {
             .isInstanceOf(Outcome.Done.class);
       }
     }
-  }
-
-  private static void putWhenThereIsRoom(EtcdClient client, int number) {
-    Outcome<Written> outcome =
-        LocalCluster.await(
-            "room for key " + number,
-            () ->
-                Optional.of(client.put(longKey(number), key(number)))
-                    .filter(put -> !put.equals(new Outcome.Failed<>(FULL))));
-    assertThat(outcome).isInstanceOf(Outcome.Done.class);
   }
 
   /// Keys with leases stay in memory.

@@ -36,7 +36,9 @@ import picocli.CommandLine.Option;
           + " requests.",
       "",
       "kubernetes updates objects of 6 KB by compare-and-swap, 200 a second, with mTLS and a watcher of"
-          + " each member. It measures servers that have just started, and warm ones."
+          + " each member. It measures servers that have just started, and warm ones.",
+      "",
+      "node-leases updates 130,000 small objects in the same way, at rates up to 13,000 a second."
     })
 final class CompareCommand extends ComparisonCommand {
   /// etcd is compiled ahead of time and needs no warm-up, but the load generator does.
@@ -99,7 +101,8 @@ final class CompareCommand extends ComparisonCommand {
   @Option(
       names = "--store-rounds",
       paramLabel = "N",
-      description = "Rounds of the workloads store and kubernetes (default: ${DEFAULT-VALUE}).")
+      description =
+          "Rounds of the workloads store, kubernetes and node-leases (default: ${DEFAULT-VALUE}).")
   private int storeRounds = 1;
 
   @Option(
@@ -177,6 +180,8 @@ final class CompareCommand extends ComparisonCommand {
             }
             case Workload.KUBERNETES ->
                 compareNew(workload, ours, theirs, KubernetesWorkload::measure);
+            case Workload.NODE_LEASES ->
+                compareNew(workload, ours, theirs, NodeLeaseWorkload::measure);
             default -> compare(workload, ours, theirs);
           });
     }

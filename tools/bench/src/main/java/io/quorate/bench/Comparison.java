@@ -117,6 +117,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
               "kubernetes, %d updates/s with mTLS".formatted(KubernetesWorkload.RATE),
               Metric.OF_KUBERNETES,
               out);
+      case Workload.NODE_LEASES ->
+          print(result, "node-leases, three watchers, mTLS", Metric.OF_NODE_LEASES, out);
       default -> print(result, loadTitle(result), Metric.OF_LOAD, out);
     }
   }

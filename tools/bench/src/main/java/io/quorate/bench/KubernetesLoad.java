@@ -19,6 +19,7 @@ import io.quorate.net.tls.SelfSigned;
 import io.quorate.net.tls.Tls;
 import io.quorate.net.tls.TlsFileException;
 import io.quorate.net.tls.TlsOptions.Trust;
+import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
@@ -35,26 +36,39 @@ import java.util.stream.Collectors;
 /// What kube-apiservers ask of their store: each member has a client with a certificate, which
 /// watches all objects with their previous values, and updates some by compare-and-swap.
 public final class KubernetesLoad implements AutoCloseable {
-  private static final String PREFIX = "/registry/pods/default/";
-  private static final int OBJECTS = 1500;
-  private static final int OBJECT_BYTES = 6000;
-  private static final int OUTSTANDING_MAX = 64;
+  /// The objects that are updated.
+  ///
+  /// @param outstandingMax how many updates may be without an answer
+  /// @param updatesPerRead after so many updates, a client reads an object
+  record Resource(
+      String prefix, int objects, int objectBytes, int outstandingMax, int updatesPerRead) {
+    static final Resource PODS = new Resource("/registry/pods/default/", 1500, 6000, 64, 4);
 
-  /// After so many updates, a client reads an object.
-  private static final int UPDATES_PER_READ = 4;
+    /// Each kubelet renews its lease every ten seconds. The API server has the object in its cache.
+    static final Resource NODE_LEASES =
+        new Resource("/registry/leases/kube-node-lease/", 130_000, 500, 1000, Integer.MAX_VALUE);
+  }
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final List<EtcdClient> clients = new ArrayList<>();
-  private final AtomicLongArray revisions = new AtomicLongArray(OBJECTS);
+  private final Resource resource;
+  private final AtomicLongArray revisions;
   private final SplittableRandom random = new SplittableRandom(1);
 
   public KubernetesLoad(List<Endpoint> endpoints) {
+    this(endpoints, Resource.PODS);
+  }
+
+  KubernetesLoad(List<Endpoint> endpoints, Resource resource) {
+    this.resource = resource;
+    this.revisions = new AtomicLongArray(resource.objects());
     for (Endpoint endpoint : endpoints) {
       EtcdClient client = EtcdClient.of(endpoint, TIMEOUT);
       clients.add(client);
       follow(
-          client.watch(KeyRange.prefix(Bytes.utf8(PREFIX)), WatchOptions.DEFAULT.withPrevious()));
+          client.watch(
+              KeyRange.prefix(Bytes.utf8(resource.prefix())), WatchOptions.DEFAULT.withPrevious()));
     }
   }
 
@@ -114,18 +128,29 @@ public final class KubernetesLoad implements AutoCloseable {
   /// @param intervalNanos 0 for as fast as possible
   LoadLoop.Tally update(int updates, long intervalNanos) throws InterruptedException {
     LoadLoop.Tally tally = new LoadLoop.Tally();
-    LoadLoop.open(new LoadLoop.Rate(intervalNanos, updates, OUTSTANDING_MAX), this::update, tally)
+    LoadLoop.open(
+            new LoadLoop.Rate(intervalNanos, updates, resource.outstandingMax()),
+            this::update,
+            tally)
         .await();
     return tally;
   }
 
+  /// Discards the history, as the API server does every five minutes.
+  void compact() {
+    EtcdClient client = clients.getFirst();
+    if (!(client.compact(client.status().revision()) instanceof Outcome.Done<?>)) {
+      throw new CheckFailedException("the cluster did not compact its history");
+    }
+  }
+
   private CompletableFuture<Boolean> update(long sent) {
     EtcdClient client = clients.get((int) (sent % clients.size()));
-    int number = (int) (sent * 7919 % OBJECTS);
-    Bytes key = Bytes.utf8(PREFIX + "pod-" + number);
-    byte[] value = new byte[OBJECT_BYTES];
+    int number = (int) (sent * 7919 % resource.objects());
+    Bytes key = Bytes.utf8(resource.prefix() + "object-" + number);
+    byte[] value = new byte[resource.objectBytes()];
     random.nextBytes(value);
-    if (sent % UPDATES_PER_READ == 0) {
+    if (sent % resource.updatesPerRead() == 0) {
       var _ = client.getAsync(key, ReadLevel.LINEARIZABLE);
     }
     Txn txn =

@@ -29,7 +29,12 @@ enum Metric {
   coldP99Millis("  latency p99, ms", "%,.1f"),
   coldPeakMegabytes("  peak memory of all nodes, MB", "%,.0f"),
   warmCpuMicros("after a warm-up: CPU of all nodes, us/update", "%,.0f"),
-  warmP99Millis("  latency p99, ms", "%,.1f");
+  warmP99Millis("  latency p99, ms", "%,.1f"),
+  mostUpdatesPerSecond("as fast as possible, updates/s", "%,.0f"),
+  promptUpdatesPerSecond(
+      "p99 below " + NodeLeaseWorkload.P99_MILLIS_MAX + " ms with a compaction, updates/s",
+      "%,.0f"),
+  promptP99Millis("  latency p99, ms", "%,.1f");
 
   /// The metrics of a round of load.
   static final Set<Metric> OF_LOAD =
@@ -40,6 +45,9 @@ enum Metric {
 
   /// The metrics of [KubernetesWorkload].
   static final Set<Metric> OF_KUBERNETES = withMemory(coldCpuMicros, warmP99Millis);
+
+  /// The metrics of [NodeLeaseWorkload].
+  static final Set<Metric> OF_NODE_LEASES = withMemory(mostUpdatesPerSecond, promptP99Millis);
 
   private final String label;
   private final String format;

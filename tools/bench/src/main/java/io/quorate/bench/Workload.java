@@ -20,6 +20,9 @@ record Workload(String operation, boolean single) {
   /// Neither is this one: see [KubernetesWorkload].
   static final String KUBERNETES = "kubernetes";
 
+  /// See [NodeLeaseWorkload].
+  static final String NODE_LEASES = "node-leases";
+
   /// How many keys a request of `scan` reads.
   static final int SCANNED_KEYS = 500;
 
@@ -64,7 +67,7 @@ record Workload(String operation, boolean single) {
   private static List<String> names() {
     return Stream.concat(
             REQUESTS.stream().flatMap(name -> Stream.of(name, name + SINGLE)),
-            Stream.of(WATCH, LEASE, STORE, KUBERNETES))
+            Stream.of(WATCH, LEASE, STORE, KUBERNETES, NODE_LEASES))
         .toList();
   }
 

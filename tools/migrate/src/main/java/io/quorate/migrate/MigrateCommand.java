@@ -73,6 +73,11 @@ public final class MigrateCommand extends Subcommand {
   private boolean withoutHistory;
 
   @Option(
+      names = "--same-revisions",
+      description = "Fail instead of giving keys other revisions. Kubernetes needs this.")
+  private boolean sameRevisions;
+
+  @Option(
       names = "--overwrite",
       description =
           "Accept a target that is not empty, and make it equal to the source: all its other keys"
@@ -95,6 +100,9 @@ public final class MigrateCommand extends Subcommand {
     if (source == null || target == null) {
       throw usageError(
           "Missing required option: '%s=URL,...'".formatted(source == null ? "--from" : "--to"));
+    }
+    if (sameRevisions && withoutHistory) {
+      throw usageError("--same-revisions cannot be combined with --no-history");
     }
     List<Endpoint> from = endpoints("--from", source);
     List<Endpoint> to = endpoints("--to", target);
@@ -135,7 +143,7 @@ public final class MigrateCommand extends Subcommand {
             new Migration(
                 old,
                 copy,
-                new Migration.Options(!withoutHistory, overwrite, untilEqual),
+                new Migration.Options(!withoutHistory, overwrite, untilEqual, sameRevisions),
                 display)) {
       boolean equal = runs(migration::run, display);
       if (migration.hasMarker()) {
@@ -148,8 +156,9 @@ public final class MigrateCommand extends Subcommand {
   }
 
   private int migrateNodes(ZooKeeperFlags flags) throws IOException, InterruptedException {
-    if (source != null || target != null || withoutHistory) {
-      throw usageError("--from-zookeeper cannot be combined with --from, --to or --no-history");
+    if (source != null || target != null || withoutHistory || sameRevisions) {
+      throw usageError(
+          "--from-zookeeper cannot be combined with --from, --to, --no-history or --same-revisions");
     }
     Ensemble from = requireValid(flags::source);
     Ensemble to = requireValid(flags::target);

@@ -134,6 +134,11 @@ public final class KeyTree extends KeyMap {
     return isPinned() ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
   }
 
+  /// The part of [#neededMemory] that the next checkpoint frees.
+  public long memoryUntilCheckpoint(int keys) {
+    return isPinned() ? 0 : neededMemory(keys) - Math.min(memory, (long) keys * Leaf.MEMORY);
+  }
+
   /// From now on no node leaves memory, if the files ask [#isPinned].
   public void pin() {
     paging.pin();

@@ -400,6 +400,28 @@ public final class Watchers<E> {
         });
   }
 
+  /// The watchers that are behind.
+  ///
+  /// @param revisions how many they lack together, whether these concern their keys or not
+  public record Backlog(long watchers, long revisions) {}
+
+  /// Takes time for each watcher.
+  public Backlog backlog() {
+    long slow = 0;
+    long revisions = 0;
+    for (WatchStream<E> stream : streams) {
+      for (Watcher<E> watcher : stream.watchers.values()) {
+        if (watcher.group != current) {
+          long received =
+              Math.max(watcher.next - 1, watcher.group == null ? 0 : watcher.group.position);
+          slow++;
+          revisions += Math.max(0, current.position - received);
+        }
+      }
+    }
+    return new Backlog(slow, revisions);
+  }
+
   private boolean isCurrent(Watcher<E> watcher) {
     return watcher.group == current && watcher.next <= current.position + 1;
   }

@@ -190,6 +190,38 @@ public final class LeaderPlacement {
             .isPresent();
   }
 
+  /// Transfers one leadership if this node leads at least two more of these groups than an equally
+  /// healthy voter. Each transfer makes the numbers more even, so repeated calls come to rest.
+  ///
+  /// @param fixed a group that counts, and whose leader stays where it is
+  public void spread(long fixed, List<Long> movable) {
+    List<Replica<?, ?>> replicas = new ArrayList<>();
+    Map<NodeId, Integer> led = new TreeMap<>();
+    for (Replica<?, ?> replica : node.replicas.all()) {
+      if (replica.group == fixed || movable.contains(replica.group)) {
+        replicas.add(replica);
+        replica.engine.status().leader().ifPresent(leader -> led.merge(leader, 1, Integer::sum));
+      }
+    }
+    forget(node.now());
+    int most = led.getOrDefault(node.self, 0) - 2;
+    for (Replica<?, ?> replica : replicas) {
+      Map<NodeId, Long> notNow = tried.getOrDefault(replica.group, Map.of());
+      Optional<NodeId> target =
+          replica.engine.transferCandidates().stream()
+              .filter(candidate -> replica.group != fixed && !notNow.containsKey(candidate))
+              .filter(
+                  candidate -> of(candidate).equals(own) && led.getOrDefault(candidate, 0) <= most)
+              .min(Comparator.comparingInt(candidate -> led.getOrDefault(candidate, 0)));
+      if (target.isPresent()) {
+        pause(replica.group, target.get(), node.now());
+        replica.transferLeadershipTo(target.get());
+        node.ports.wakeUp().run();
+        return;
+      }
+    }
+  }
+
   /// Transfers the leadership of the groups that this node leads, as far as another voter could
   /// take over at once.
   ///

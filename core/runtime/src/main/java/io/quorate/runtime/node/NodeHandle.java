@@ -44,6 +44,9 @@ public interface NodeHandle {
   /// exchange anything. To be called before the node starts.
   void checkNewPeers(PeerCheck check);
 
+  /// See [io.quorate.runtime.node.LeaderPlacement#spread]. To be called on the node's loop.
+  void spreadLeaders(long fixed, List<Long> movable);
+
   /// The traffic of the peer connections until now.
   Traffic traffic();
 

@@ -475,8 +475,7 @@ public enum EtcdFlag {
       UNSAFE,
       bool(),
       "false",
-      "Makes this server the only member of its cluster and keeps its data.",
-      refused("use quorate recover-quorum, which first shows what may be lost")),
+      "Makes this server the only member of its cluster and keeps its data, as quorate recover-quorum does. Acts once, even if the flag stays."),
   UNSAFE_NO_FSYNC(
       UNSAFE,
       bool(),

@@ -37,7 +37,7 @@ public record InitialCluster(String token, SortedMap<String, List<HttpUrl>> memb
 
   /// Parses a comma-separated list of `name=url`. A member with several addresses is listed once
   /// for each of them.
-  static InitialCluster parse(String token, String text) {
+  public static InitialCluster parse(String token, String text) {
     var members = new TreeMap<String, List<HttpUrl>>();
     for (String item : text.split(",", -1)) {
       if (item.isBlank()) {
@@ -59,7 +59,7 @@ public record InitialCluster(String token, SortedMap<String, List<HttpUrl>> memb
     return new InitialCluster(token, members);
   }
 
-  static InitialCluster alone(String token, String name, List<HttpUrl> advertised) {
+  public static InitialCluster alone(String token, String name, List<HttpUrl> advertised) {
     return new InitialCluster(token, new TreeMap<>(Map.of(name, advertised)));
   }
 

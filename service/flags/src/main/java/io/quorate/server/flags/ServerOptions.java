@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 /// @param discovery how to find the other founders, if [#cluster] does not contain them yet
 /// @param initialClusterState whether the server founds or joins a cluster; has no effect if the
 ///   directory already contains data
+/// @param forcesNewCluster whether the server makes itself the only member before it starts
 /// @param autoCompaction how much history all keyspaces keep
 /// @param origins the origins of web pages that may use the server
 /// @param watchProgressInterval how often quiet watchers are told how far they are, if they ask for
@@ -36,6 +37,7 @@ public record ServerOptions(
     InitialCluster cluster,
     Optional<Discovery> discovery,
     InitialClusterState initialClusterState,
+    boolean forcesNewCluster,
     MemberRules memberRules,
     EngineName engine,
     int leaderPriority,
@@ -164,6 +166,7 @@ public record ServerOptions(
         flags.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("new")
             ? InitialClusterState.NEW
             : InitialClusterState.EXISTING,
+        flags.bool(EtcdFlag.FORCE_NEW_CLUSTER),
         new MemberRules(
             flags.bool(EtcdFlag.STRICT_RECONFIG_CHECK), (int) flags.number(EtcdFlag.MAX_LEARNERS)),
         EngineName.of(flags.text(EtcdFlag.ENGINE)).orElseThrow(),
@@ -193,6 +196,40 @@ public record ServerOptions(
         LoginOptions.from(flags),
         LogOptions.from(flags),
         ZooKeeperOptions.from(flags));
+  }
+
+  /// The directory of the write-ahead log.
+  public Path logFolder() {
+    return walFolder.orElse(dataFolder.resolve("wal"));
+  }
+
+  /// The same settings for a founder of another cluster.
+  public ServerOptions withCluster(InitialCluster other) {
+    return new ServerOptions(
+        name,
+        dataFolder,
+        walFolder,
+        addresses,
+        other,
+        Optional.empty(),
+        InitialClusterState.NEW,
+        forcesNewCluster,
+        memberRules,
+        engine,
+        leaderPriority,
+        timing,
+        snapshots,
+        quotaBytes,
+        disarmsAlarms,
+        limits,
+        keepAlive,
+        watchProgressInterval,
+        autoCompaction,
+        origins,
+        security,
+        logins,
+        log,
+        zooKeeper);
   }
 
   /// Checks that this server is in `--initial-cluster`, with the addresses that it advertises.

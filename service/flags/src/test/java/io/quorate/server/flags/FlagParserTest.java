@@ -117,7 +117,6 @@ class FlagParserTest {
       textBlock =
           """
           --unsafe-no-fsync                | --unsafe-no-fsync=true is not supported: the server never acknowledges writes before they are on disk
-          --force-new-cluster              | --force-new-cluster=true is not supported: use quorate recover-quorum, which first shows what may be lost
           --discovery=http://x             | --discovery is not supported: etcd 2's discovery service no longer exists; use --discovery-endpoints with --discovery-token, or --discovery-srv
           --experimental-enable-lease-checkpoint-persist | --experimental-enable-lease-checkpoint-persist=true is not supported: after a restart of most members, each lease lasts for its full time again
           """)

@@ -149,24 +149,32 @@ public final class Restore {
   /// @throws IOException if the directory is not empty or cannot be written, or the backup is
   ///   damaged. The server does not start with an incomplete directory
   public Result run() throws IOException {
+    options.requireFounder();
+    requireEmpty(options.dataFolder(), options.logFolder());
+    return create(Optional.empty());
+  }
+
+  /// As [#run()], in a data directory that has other files.
+  ///
+  /// @param origin names the source in [RestoredFrom]
+  public Result runBeside(String origin) throws IOException {
+    return create(Optional.of(origin));
+  }
+
+  private Result create(Optional<String> origin) throws IOException {
     LocalMember founder = LocalMember.founding(options);
-    Path log = options.walFolder().orElse(options.dataFolder().resolve("wal"));
     boolean isNew = !Files.exists(options.dataFolder());
-    requireEmpty(options.dataFolder(), log);
     Identity identity =
         new Identity(founder.cluster(), founder.self().value(), new SecureRandom().nextLong());
     EngineKind engine = EngineKind.of(options.engine());
     Configuration founders = Configuration.of(founder.members().keySet());
-    try (NewNode node = NewNode.create(log, identity, engine, founders)) {
+    try (NewNode node = NewNode.create(options.logFolder(), identity, engine, founders)) {
       Result result = restoreGroups(node, identity, founders());
       Files.createDirectories(options.dataFolder());
       new RestoredFrom(
-              backups.values().stream()
-                  .map(backup -> backup.path().getFileName().toString())
-                  .distinct()
-                  .collect(joining(", ")),
+              origin.orElseGet(this::fileNames),
               "revision %d, checksum %08x".formatted(result.revision(), checksum.getValue()))
-          .writeTo(options.dataFolder());
+          .writeTo(options.dataFolder(), options.ids().memberIds());
       node.finish(founder.members());
       return result;
     } catch (IOException | RuntimeException e) {
@@ -176,6 +184,13 @@ public final class Restore {
       }
       throw e;
     }
+  }
+
+  private String fileNames() {
+    return backups.values().stream()
+        .map(backup -> backup.path().getFileName().toString())
+        .distinct()
+        .collect(joining(", "));
   }
 
   /// Fills an empty disk in the same way.

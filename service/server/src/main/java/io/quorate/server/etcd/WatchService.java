@@ -9,12 +9,14 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.StreamGroup;
 import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.metrics.PromptAnswer;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -58,7 +60,35 @@ public final class WatchService {
   }
 
   public MetricSource metrics() {
-    return counts;
+    return text -> {
+      counts.writeTo(text);
+      PromptAnswer.of(backlog())
+          .ifPresent(backlog -> {
+            text.gauge(
+                "etcd_debugging_mvcc_slow_watcher_total",
+                backlog.watchers(),
+                "Watchers that are behind.");
+            text.gauge(
+                "etcd_debugging_mvcc_pending_events_total",
+                backlog.revisions(),
+                "Revisions that these watchers have not received yet, whether they concern their keys or not.");
+          });
+    };
+  }
+
+  private CompletableFuture<Watchers.Backlog> backlog() {
+    CompletableFuture<Watchers.Backlog> sum =
+        CompletableFuture.completedFuture(new Watchers.Backlog(0, 0));
+    for (WatchDispatcher<byte[]> dispatcher : dispatchers.values()) {
+      CompletableFuture<Watchers.Backlog> part = new CompletableFuture<>();
+      dispatcher.submit(watchers -> part.complete(watchers.backlog()));
+      sum =
+          sum.thenCombine(
+              part,
+              (a, b) ->
+                  new Watchers.Backlog(a.watchers() + b.watchers(), a.revisions() + b.revisions()));
+    }
+    return sum;
   }
 
   /// The watchers of a keyspace.

@@ -136,7 +136,7 @@ public final class RequiredAccess {
       case CommitRequest commit -> keys(keyspace, needed -> needed.addParts(commit.getPartsList()));
       case ReadAgainRequest again ->
           keys(keyspace, needed -> needed.addParts(again.getPartsList()));
-      case AuthenticateRequest _, WatchRequest _ -> General.ANYBODY;
+      case AuthenticateRequest _, AuthStatusRequest _, WatchRequest _ -> General.ANYBODY;
       case AuthUserGetRequest get -> new Access.TheUser(get.getName());
       case AuthRoleGetRequest get -> new Access.UserWithRole(get.getRole());
       case AlarmRequest alarm when alarm.getAction() == AlarmAction.GET -> General.ANY_USER;
@@ -151,7 +151,6 @@ public final class RequiredAccess {
           General.ANY_USER;
       case AuthEnableRequest _,
           AuthDisableRequest _,
-          AuthStatusRequest _,
           AuthUserAddRequest _,
           AuthUserListRequest _,
           AuthUserDeleteRequest _,

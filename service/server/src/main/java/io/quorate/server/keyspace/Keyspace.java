@@ -64,7 +64,7 @@ public final class Keyspace {
     this.deletions = new KeptDeletions(keys);
     this.ownHistory = new OwnHistory(keys, entry.quota(), local.memory());
     this.local = local;
-    this.size = new KeyspaceSize(entry, keys, local.memory());
+    this.size = new KeyspaceSize(entry, keys, local.memory(), now);
     ReadReservations reservations = new ReadReservations(keys, now);
     this.participant =
         new Participant(
@@ -98,7 +98,7 @@ public final class Keyspace {
       Executor nodeThread) {
     Configuration founders =
         entry.founders().isMember(self) ? entry.founders() : Configuration.UNKNOWN;
-    LocalKeys local = new LocalKeys(memory);
+    LocalKeys local = new LocalKeys(memory, node::now);
     KvGroup keys =
         KvGroup.host(
             local.stateMachine().withSessions(),
@@ -148,6 +148,7 @@ public final class Keyspace {
   /// Frees the memory of a dropped keyspace. Called on the node's thread.
   public void release() {
     local.release();
+    size.backpressure().end();
     leases.end();
   }
 
@@ -195,6 +196,7 @@ public final class Keyspace {
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
     compactIfDue(compaction);
+    size.backpressure().release();
     if (size.lacksMemory()) {
       keys.replica().writeKeysSoon();
     }

@@ -7,6 +7,8 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.KvGroup;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The space that the keys of a keyspace take on this server, and its limits: the keyspace's quota,
 /// and the memory of the server.
@@ -17,13 +19,15 @@ public final class KeyspaceSize {
   private final KvGroup keys;
   private final StoreMemory memory;
   private final SpaceRefusals refusals;
+  private final Backpressure backpressure;
 
   /// @param memory shared by all keyspaces of the server
-  KeyspaceSize(KeyspaceEntry entry, KvGroup keys, StoreMemory memory) {
+  KeyspaceSize(KeyspaceEntry entry, KvGroup keys, StoreMemory memory, LongSupplier now) {
     this.entry = entry;
     this.keys = keys;
     this.memory = memory;
-    this.refusals = new SpaceRefusals(keys, this::allows);
+    this.refusals = new SpaceRefusals(keys, growth -> allows(growth) || awaitsSnapshot(growth));
+    this.backpressure = new Backpressure(this::awaitsSnapshot, now);
   }
 
   public Quota quota() {
@@ -65,10 +69,22 @@ public final class KeyspaceSize {
     return quota().allows(growth, bytesInUse()) && memory.allows(growth);
   }
 
-  /// The reason to refuse a request without submitting it, or empty. As in etcd, the quota is
+  private boolean awaitsSnapshot(long growth) {
+    return memory.awaitsSnapshot(growth) && quota().allows(growth, bytesInUse());
+  }
+
+  /// Passes on the reason to refuse a request without submitting it, or empty. That happens at
+  /// once, unless the request has to wait for the disk ([Backpressure]). As in etcd, the quota is
   /// checked before the request is validated.
-  public Optional<KvError> objectionTo(KvOperation request) {
-    return hasRoomFor(StorageGrowth.of(request)) ? Optional.empty() : Optional.of(KvError.NO_SPACE);
+  public void admit(KvOperation request, Consumer<Optional<KvError>> then) {
+    long growth = StorageGrowth.of(request);
+    backpressure.pass(
+        growth,
+        () -> then.accept(hasRoomFor(growth) ? Optional.empty() : Optional.of(KvError.NO_SPACE)));
+  }
+
+  Backpressure backpressure() {
+    return backpressure;
   }
 
   /// Whether requests of ordinary size are refused now, or will be soon.

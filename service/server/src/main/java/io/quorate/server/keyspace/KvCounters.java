@@ -19,6 +19,7 @@ public final class KvCounters implements MetricSource {
   private final LongAdder deletes = new LongAdder();
   private final LongAdder ranges = new LongAdder();
   private final LongAdder txns = new LongAdder();
+  private final LongAdder slowApplies = new LongAdder();
   private final AtomicLong revision = new AtomicLong();
 
   public KvCounters() {}
@@ -45,6 +46,10 @@ public final class KvCounters implements MetricSource {
     }
   }
 
+  void slowApply() {
+    slowApplies.increment();
+  }
+
   /// Counts an executed request, including reads. Thread-safe.
   public void done(KvResponse.OfOperation operation) {
     switch (operation) {
@@ -69,6 +74,10 @@ public final class KvCounters implements MetricSource {
     text.counter("etcd_mvcc_delete_total", deletes.sum(), "Deletes, including those in txns.");
     text.counter("etcd_mvcc_range_total", ranges.sum(), "Reads, including those in txns.");
     text.counter("etcd_mvcc_txn_total", txns.sum(), "Txns with more than one operation.");
+    text.counter(
+        "etcd_server_slow_apply_total",
+        slowApplies.sum(),
+        "Commands whose execution took more than 100 ms.");
     text.gauge(
         "etcd_debugging_mvcc_current_revision",
         revision.getOpaque(),

@@ -7,21 +7,28 @@ import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.KvStateMachine;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a server adds to the keys of a keyspace: it counts operations, reports the memory that the
 /// keys take, ends long reads that hold too much of it, and passes changes on to watchers.
 final class LocalKeys implements KvStateMachine.Listener {
+  /// As etcd's default of `--warning-apply-duration`.
+  private static final long SLOW_APPLY_NANOS = 100_000_000;
+
   private final KvCounters counts = new KvCounters();
   private final LongReads longReads = new LongReads();
   private final ChangeFeed changes = new ChangeFeed(new KvStore().changes());
   private final StoreMemory memory;
+  private final LongSupplier now;
+  private long applyingSince;
   private KeyspaceListener listener = new KeyspaceListener() {};
 
   /// The bytes last reported to `memory`, of the keys and of views.
   private long reportedBytes;
 
   private long reportedViewBytes;
+  private long reportedChangedBytes;
 
   /// The state machine and its gathered changes, as last reported.
   private @Nullable KvStateMachine reportedKeys;
@@ -29,8 +36,9 @@ final class LocalKeys implements KvStateMachine.Listener {
   private long reportedUnwritten;
 
   /// @param memory shared by all keyspaces of the server
-  LocalKeys(StoreMemory memory) {
+  LocalKeys(StoreMemory memory, LongSupplier now) {
     this.memory = memory;
+    this.now = now;
   }
 
   /// The state machine that this object follows.
@@ -59,8 +67,16 @@ final class LocalKeys implements KvStateMachine.Listener {
   }
 
   @Override
+  public void onApplying() {
+    applyingSince = now.getAsLong();
+  }
+
+  @Override
   public void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {
     counts.applied(result);
+    if (now.getAsLong() - applyingSince > SLOW_APPLY_NANOS) {
+      counts.slowApply();
+    }
     reportMemory(keys.store());
     changes.publish(keys.store().changes());
     listener.onApplied(keys.store(), result);
@@ -95,6 +111,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   void release() {
     longReads.endAll();
     reportMemory(0, 0);
+    reportChanged(0);
     memory.unwritten(this, 0);
     changes.end();
   }
@@ -114,6 +131,7 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   /// Reports how much memory the keys take, and ends long reads if they hold too much.
   private void reportMemory(KvStore store) {
+    reportChanged(store.memoryUntilSnapshot());
     reportMemory(store.memoryInUse(), store.memoryOfViews());
     if (reportedViewBytes > 0) {
       long bytesMax = memory.readBytesMax(store.readers().memory());
@@ -121,6 +139,13 @@ final class LocalKeys implements KvStateMachine.Listener {
         longReads.limit(store, bytesMax);
         reportMemory(store.memoryInUse(), store.memoryOfViews());
       }
+    }
+  }
+
+  private void reportChanged(long bytes) {
+    if (bytes != reportedChangedBytes) {
+      memory.addChanged(bytes - reportedChangedBytes);
+      reportedChangedBytes = bytes;
     }
   }
 

@@ -1,12 +1,17 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.kv.KvStore;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.metrics.PromptAnswer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /// Metrics of this node's replica of the default keyspace, which etcd's metric names refer to, and
 /// of its clients' writes.
@@ -90,5 +95,27 @@ public final class ReplicaMetrics implements MetricSource {
         "etcd_server_proposals_failed_total",
         keyspace.requests().proposalsFailed(),
         "Writes of this node's clients that were refused, or whose outcome is unknown.");
+    writeKeysTo(text);
+  }
+
+  private void writeKeysTo(MetricsText text) {
+    record Keys(int count, long compactRevision) {}
+    CompletableFuture<Outcome<Keys>> question =
+        keyspace
+            .keys()
+            .group()
+            .query(
+                Consistency.SERIALIZABLE,
+                sessions -> {
+                  KvStore store = sessions.state().store();
+                  return new Keys(store.view().count(), store.compactRevision());
+                });
+    if (PromptAnswer.of(question).orElse(null) instanceof Outcome.Done<Keys>(var keys, _)) {
+      text.gauge("etcd_debugging_mvcc_keys_total", keys.count(), "Keys in the default keyspace.");
+      text.gauge(
+          "etcd_debugging_mvcc_compact_revision",
+          keys.compactRevision(),
+          "The revision of its last compaction, -1 before the first.");
+    }
   }
 }

@@ -26,6 +26,7 @@ public final class StoreMemory {
   private final PageCache pages;
   private final StoreOptions files;
   private final AtomicLong inUse = new AtomicLong();
+  private final AtomicLong changed = new AtomicLong();
   private final AtomicLong views = new AtomicLong();
 
   /// The changes that keyspaces have gathered, and their sum. Owned by the node's thread.
@@ -104,6 +105,19 @@ public final class StoreMemory {
     }
     long keys = inUse.get() + inUse.get() / 4;
     return Math.max(limit.bytes() / 5, 2 * limit.bytes() - keys - (views.get() - held));
+  }
+
+  /// So much more of [#inUse] is freed by the next snapshots.
+  void addChanged(long bytes) {
+    changed.addAndGet(bytes);
+  }
+
+  /// Whether only changed keys prevent this growth, so that there is room after the next snapshots.
+  /// A small rest does not count, because it is not worth a snapshot.
+  boolean awaitsSnapshot(long growth) {
+    return !allows(growth)
+        && changed.get() > limit.bytes() / 8
+        && limit.allows(growth, inUse.get() - changed.get());
   }
 
   boolean allows(long growth) {

@@ -135,12 +135,25 @@ public final class SessionService {
               "quorate: a session executes only puts, deletions and txns"));
       return;
     }
-    Optional<KvError> objection = message.getEnd() ? Optional.empty() : objectionTo(command.get());
-    if (objection.isPresent()) {
-      reply.fail(Errors.withoutEffect(Errors.of(objection.get())));
+    Runnable submission = () -> submit(message, (Command & KvOperation) command.get(), reply);
+    if (message.getEnd()) {
+      submission.run();
       return;
     }
-    submit(message, (Command & KvOperation) command.get(), reply);
+    // The server cannot know whether an earlier attempt was executed: a client whose first attempt
+    // had
+    // an unknown outcome still does not know it if the keyspace is full now. It learns that by
+    // ending
+    // the command.
+    keyspace
+        .size()
+        .admit(
+            (KvOperation) command.get(),
+            lack ->
+                lack.or(() -> check(command.get()))
+                    .ifPresentOrElse(
+                        objection -> reply.fail(Errors.withoutEffect(Errors.of(objection))),
+                        submission));
   }
 
   private <C extends Command & KvOperation> void submit(
@@ -184,17 +197,6 @@ public final class SessionService {
             ids.get().decrypt(message.getSession()),
             reply,
             () -> reply.answer(CloseResponse.newBuilder().setHeader(keyspace.header()).build()));
-  }
-
-  /// Checks a command before it is submitted. The server cannot know whether an earlier attempt was
-  /// executed: a client whose first attempt had an unknown outcome still does not know it if the
-  /// keyspace is full now. It learns that by ending the command ([ExecuteRequest#getEnd]).
-  private Optional<KvError> objectionTo(Command command) {
-    Optional<KvError> full =
-        command instanceof KvOperation request
-            ? keyspace.size().objectionTo(request)
-            : Optional.empty();
-    return full.isPresent() ? full : check(command);
   }
 
   private static Optional<Command> command(RequestOp operation) {

@@ -146,7 +146,7 @@ class LongReadsTest {
   @Test
   void a_keyspace_ends_reads_when_its_keys_need_the_memory() {
     StoreMemory memory = new StoreMemory(new Quota(200_000));
-    LocalKeys local = new LocalKeys(memory);
+    LocalKeys local = new LocalKeys(memory, () -> 0);
     KvStateMachine state = local.stateMachine();
     for (int i = 0; i < 1000; i++) {
       var _ = state.apply(1 + i, KvCodec.encode(put(i)));
@@ -164,7 +164,7 @@ class LongReadsTest {
   /// Old keys, new keys and what reads hold would not fit into memory together.
   @Test
   void reads_end_when_another_state_is_loaded() throws IOException {
-    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE));
+    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), () -> 0);
     KvStateMachine state = local.stateMachine();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.view().writeTo(out);

@@ -8,12 +8,15 @@ import io.quorate.api.etcd.TxnResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdException;
 import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
 import io.quorate.client.ReadOptions;
 import io.quorate.client.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /// Repeats revisions of the source at the target, where they get the same numbers.
 ///
@@ -106,7 +109,7 @@ final class HistoryCopy {
     TxnRequest.Builder txn = Txns.of(changes);
     if (changes.size() > Txns.CHANGES_MAX) {
       if (!isDeletedRange(changes)) {
-        return false;
+        return repeatEndOfLease(changes);
       }
       Bytes last = changes.get(changes.size() - 1).key();
       txn = Txns.deletion(changes.get(0).key(), Txns.after(last));
@@ -115,6 +118,30 @@ final class HistoryCopy {
     }
     leases.grant(changes);
     target.execute(txn.build(), changes, number(changes));
+    return true;
+  }
+
+  /// Revokes the lease that has exactly the deleted keys. Kubernetes gives up to a thousand events
+  /// the same lease.
+  ///
+  /// @return false if there is none
+  private boolean repeatEndOfLease(List<WatchEvent> changes) throws InterruptedException {
+    long lease =
+        cluster
+            .get(KeyRange.key(changes.get(0).key()), ReadOptions.DEFAULT)
+            .first()
+            .map(KeyValue::lease)
+            .orElse(0L);
+    Set<Bytes> deleted =
+        changes.stream()
+            .filter(WatchEvent.Delete.class::isInstance)
+            .map(WatchEvent::key)
+            .collect(Collectors.toSet());
+    if (lease == 0 || deleted.size() < changes.size() || !leases.keys(lease).equals(deleted)) {
+      return false;
+    }
+    leases.end(lease);
+    target.executed(cluster.revision(), number(changes), changes);
     return true;
   }
 

@@ -10,6 +10,7 @@ import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.LeaseStatus;
 import io.quorate.api.etcd.LeaseTimeToLiveRequest;
 import io.quorate.api.etcd.LeaseTimeToLiveResponse;
+import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.WatchEvent;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Grants the leases of the source at the target, with the same ids and times.
 ///
@@ -259,7 +262,7 @@ final class LeaseCopy implements AutoCloseable {
         // A new lease can have the same id.
         if (source.ask(client -> Cluster.await(timeToLive(client, id))).getTTL() < 0) {
           copies.remove(id);
-          if (!hasKeys(id)) { // otherwise another client uses it
+          if (keys(id).isEmpty()) { // otherwise another client uses it
             revoke(id);
           }
         }
@@ -267,14 +270,22 @@ final class LeaseCopy implements AutoCloseable {
     }
   }
 
-  private boolean hasKeys(long id) throws InterruptedException {
+  /// The keys that have this lease at the target.
+  Set<Bytes> keys(long id) throws InterruptedException {
+    LeaseTimeToLiveRequest question =
+        LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
     return target
-            .ask(client ->
-                client.call(
-                    LeaseGrpc.getLeaseTimeToLiveMethod(),
-                    LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build()))
-            .getKeysCount()
-        > 0;
+        .ask(client -> client.call(LeaseGrpc.getLeaseTimeToLiveMethod(), question))
+        .getKeysList()
+        .stream()
+        .map(key -> Bytes.wrap(key.toByteArray()))
+        .collect(Collectors.toSet());
+  }
+
+  /// Revokes a lease at the target together with its keys.
+  void end(long id) throws InterruptedException {
+    copies.remove(id);
+    revoke(id);
   }
 
   private void revoke(long id) throws InterruptedException {

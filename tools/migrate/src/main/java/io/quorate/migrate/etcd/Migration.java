@@ -38,7 +38,9 @@ public final class Migration implements AutoCloseable {
   ///   the same revisions, but takes longer than copying the present keys
   /// @param overwrite whether a target that has other keys is made equal to the source
   /// @param untilEqual whether to end when both sides are equal
-  public record Options(boolean history, boolean overwrite, boolean untilEqual) {}
+  /// @param onlySameRevisions whether to fail instead of giving keys other revisions
+  public record Options(
+      boolean history, boolean overwrite, boolean untilEqual, boolean onlySameRevisions) {}
 
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long SELDOM_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -91,6 +93,7 @@ public final class Migration implements AutoCloseable {
   private void begin() throws InterruptedException {
     Optional<Marker> marker = marker();
     if (marker.isPresent()) {
+      giveUpRevisions("the target is a copy with other revisions");
       applied = marker.get().revision();
       if (!options.overwrite()) {
         target.checkSinceMarker();
@@ -104,6 +107,7 @@ public final class Migration implements AutoCloseable {
           "both sides have the same history up to revision %d; revisions stay the same"
               .formatted(applied));
     } else if (options.overwrite() || copy.count(0) == 0) {
+      giveUpRevisions("the target does not have the history of the source");
       incomplete = true;
       listener.note("copying the present keys; revisions and versions will differ");
     } else {
@@ -111,6 +115,15 @@ public final class Migration implements AutoCloseable {
           "the target is not empty (%,d keys) and no copy of the source: use an empty cluster, or --overwrite to make it equal to the source"
               .formatted(copy.count(0)));
     }
+  }
+
+  private void giveUpRevisions(String reason) {
+    if (options.onlySameRevisions()) {
+      throw new MigrationException(
+          reason
+              + ", so revisions would differ; restore a new snapshot of the source with --bump-revision 0, and run this command again");
+    }
+    sameRevisions = false;
   }
 
   /// How far an earlier copy of this source has come.
@@ -232,7 +245,7 @@ public final class Migration implements AutoCloseable {
     long differences = new KeyCopy(source, copy, target, begin, listener).run();
     target.isRepaired();
     if (differences > 0) {
-      sameRevisions = false;
+      giveUpRevisions("some keys differed");
     }
     return differences;
   }
@@ -248,9 +261,9 @@ public final class Migration implements AutoCloseable {
       while (true) {
         List<WatchEvent> next = changes.next(100);
         if (next == null || !apply(next) || target.hasDiverged()) {
+          giveUpRevisions("some changes are missing");
           listener.note("some changes are missing; comparing all keys");
           incomplete = true;
-          sameRevisions = false;
           verified = false;
           return false;
         }
@@ -284,10 +297,9 @@ public final class Migration implements AutoCloseable {
       applied += repeated;
       rest = rest.subList(repeated, rest.size());
       if (!rest.isEmpty()) {
-        listener.note(
-            "revision %d has too many changes for one txn; from now on revisions differ"
-                .formatted(applied + 1));
-        sameRevisions = false;
+        String reason = "revision %d has too many changes for one txn".formatted(applied + 1);
+        giveUpRevisions(reason);
+        listener.note(reason + "; from now on revisions differ");
         writeMarker();
       }
     }

@@ -1,0 +1,189 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.KeyValue;
+import io.quorate.client.ReadLevel;
+import io.quorate.server.EtcdServer;
+import io.quorate.server.flags.FlagException;
+import io.quorate.server.flags.ServerOptions;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Servers that start in directories that etcd's tools have written.
+@SystemTest
+class EtcdDirectoryStartTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Bytes KEY = Bytes.utf8("k");
+
+  private final List<Integer> ports = LocalCluster.freePorts(4);
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void saveSnapshots() throws Exception {
+    Etcdctl.requireInstalled();
+    try (EtcdServer server = LoneServer.start(folder.resolve("source"), ports.get(0))) {
+      server.ready().join();
+      for (String value : List.of("old", "new")) {
+        Etcdctl.run(endpoint(0).toString(), "put", "k", value);
+        Etcdctl.run(endpoint(0).toString(), "snapshot", "save", folder.resolve(value).toString());
+      }
+    }
+  }
+
+  @Test
+  void a_restored_directory_is_imported_once_and_stays_as_it_is() throws Exception {
+    Path data = restore("old", 0, List.of());
+    byte[] database = Files.readAllBytes(data.resolve("member/snap/db"));
+    try (EtcdServer server = start(0)) {
+      assertThat(read(server, 0).modRevision()).isEqualTo(2);
+      Etcdctl.run(endpoint(0).toString(), "put", "k", "later");
+    }
+    try (EtcdServer server = start(0)) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("later");
+    }
+    assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
+
+    Files.move(data.resolve("wal"), folder.resolve("lost"));
+    assertThatThrownBy(() -> start(0))
+        .hasMessageContaining("which had all later writes, is missing");
+  }
+
+  @Test
+  void another_restore_beside_the_data_is_not_ignored() throws Exception {
+    Path data = restore("old", 0, List.of());
+    start(0).close();
+    LocalCluster.delete(data.resolve("member"));
+    Files.move(restore("new", 1, List.of()).resolve("member"), data.resolve("member"));
+    Files.setLastModifiedTime(
+        data.resolve("member/snap/db"), FileTime.from(Instant.now().plusSeconds(60)));
+    assertThatThrownBy(() -> start(0))
+        .isInstanceOf(FlagException.class)
+        .hasMessageContaining("has not imported");
+
+    LocalCluster.delete(data.resolve("wal"));
+    try (EtcdServer server = start(0)) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void members_that_were_restored_together_form_a_cluster_whatever_their_flags_say()
+      throws Exception {
+    restoreMember("new", 0);
+    restoreMember("new", 1);
+    try (EtcdServer first = start(0);
+        EtcdServer second = start(1)) {
+      assertThat(read(first, 0)).isEqualTo(read(second, 1));
+      assertThat(Etcdctl.run(endpoint(0).toString(), "member", "list").lines()).hasSize(2);
+    }
+  }
+
+  @Test
+  void members_with_different_snapshots_elect_no_leader() throws Exception {
+    restoreMember("old", 0);
+    restoreMember("new", 1);
+    try (EtcdServer first = start(0);
+        EtcdServer _ = start(1)) {
+      assertThatThrownBy(() -> first.ready().get(2, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
+    }
+  }
+
+  @Test
+  void one_member_of_a_running_etcd_cluster_needs_the_flag_that_leaves_it_alone() throws Exception {
+    Programs.require(Path.of("/usr/bin/etcd"), "etcd-server");
+    List<Process> members = new ArrayList<>();
+    try {
+      for (int i = 0; i < 2; i++) {
+        List<String> command =
+            new ArrayList<>(List.of("/usr/bin/etcd", "--initial-cluster=" + both()));
+        command.addAll(flags(i));
+        members.add(
+            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start());
+      }
+      Etcdctl.run(endpoint(0).toString(), "put", "k", "acknowledged");
+    } finally {
+      members.forEach(each -> each.destroyForcibly().onExit().join());
+    }
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("a member of an etcd cluster");
+    try (EtcdServer server = start(0, "--force-new-cluster")) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("acknowledged");
+    }
+  }
+
+  private void restoreMember(String snapshot, int member) throws Exception {
+    restore(
+        snapshot,
+        member,
+        List.of(
+            "--name=m" + member,
+            "--initial-cluster=" + both(),
+            "--initial-advertise-peer-urls=" + peerUrl(member)));
+  }
+
+  private Path restore(String snapshot, int member, List<String> options) throws Exception {
+    Path data = folder.resolve("m" + member);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "snapshot", "restore", folder.resolve(snapshot).toString(), "--data-dir=" + data));
+    arguments.addAll(options);
+    Etcdctl.run(endpoint(0).toString(), arguments.toArray(String[]::new));
+    return data;
+  }
+
+  private EtcdServer start(int member, String... more) {
+    return EtcdServer.start(
+        ServerOptions.parse(Stream.concat(flags(member).stream(), Stream.of(more)).toList()));
+  }
+
+  private List<String> flags(int member) {
+    return List.of(
+        "--name=m" + member,
+        "--data-dir=" + folder.resolve("m" + member),
+        "--heartbeat-interval=20",
+        "--election-timeout=200",
+        "--listen-client-urls=http://" + endpoint(member),
+        "--advertise-client-urls=http://" + endpoint(member),
+        "--listen-peer-urls=" + peerUrl(member),
+        "--initial-advertise-peer-urls=" + peerUrl(member));
+  }
+
+  private KeyValue read(EtcdServer server, int member) throws Exception {
+    server.ready().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    try (EtcdClient client = EtcdClient.of(endpoint(member), TIMEOUT)) {
+      return client.get(KEY, ReadLevel.LINEARIZABLE).first().orElseThrow();
+    }
+  }
+
+  private Endpoint endpoint(int member) {
+    return new Endpoint("127.0.0.1", ports.get(member));
+  }
+
+  private String peerUrl(int member) {
+    return "http://127.0.0.1:" + ports.get(2 + member);
+  }
+
+  private String both() {
+    return "m0=%s,m1=%s".formatted(peerUrl(0), peerUrl(1));
+  }
+}

@@ -1,0 +1,155 @@
+package io.quorate.server;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import com.google.protobuf.util.JsonFormat;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.EtcdDirectory;
+import io.quorate.runtime.recovery.NewNode;
+import io.quorate.server.backup.Restore;
+import io.quorate.server.cluster.RestoredFrom;
+import io.quorate.server.etcd.LogReplay;
+import io.quorate.server.flags.FlagException;
+import io.quorate.server.flags.HttpUrl;
+import io.quorate.server.flags.InitialCluster;
+import io.quorate.server.flags.ServerOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets a server start in a data directory of etcd, as etcd's runbooks do after `etcdutl snapshot
+/// restore`. The first start copies `member` to the server's own log, and never changes it.
+///
+/// From then on the directory has two states, and `member` is the older one. [RestoredFrom] has its
+/// stamp. If the stamp changes, etcd has run here or was restored again, and the operator has to
+/// choose between the two.
+final class EtcdImport {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdImport.class);
+
+  private final ServerOptions options;
+  private final Path member;
+
+  private EtcdImport(ServerOptions options) {
+    this.options = options;
+    this.member = options.dataFolder().resolve("member");
+  }
+
+  /// Whether the data directory has files of etcd.
+  static boolean hasSource(ServerOptions options) {
+    return Files.isDirectory(new EtcdImport(options).member);
+  }
+
+  /// Imports etcd's data, unless there are none or that was done before.
+  ///
+  /// @throws FlagException if the start could lose data
+  static void runIfDue(ServerOptions options) throws IOException {
+    if (hasSource(options)) {
+      new EtcdImport(options).runIfDue();
+    }
+  }
+
+  private void runIfDue() throws IOException {
+    Path log = options.logFolder();
+    String origin = "etcd's directory member, stamp " + EtcdDirectory.stamp(options.dataFolder());
+    boolean isImported =
+        RestoredFrom.read(options.dataFolder())
+            .filter(from -> from.file().equals(origin))
+            .isPresent();
+    if (NewNode.isUnfinished(log)) {
+      run(origin);
+    } else if (ServerNode.hasData(options)) {
+      if (!isImported) {
+        throw new FlagException(
+            "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second to import etcd's"
+                .formatted(member, log));
+      }
+      LOG.warn(
+          "{} has the state of the import, and etcd would serve it without the later writes; move it away when you no longer need it",
+          member);
+    } else if (isImported) {
+      throw new FlagException(
+          "%s was imported before, and %s, which had all later writes, is missing. Replace this member, or delete %s to go back to the state of the import"
+              .formatted(member, log, options.dataFolder().resolve(RestoredFrom.FILE)));
+    } else {
+      run(origin);
+    }
+  }
+
+  private void run(String origin) throws IOException {
+    try (EtcdDirectory directory = EtcdDirectory.open(options.dataFolder())) {
+      ServerOptions founder = options.withCluster(founders(directory));
+      EtcdBackup database = directory.database();
+      LOG.info("importing the data of etcd from {}", member);
+      Restore.Result result =
+          new Restore(
+                  Optional.of(database),
+                  Optional.of(new LogReplay(directory.log(), database.alarms())),
+                  Map.of(),
+                  founder,
+                  0,
+                  _ -> {})
+              .runBeside(origin);
+      directory.log().unsupported().forEach(each -> LOG.warn("not imported: {}", each));
+      LOG.info(
+          "imported {} keys, {} leases and {} users at revision {}, for a cluster of {}; {} is unchanged",
+          result.keys(),
+          result.leases(),
+          result.users(),
+          result.revision(),
+          String.join(", ", founder.cluster().members().keySet()),
+          member);
+    }
+  }
+
+  /// As in etcd, the members are those of the directory, whatever `--initial-cluster` says. Their
+  /// ids become the token, because they differ with the token of the restore.
+  private InitialCluster founders(EtcdDirectory directory) throws IOException {
+    List<EtcdMember> members = new ArrayList<>();
+    for (String json : directory.members()) {
+      members.add(EtcdMember.parse(json));
+    }
+    String token = members.stream().map(EtcdMember::id).collect(joining(",", "etcd ", ""));
+    if (members.size() == 1 || options.forcesNewCluster()) {
+      return InitialCluster.alone(token, options.name(), options.addresses().advertisePeers());
+    }
+    if (directory.log().hasRun() || members.isEmpty()) {
+      throw new FlagException(
+          "%s belongs to a member of an etcd cluster, which this server cannot join. Stop all members. Then start the one with the highest revision with --force-new-cluster and add the others again, or restore the same snapshot on each"
+              .formatted(member));
+    }
+    String list =
+        members.stream()
+            .flatMap(each -> each.peerUrls().stream().map(url -> each.name() + "=" + url))
+            .collect(joining(","));
+    InitialCluster restored = InitialCluster.parse(token, list);
+    List<HttpUrl> own = options.addresses().advertisePeers().stream().sorted().toList();
+    if (!own.equals(restored.members().get(options.name()))) {
+      throw new FlagException(
+          "%s was restored for the members %s; set --name and --initial-advertise-peer-urls to one of them"
+              .formatted(member, list));
+    }
+    return restored;
+  }
+
+  private record EtcdMember(String id, String name, List<String> peerUrls) {
+    static EtcdMember parse(String json) throws IOException {
+      Struct.Builder fields = Struct.newBuilder();
+      JsonFormat.parser().merge(json, fields);
+      Value none = Value.getDefaultInstance();
+      return new EtcdMember(
+          Double.toHexString(fields.getFieldsOrDefault("id", none).getNumberValue()),
+          fields.getFieldsOrDefault("name", none).getStringValue(),
+          fields.getFieldsOrDefault("peerURLs", none).getListValue().getValuesList().stream()
+              .map(Value::getStringValue)
+              .toList());
+    }
+  }
+}
