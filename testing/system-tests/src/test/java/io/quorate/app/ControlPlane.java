@@ -183,7 +183,12 @@ final class ControlPlane implements AutoCloseable {
 
   /// Sends a request that must succeed.
   JsonNode call(String method, String path, String body) {
-    HttpResponse<String> answer = send(method, path, body).orElseThrow();
+    HttpResponse<String> answer =
+        LocalCluster.await(
+            "the caches of kube-apiserver",
+            () ->
+                Optional.of(send(method, path, body).orElseThrow())
+                    .filter(each -> each.statusCode() != 429));
     assertThat(answer.statusCode()).as(answer::body).isLessThan(300);
     return JSON.readTree(answer.body());
   }

@@ -262,13 +262,16 @@ class KubernetesProcessTest {
     try {
       expireScatteredEvents(plane);
       LocalCluster.await(
-          "the copy to catch up",
+          "the comparison",
           () ->
-              Optional.of(revision(source) - revision(target))
-                  .filter(behind -> isRunning(migrate, log) && behind < 20));
+              Optional.of(text(log))
+                  .filter(text ->
+                      isRunning(migrate, log)
+                          && (text.contains("keys compared") || text.contains("equal at"))));
       clients.awaitWrites();
       var _ = clients.longestPause();
       old.close();
+
       LocalCluster.await(
           "equal clusters",
           () ->
@@ -277,6 +280,7 @@ class KubernetesProcessTest {
                       isRunning(migrate, log)
                           && text(log)
                               .contains("equal at revision %,d".formatted(revision(source)))));
+
     } finally {
       migrate.destroy();
     }

@@ -5,6 +5,7 @@ import io.quorate.migrate.etcd.MigrationListener;
 import io.quorate.migrate.etcd.MigrationProgress;
 import java.io.PrintWriter;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Prints the progress of a migration every few seconds, and when both sides become equal.
 final class MigrationDisplay implements MigrationListener {
@@ -15,6 +16,8 @@ final class MigrationDisplay implements MigrationListener {
   private final StatusLine line;
   private long lastNanos = System.nanoTime() - BETWEEN_LINES.toNanos();
   private boolean wasEqual;
+  private @Nullable MigrationProgress previous;
+  private @Nullable MigrationProgress shown;
 
   /// @param lines escapes what comes from outside
   /// @param numbers the same stream for numbers only
@@ -26,13 +29,17 @@ final class MigrationDisplay implements MigrationListener {
   @Override
   public synchronized void progress(MigrationProgress progress) {
     boolean equal = progress.isEqual();
-    boolean news = equal != wasEqual;
+    // An operator who has stopped the writers waits for the line with the last revision.
+    boolean hasSettled = equal && progress.equals(previous) && !progress.equals(shown);
+    boolean news = equal != wasEqual || hasSettled;
     wasEqual = equal;
+    previous = progress;
     Duration pause = line.isTerminal() ? BETWEEN_UPDATES : BETWEEN_LINES;
     if (!news && System.nanoTime() - lastNanos < pause.toNanos()) {
       return;
     }
     lastNanos = System.nanoTime();
+    shown = progress;
     line.show(text(progress));
   }
 
@@ -42,10 +49,9 @@ final class MigrationDisplay implements MigrationListener {
           "%,d of %,d keys (%.0f %%)".formatted(done, total, 100.0 * done / Math.max(1, total));
       case MigrationProgress.Changes changes when changes.isEqual() ->
           "equal at revision %,d".formatted(changes.revision());
-      case MigrationProgress.Changes(long revision, long behind, boolean _) ->
-          behind == 0
-              ? "at revision %,d, not compared yet".formatted(revision)
-              : "at revision %,d, %,d behind".formatted(revision, behind);
+      case MigrationProgress.Changes(long revision, long behind, boolean verified) ->
+          "at revision %,d, %,d behind, %s"
+              .formatted(revision, behind, verified ? "keys compared" : "not compared yet");
       case MigrationProgress.Nodes(long done, long known) ->
           "%,d nodes copied or compared, %,d more known".formatted(done, known - done);
       case MigrationProgress.Followed(long zxid, boolean equal) ->

@@ -42,9 +42,10 @@ public final class Migration implements AutoCloseable {
   public record Options(
       boolean history, boolean overwrite, boolean untilEqual, boolean onlySameRevisions) {}
 
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long SELDOM_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int NAMES = 10_000;
+  private static final int NEARLY_EQUAL_REVISIONS = 1000;
 
   private final Options options;
   private final MigrationListener listener;
@@ -361,7 +362,10 @@ public final class Migration implements AutoCloseable {
     if (System.nanoTime() - seldomNanos >= SELDOM_NANOS) {
       copyUsersAndLeases();
     }
-    if (!verified && source.revision() == applied) {
+    // Under constant writes the copy is never quite up to date. Comparing before they stop keeps
+    // the
+    // pause of the switch short.
+    if (!verified && source.revision() - applied <= NEARLY_EQUAL_REVISIONS) {
       verified = verify();
     }
     var progress = new MigrationProgress.Changes(applied, source.revision() - applied, verified);
