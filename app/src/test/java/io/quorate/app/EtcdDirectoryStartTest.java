@@ -63,8 +63,9 @@ class EtcdDirectoryStartTest {
     assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
 
     Files.move(data.resolve("wal"), folder.resolve("lost"));
-    assertThatThrownBy(() -> start(0))
-        .hasMessageContaining("which had all later writes, is missing");
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("was restored before");
+    LocalCluster.delete(data.resolve("member"));
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("was restored before");
   }
 
   @Test
@@ -80,6 +81,9 @@ class EtcdDirectoryStartTest {
         .hasMessageContaining("has not imported");
 
     LocalCluster.delete(data.resolve("wal"));
+    Files.delete(data.resolve("restored-from.txt"));
+    // What an import leaves if it is killed at its very beginning.
+    Files.createFile(Files.createDirectory(data.resolve("wal")).resolve("lock"));
     try (EtcdServer server = start(0)) {
       assertThat(read(server, 0).value().toUtf8()).isEqualTo("new");
     }

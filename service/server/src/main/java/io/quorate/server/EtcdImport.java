@@ -51,8 +51,26 @@ final class EtcdImport {
   ///
   /// @throws FlagException if the start could lose data
   static void runIfDue(ServerOptions options) throws IOException {
+    requireRestoredLog(options);
     if (hasSource(options)) {
       new EtcdImport(options).runIfDue();
+    }
+  }
+
+  /// Without its log, a restored server would begin an empty cluster, or go back to the state of
+  /// the import. Only one that replaces a member may start like that.
+  private static void requireRestoredLog(ServerOptions options) {
+    Path record = options.dataFolder().resolve(RestoredFrom.FILE);
+    boolean joins =
+        options.initialClusterState() == ServerOptions.InitialClusterState.EXISTING
+            && !hasSource(options);
+    if (Files.exists(record)
+        && !joins
+        && !NewNode.isUnfinished(options.logFolder())
+        && !ServerNode.hasData(options)) {
+      throw new FlagException(
+          "%s was restored before, and its log, which has all later writes, is not in %s. Check --wal-dir, or delete %s to start without these writes"
+              .formatted(options.dataFolder(), options.logFolder(), record));
     }
   }
 
@@ -68,22 +86,26 @@ final class EtcdImport {
     } else if (ServerNode.hasData(options)) {
       if (!isImported) {
         throw new FlagException(
-            "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second to import etcd's"
-                .formatted(member, log));
+            "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second and %s to import etcd's"
+                .formatted(member, log, RestoredFrom.FILE));
       }
       LOG.warn(
           "{} has the state of the import, and etcd would serve it without the later writes; move it away when you no longer need it",
           member);
-    } else if (isImported) {
-      throw new FlagException(
-          "%s was imported before, and %s, which had all later writes, is missing. Replace this member, or delete %s to go back to the state of the import"
-              .formatted(member, log, options.dataFolder().resolve(RestoredFrom.FILE)));
     } else {
       run(origin);
     }
   }
 
   private void run(String origin) throws IOException {
+    Path theirs = member.resolve("wal");
+    if (Files.exists(theirs)
+        && Files.exists(options.logFolder())
+        && Files.isSameFile(theirs, options.logFolder())) {
+      throw new FlagException(
+          "%s is etcd's write-ahead log, which has its last writes: keep it, and name a new directory in --wal-dir"
+              .formatted(options.logFolder()));
+    }
     try (EtcdDirectory directory = EtcdDirectory.open(options.dataFolder())) {
       ServerOptions founder = options.withCluster(founders(directory));
       EtcdBackup database = directory.database();

@@ -266,6 +266,7 @@ public final class EtcdServer implements AutoCloseable {
     ServerNode.prepare(options);
     ServerNode node = ServerNode.open(options, bounds, tls.peers(), synced);
     try {
+      ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
       EtcdServer server = new EtcdServer(options, bounds, tls, logins, node);
       server.core.publish(founders(options, node.localMember()), server::completeReady);

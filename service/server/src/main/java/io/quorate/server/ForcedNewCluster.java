@@ -35,10 +35,17 @@ final class ForcedNewCluster {
       LOG.warn(
           "ignored --force-new-cluster, which has acted before; remove the flag, or delete {} to let it act again",
           done);
-    } else {
-      if (ServerNode.hasData(options)) {
-        recover(options);
-      }
+    } else if (ServerNode.hasData(options)) {
+      recover(options);
+      useUp(options);
+    }
+  }
+
+  /// Records that the flag has acted. A server that begins without data does that once it has a
+  /// log.
+  static void useUp(ServerOptions options) throws IOException {
+    Path done = options.dataFolder().resolve(DONE);
+    if (options.forcesNewCluster() && !Files.exists(done)) {
       Files.createDirectories(options.dataFolder());
       DurableText.replace(done, List.of(Instant.now() + " --force-new-cluster has acted"));
     }

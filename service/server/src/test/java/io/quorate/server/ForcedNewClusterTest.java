@@ -38,6 +38,15 @@ class ForcedNewClusterTest {
       assertThat(members(b)).isEqualTo(2);
       a.put("k", 1);
     }
+    assertThatThrownBy(() ->
+            TestServer.member(
+                0,
+                List.of(peers.getFirst()),
+                folder.resolve("member0"),
+                FORCE,
+                "--initial-cluster-state=existing",
+                "--wal-dir=" + folder.resolve("wrong")))
+        .isInstanceOf(FlagException.class);
     try (TestServer _ = member(1)) {
       assertThatThrownBy(() -> member(0, FORCE))
           .isInstanceOf(FlagException.class)

@@ -39,6 +39,9 @@ import java.util.stream.Stream;
 public final class NewNode implements AutoCloseable {
   private static final String UNFINISHED = "unfinished";
 
+  /// File systems have this directory.
+  private static final String LOST_AND_FOUND = "lost+found";
+
   /// Of the entry that the snapshots cover. The first leader is elected in a later one.
   private static final long EPOCH = 1;
 
@@ -117,7 +120,7 @@ public final class NewNode implements AutoCloseable {
 
   private static void deleteContent(Disk disk) throws IOException {
     for (String name : disk.list()) {
-      if (!name.equals(UNFINISHED) && !name.equals(FileDisk.LOCK)) {
+      if (!List.of(UNFINISHED, FileDisk.LOCK, LOST_AND_FOUND).contains(name)) {
         disk.delete(name);
       }
     }
@@ -128,7 +131,8 @@ public final class NewNode implements AutoCloseable {
       return true;
     }
     try (Stream<Path> content = Files.list(directory)) {
-      return content.findAny().isEmpty();
+      return content.allMatch(
+          file -> file.endsWith(FileDisk.LOCK) || file.endsWith(LOST_AND_FOUND));
     }
   }
 

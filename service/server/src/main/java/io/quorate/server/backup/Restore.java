@@ -168,7 +168,9 @@ public final class Restore {
         new Identity(founder.cluster(), founder.self().value(), new SecureRandom().nextLong());
     EngineKind engine = EngineKind.of(options.engine());
     Configuration founders = Configuration.of(founder.members().keySet());
-    try (NewNode node = NewNode.create(options.logFolder(), identity, engine, founders)) {
+    // If this fails, another process may be restoring here, and its files must stay.
+    NewNode node = NewNode.create(options.logFolder(), identity, engine, founders);
+    try (node) {
       Result result = restoreGroups(node, identity, founders());
       Files.createDirectories(options.dataFolder());
       new RestoredFrom(

@@ -379,6 +379,13 @@ public final class Migration implements AutoCloseable {
       return true;
     }
     try {
+      if (options.onlySameRevisions()) {
+        // A repair would write keys with other revisions.
+        if (!names(source, applied).equals(names(copy, applied))) {
+          giveUpRevisions("some keys differ");
+        }
+        return true;
+      }
       long differences = compare(new Marker(sourceId, applied, Optional.of(KeyCopy.FIRST)));
       if (differences > 0) {
         listener.note("%,d keys differed and were copied again".formatted(differences));
