@@ -34,7 +34,7 @@ enum Metric {
   promptUpdatesPerSecond(
       "p99 below " + NodeLeaseWorkload.P99_MILLIS_MAX + " ms with a compaction, updates/s",
       "%,.0f"),
-  promptP99Millis("  latency p99, ms", "%,.1f");
+  promptP99Millis("  p99 at 1,000 updates/s, ms", "%,.1f");
 
   /// The metrics of a round of load.
   static final Set<Metric> OF_LOAD =

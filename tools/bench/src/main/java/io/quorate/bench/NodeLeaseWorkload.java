@@ -13,9 +13,9 @@ final class NodeLeaseWorkload {
 
   /// Updates per second. The last one is that of 130,000 nodes.
   private static final List<Integer> RATES =
-      List.of(500, 1000, 1500, 2200, 3200, 4600, 6500, 9200, 13_000);
+      List.of(1000, 1500, 2200, 3200, 4600, 6500, 9200, 13_000);
 
-  private static final int SECONDS = 6;
+  private static final int SECONDS = 10;
 
   /// After so many rates in a row with a longer latency, higher ones are not tried.
   private static final int MISSES_MAX = 2;
@@ -26,7 +26,7 @@ final class NodeLeaseWorkload {
     Map<Metric, Double> sample = new EnumMap<>(Metric.class);
     KubernetesLoad.Resource leases = KubernetesLoad.Resource.NODE_LEASES;
     try (KubernetesLoad load = new KubernetesLoad(cluster.startAfreshWithTls(), leases)) {
-      load.warmUp(2 * leases.objects());
+      load.warmUp(leases.objects());
       long begun = System.nanoTime();
       long failed = load.update(leases.objects(), 0).failed();
       sample.put(Metric.mostUpdatesPerSecond, leases.objects() * 1e9 / (System.nanoTime() - begun));
@@ -43,10 +43,11 @@ final class NodeLeaseWorkload {
         compaction.join();
         failed += result.failed();
         double p99 = result.latencies().millis(0.99);
+        sample.putIfAbsent(Metric.promptP99Millis, p99);
         if (p99 < P99_MILLIS_MAX && result.failed() == 0) {
           misses = 0;
           sample.put(Metric.promptUpdatesPerSecond, (double) rate);
-          sample.put(Metric.promptP99Millis, p99);
+
         } else {
           misses++;
         }
