@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+    child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.quorate</groupId>
@@ -16,6 +17,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <!-- Maven Central requires these. `.ci/release` sets the address. -->
+  <url>${quorate.url}</url>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${quorate.url}</connection>
+    <url>${quorate.url}</url>
+  </scm>
+  <developers>
+    <developer>
+      <name>The Quorate authors</name>
+      <url>${quorate.url}</url>
+    </developer>
+  </developers>
 
   <modules>
     <module>testing/test-support</module>
@@ -60,6 +73,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <quorate.url>https://example.com/quorate</quorate.url>
     <!-- Modules for programs on Java 17 set a lower release, and run their tests with an older JVM. By default
       that is Maven's own. -->
     <maven.compiler.release>25</maven.compiler.release>

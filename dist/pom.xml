@@ -120,6 +120,8 @@
               <finalName>quorate-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <!-- One letter turns off fixed times, which would make the AOT caches unusable. -->
+              <outputTimestamp>x</outputTimestamp>
               <tarLongFileMode>posix</tarLongFileMode>
               <!-- root unpacks files with their owners. -->
               <overrideUid>0</overrideUid>
@@ -142,6 +144,35 @@
   </build>
 
   <profiles>
+    <!-- The software bill of materials of the archive. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputName>quorate-${project.version}.cdx</outputName>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipNotDeployed>false</skipNotDeployed>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>without-tests</id>
       <activation>

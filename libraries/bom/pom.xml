@@ -125,7 +125,7 @@
         <configuration>
           <pomElements>
             <!-- These versions, not those that the build manages. -->
-            <dependencyManagement>resolve</dependencyManagement>
+            <dependencyManagement>interpolate</dependencyManagement>
           </pomElements>
         </configuration>
       </plugin>

@@ -2,6 +2,7 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
@@ -46,6 +47,104 @@ class ProjectsProcessTest {
     String address = "127.0.0.1:" + freePort();
     assertThat(run(folder, "tea\ntea\n", java(), "-jar", counters.toString(), "1", address))
         .contains("tea: 1", "tea: 2");
+  }
+
+  /// An application that imports it keeps its versions of JUnit, Netty and Jackson.
+  @Test
+  void the_bom_manages_our_libraries_and_no_others() throws IOException {
+    String bom = Files.readString(ROOT.resolve("libraries/bom/target/flattened-pom.xml"));
+    assertThat(
+            Pattern.compile("<groupId>(.*)</groupId>")
+                .matcher(bom)
+                .results()
+                .map(group -> group.group(1)))
+        .hasSizeGreaterThan(20)
+        .containsOnly("io.quorate");
+    assertThat(bom).doesNotContain("${", "<parent>");
+  }
+
+  /// Needs Gradle in `PATH`; conda-forge has it.
+  @Test
+  @CampaignTest
+  void a_release_is_reproducible_and_has_all_that_the_projects_need() throws Exception {
+    String version = "0.0.0-test";
+    Path clone = folder.resolve("clone");
+    run(folder, "", "git", "clone", "--quiet", ROOT.toUri().toString(), clone.toString());
+    Path release = folder.resolve("first");
+    Path again = folder.resolve("second");
+    for (Path target : List.of(release, again)) {
+      run(
+          clone,
+          "",
+          clone.resolve(".ci/release").toString(),
+          version,
+          "https://example.com/q",
+          target.toString());
+    }
+    assertThat(run(release, "", "sha256sum", "--check", "SHA256SUMS")).hasSize(2);
+    assertThat(release.resolve("quorate-" + version + ".cdx.json"))
+        .content()
+        .contains("CycloneDX", "netty-handler")
+        .doesNotContain("junit-jupiter");
+    for (Path artifact : list(release.resolve("maven/io/quorate"))) {
+      assertIsFitForMavenCentral(
+          artifact.resolve(version).resolve(artifact.getFileName() + "-" + version));
+      for (Path file : list(artifact.resolve(version))) {
+        assertThat(again.resolve(release.relativize(file))).hasSameBinaryContentAs(file);
+      }
+    }
+
+    Path repository = Files.createDirectory(folder.resolve("repository"));
+    shareLibraries(Path.of(System.getProperty("quorate.repository")), repository);
+    Files.move(release.resolve("maven/io/quorate"), repository.resolve("io/quorate"));
+    Path projects = clone.resolve("examples/projects");
+    try (Stream<Path> files = Files.walk(projects)) {
+      for (Path file :
+          files
+              .filter(each -> each.endsWith("pom.xml") || each.endsWith("build.gradle.kts"))
+              .toList()) {
+        Files.writeString(
+            file, Files.readString(file).replace(System.getProperty("quorate.version"), version));
+      }
+    }
+    String local = "-Dmaven.repo.local=" + repository;
+    run(
+        projects,
+        "",
+        System.getProperty("quorate.maven"),
+        "--batch-mode",
+        "--quiet",
+        local,
+        "verify");
+    run(
+        projects.resolve("client"),
+        "",
+        "gradle",
+        "--no-daemon",
+        "--gradle-user-home=" + folder.resolve("gradle"),
+        local,
+        "test");
+  }
+
+  /// @param name of the files of an artifact, without their endings
+  private static void assertIsFitForMavenCentral(Path name) throws IOException {
+    String pom = Files.readString(Path.of(name + ".pom"));
+    assertThat(pom)
+        .contains(
+            "<name>",
+            "<description>",
+            "<license>",
+            "<developer>",
+            "<connection>scm:git:https://example.com/q<")
+        .doesNotContain("SNAPSHOT");
+    List<String> endings =
+        pom.contains("<packaging>pom<")
+            ? List.of(".pom")
+            : List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar");
+    for (String ending : endings) {
+      Stream.of("", ".md5", ".sha1")
+          .forEach(checksum -> assertThat(Path.of(name + ending + checksum)).isNotEmptyFile());
+    }
   }
 
   @Test
@@ -149,7 +248,7 @@ class ProjectsProcessTest {
             .redirectErrorStream(true)
             .start();
     try {
-      assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("ended in time").isTrue();
+      assertThat(process.waitFor(15, TimeUnit.MINUTES)).as("ended in time").isTrue();
     } finally {
       process.destroyForcibly();
     }
