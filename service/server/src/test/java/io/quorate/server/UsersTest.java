@@ -418,6 +418,12 @@ class UsersTest {
   }
 
   @Test
+  void anybody_may_ask_whether_a_login_is_needed() {
+    var auth = AuthGrpc.newBlockingStub(server.channel());
+    assertThat(auth.authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled()).isTrue();
+  }
+
+  @Test
   void a_cluster_without_users_answers_like_etcd(@TempDir Path folder) {
     try (TestServer other = TestServer.alone(folder, TestServer.TIGHT)) {
       var auth = AuthGrpc.newBlockingStub(other.channel());
