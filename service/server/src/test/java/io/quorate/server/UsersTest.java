@@ -165,6 +165,7 @@ class UsersTest {
     for (ApiMethod method : server.server().methods()) {
       if (method.method().getType() == MethodType.UNARY
           && !method.method().equals(AuthGrpc.getAuthenticateMethod())
+          && !method.method().equals(AuthGrpc.getAuthStatusMethod())
           && !method.method().equals(AuthGrpc.getAuthDisableMethod())) {
         methods.add(method.method());
       }
