@@ -13,6 +13,10 @@
   <name>Quorate :: zookeeper-import</name>
   <description>Reads the data directory of a ZooKeeper server, with ZooKeeper's own library</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
