@@ -786,6 +786,7 @@
                 <configuration>
                   <skip>${maven.javadoc.skip}</skip>
                   <executable>${quorate.javadoc}</executable>
+                  <classpathScope>compile</classpathScope>
                   <arguments>
                     <argument>-J-XX:+UseSerialGC</argument>
                     <argument>-J-XX:TieredStopAtLevel=1</argument>
