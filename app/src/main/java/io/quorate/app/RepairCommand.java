@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
       "",
       "For a server that stopped because its state differs from that of a majority. The command"
           + " deletes the state and keeps the log. At its next start the server fetches snapshots"
-          + " from other members before it serves requests."
+          + " from other members before it serves requests. --data-dir may also be the directory of an embedded node."
     },
     footer = {"", "Example:", "  quorate repair --data-dir n3.etcd"})
 final class RepairCommand extends OfflineCommand {
@@ -22,12 +22,16 @@ final class RepairCommand extends OfflineCommand {
 
   @Override
   public Integer call() throws IOException {
-    Path log = log();
+    Path log = isEmbedded() ? folder() : log();
     SortedSet<Long> groups = StateRepair.discardState(log);
     out()
         .println(
-            "Discarded the state of groups %s in %s. Start the server: it fetches the state from the others."
-                .formatted(groups, log));
+            "Discarded the state of groups %s in %s. Start the %s: it fetches the state from the others."
+                .formatted(groups, log, isEmbedded() ? "node" : "server"));
     return 0;
+  }
+
+  private boolean isEmbedded() {
+    return StateRepair.isNodeDirectory(folder());
   }
 }

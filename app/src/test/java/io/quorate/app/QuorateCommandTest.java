@@ -2,7 +2,12 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.runtime.recovery.NewNode;
 import io.quorate.testsupport.SlowTest;
+import io.quorate.wal.Identity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -13,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -347,6 +353,18 @@ class QuorateCommandTest {
         .satisfies(
             line -> assertThat(line).startsWith("quorate").contains(words).endsWith("--help'"));
     assertThat(out.toString()).isEmpty();
+  }
+
+  @Test
+  void repair_accepts_the_directory_of_an_embedded_node(@TempDir Path folder) throws IOException {
+    Configuration founders = Configuration.of(List.of(new NodeId(1), new NodeId(2)));
+    try (NewNode node =
+        NewNode.create(folder, new Identity(1, 1, 1), NodeOptions.DEFAULT.engine(), founders)) {
+      node.addGroup(5);
+      node.finish(Map.of());
+    }
+    assertThat(run("repair --data-dir " + folder)).isZero();
+    assertThat(out.toString()).contains("groups [5]", "Start the node");
   }
 
   /// Nothing is typed.

@@ -10,6 +10,7 @@ import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.protocol.Event.TransferRefused;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.node.Node;
+import io.quorate.runtime.recovery.GroupBackup;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.request.ClientRequests;
 import io.quorate.runtime.request.Commands;
@@ -251,5 +252,30 @@ public final class Group<S extends StateMachine<R>, R> {
   /// The replica's status after its last step.
   public ReplicaStatus status() {
     return replica.status();
+  }
+
+  /// The state at one moment, and what a backup says about it.
+  record Captured(GroupBackup header, StateMachine.View state) {}
+
+  /// Takes a view of the state, linearizably.
+  CompletableFuture<Outcome<Captured>> capture(long cluster) {
+    return query(
+        Consistency.LINEARIZABLE,
+        state ->
+            new Captured(
+                new GroupBackup(
+                    cluster, number(), replica.state.appliedIndex(), replica.state.millis()),
+                state.view()));
+  }
+
+  /// Starts a snapshot unless one covers all that is applied. To be called on the node's thread.
+  ///
+  /// @return the index that the snapshot will cover at least
+  long requestSnapshot() {
+    if (replica.snapshots.index() < replica.state.appliedIndex()) {
+      replica.snapshots.stateFiles().requestSnapshot();
+      node.ports.wakeUp().run();
+    }
+    return replica.state.appliedIndex();
   }
 }

@@ -16,10 +16,15 @@ import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.NodeHandle;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
+import io.quorate.runtime.recovery.GroupRestore;
+import io.quorate.runtime.recovery.StateRepair;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WriteStatistics;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -29,6 +34,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -105,13 +111,29 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     /// @throws IllegalArgumentException if there is no such node, or an address is malformed or
     ///   occurs twice
     public static Settings of(Path directory, int self, String... members) {
-      Map<NodeId, HostPort> addresses = new TreeMap<>();
+      Map<Integer, String> numbered = new TreeMap<>();
       for (String member : members) {
-        HostPort address = HostPort.parse(member);
+        numbered.put(numbered.size() + 1, member);
+      }
+      return of(directory, self, numbered);
+    }
+
+    /// As [#of(Path, int, String...)], with explicit numbers, which may have gaps. A node that
+    /// [joins][LiveNode#join] needs its own address and that of at least one running member.
+    ///
+    /// @param members the address of each node, by its number from 1 up
+    public static Settings of(Path directory, int self, Map<Integer, String> members) {
+      Map<NodeId, HostPort> addresses = new TreeMap<>();
+      for (Map.Entry<Integer, String> member : members.entrySet()) {
+        HostPort address = HostPort.parse(member.getValue());
+        if (member.getKey() < 1) {
+          throw new IllegalArgumentException(
+              "the numbers of nodes begin at 1, not at " + member.getKey());
+        }
         if (addresses.containsValue(address)) {
           throw new IllegalArgumentException("two nodes have the address " + address);
         }
-        addresses.put(new NodeId(addresses.size() + 1), address);
+        addresses.put(new NodeId(member.getKey()), address);
       }
       return of(directory, 1, new NodeId(self), addresses);
     }
@@ -134,7 +156,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   private final Settings settings;
-  private final NodeDriver driver;
+  final NodeDriver driver;
   private final NodeLoop loop;
   private final Node node;
   private final PeerConnections peers;
@@ -215,14 +237,15 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// @param group the group's number, above 0
   public <S extends StateMachine<R>, R> Group<S, R> host(long group, S stateMachine) {
     Configuration everybody = Configuration.of(settings.members.keySet());
-    return loop.call(() -> node.host(group, everybody, stateMachine));
+    driver.onLoop(driver.addresses::enable);
+    return host(group, everybody, stateMachine);
   }
 
   /// As [#host(long, StateMachine)], with these members, and at any time.
   @Override
   public <S extends StateMachine<R>, R> Group<S, R> host(
       long group, Configuration founders, S stateMachine) {
-    return loop.call(() -> node.host(group, founders, stateMachine));
+    return loop.call(() -> driver.groups.add(node.host(group, founders, stateMachine)));
   }
 
   /// As [#host(long, Configuration, StateMachine)], with this engine, which must be the same on
@@ -230,7 +253,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @Override
   public <S extends StateMachine<R>, R> Group<S, R> host(
       long group, EngineKind engine, Configuration founders, S stateMachine) {
-    return loop.call(() -> node.host(group, engine, founders, stateMachine));
+    return loop.call(() -> driver.groups.add(node.host(group, engine, founders, stateMachine)));
   }
 
   /// @deprecated internal to the server
@@ -246,7 +269,10 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// Leaves a group for good; see [Node#drop].
   @Override
   public void drop(long group) {
-    driver.onLoop(() -> node.drop(group));
+    driver.onLoop(() -> {
+      node.drop(group);
+      driver.groups.remove(group);
+    });
   }
 
   /// The groups that this node's log knows and that are not hosted yet; see [Node#unhosted].
@@ -276,15 +302,119 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return loop.call(() -> node.hostRegisters(group, everybody, limits));
   }
 
-  /// Makes this node a replica of an existing group of which it will become a member by a change of
-  /// the members ([Group#changeMembers]). Until then it connects to all nodes in
-  /// [Settings#members]. A group that this node knows already continues where it was.
+  /// Makes this node a replica of an existing group of which it will become a member by [#addNode]
+  /// or [Group#changeMembers]. Until then it connects to all nodes in [Settings#members]. A group
+  /// that this node knows already continues where it was.
   public <S extends StateMachine<R>, R> Group<S, R> join(long group, S stateMachine) {
-    return loop.call(() -> node.host(group, Configuration.UNKNOWN, stateMachine));
+    driver.onLoop(driver.addresses::enable);
+    return host(group, Configuration.UNKNOWN, stateMachine);
   }
 
-  /// Sets the addresses of a node, in place of earlier ones, and stores them. Every node needs to
-  /// know the addresses of a new member: call this on each of them before the members are changed.
+  /// Adds a node to all groups that this node hosts: as a learner, and as a voter when it has
+  /// caught up. Blocks until it is a voter of all. The new node has to [#join] these groups; it may
+  /// be started before or after the call. All members learn its address and store it.
+  ///
+  /// Any member can call this, and repeat it after a timeout or a crash.
+  ///
+  /// @throws IllegalArgumentException if the number was removed or has another address, or another
+  ///   member has this address
+  /// @throws IllegalStateException if this node is not running, or in a callback
+  /// @throws TimeoutException if it is not complete in time; the message says what is missing. The
+  ///   node may be a learner or a voter of some groups by then
+  public void addNode(NodeId added, HostPort address, Duration timeout)
+      throws InterruptedException, TimeoutException {
+    new NodeChange(driver, added, timeout).add(address);
+  }
+
+  /// Removes another node from all groups that this node hosts, and blocks until that is committed.
+  /// The node may be a leader, or down. If it runs, it stops and completes its [#removal].
+  /// [#addNode] refuses its number from then on.
+  ///
+  /// Any other member can call this, and repeat it after a timeout or a crash.
+  ///
+  /// @throws IllegalArgumentException if it is this node, or was never a member
+  /// @throws IllegalStateException if this node is not running, or in a callback
+  /// @throws TimeoutException if it is not complete in time, for example because too few of the
+  ///   remaining members are running
+  public void removeNode(NodeId removed, Duration timeout)
+      throws InterruptedException, TimeoutException {
+    new NodeChange(driver, removed, timeout).remove();
+  }
+
+  /// Takes a snapshot of this node's replica of a group, and blocks until it is durable. The next
+  /// start then need not execute the commands before it again.
+  ///
+  /// @return the last entry that the snapshot covers
+  /// @throws IllegalArgumentException if this node does not host the group
+  /// @throws IllegalStateException if this node is not running, or in a callback
+  public long snapshot(long group, Duration timeout) throws InterruptedException, TimeoutException {
+    Deadline deadline = new Deadline(driver, timeout);
+    Group<?, ?> hosted = driver.groups.get(group);
+    long index = loop.call(hosted::requestSnapshot);
+    while (hosted.status().snapshotIndex() < index) {
+      deadline.pause("the snapshot of group %d is not written".formatted(group));
+    }
+    return hosted.status().snapshotIndex();
+  }
+
+  /// Writes a backup of a group, with a checksum, for [#restore]. It has every command that was
+  /// acknowledged before the call. The caller's thread writes it from a [StateMachine#view] while
+  /// the group goes on. The file is replaced only when the backup is complete and durable.
+  ///
+  /// @return the last entry that the backup covers
+  /// @throws IllegalArgumentException if this node does not host the group
+  /// @throws IllegalStateException if this node is not running, or in a callback
+  /// @throws IOException if the file cannot be written, or the group has no quorum
+  public long backUp(long group, Path file) throws IOException {
+    Group.Captured captured = capture(group);
+    captured.header().write(captured.state(), file);
+    return captured.header().index();
+  }
+
+  /// As [#backUp(long, Path)], to a stream, which stays open.
+  public long backUp(long group, OutputStream out) throws IOException {
+    Group.Captured captured = capture(group);
+    captured.header().write(captured.state(), out);
+    return captured.header().index();
+  }
+
+  private Group.Captured capture(long group) throws IOException {
+    driver.requireMayBlock();
+    Outcome<Group.Captured> outcome = driver.groups.get(group).capture(settings.cluster).join();
+    if (outcome instanceof Outcome.Done<Group.Captured>(var captured, _)) {
+      return captured;
+    }
+    throw new IOException("cannot read group %d for a backup: %s".formatted(group, outcome));
+  }
+
+  /// Creates the directory of a founder of a new cluster from [backups][#backUp(long, Path)], one
+  /// for each group. Call it with the same files for all members in the settings. Then [#open] them
+  /// and [#host] the groups as usual. If it fails, it leaves nothing behind.
+  ///
+  /// @throws IllegalArgumentException if the settings have the cluster number of a backup (see
+  ///   [Settings#withCluster]), or two backups are of the same group
+  /// @throws IOException if a backup is damaged, or the directory is not empty
+  public static void restore(Settings settings, List<Path> backups) throws IOException {
+    GroupRestore.run(
+        settings.directory,
+        new Identity(settings.cluster, settings.self.value(), new SecureRandom().nextLong()),
+        settings.options.engine(),
+        Configuration.of(settings.members.keySet()),
+        backups);
+  }
+
+  /// Discards the state of a closed node that has diverged from the others, and keeps its log. The
+  /// next [#open] fetches the state from the other members, and blocks until it has it.
+  ///
+  /// @return the groups whose state was discarded
+  /// @throws IOException if the directory has no node, or no other member has the state
+  /// @throws RuntimeException if the directory is in use
+  public static SortedSet<Long> repair(Path directory) throws IOException {
+    return StateRepair.discardState(directory);
+  }
+
+  /// Sets the addresses of a node, in place of earlier ones, and stores them. If a member moves,
+  /// call this on each of the others. A new member needs only [#addNode].
   @Override
   public void locate(NodeId node, List<HostPort> addresses) {
     driver.executeUnlessStopped(() -> {

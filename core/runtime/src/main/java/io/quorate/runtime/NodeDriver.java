@@ -60,6 +60,8 @@ final class NodeDriver {
   final LoopTask task = new LoopTask(loop, this::run);
   final Node node;
   final PeerConnections peers;
+  final HostedGroups groups = new HostedGroups();
+  final AddressExchange addresses;
   final LogWriter log;
   final NodeEvents events =
       new NodeEvents(InstantSource.system(), EVENT_BUFFER_SIZE, MAX_EVENT_READERS);
@@ -77,7 +79,8 @@ final class NodeDriver {
   private final ExecutorService works = BackgroundThreads.newPool();
   private final AtomicBoolean closed = new AtomicBoolean();
   private boolean leaving;
-  private boolean stopped;
+  private volatile boolean started;
+  private volatile boolean stopped;
 
   NodeDriver(LiveNode.Settings settings, NodeDirectory directory) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
@@ -105,6 +108,7 @@ final class NodeDriver {
             random,
             task::wakeUp,
             this::report);
+    this.addresses = new AddressExchange(settings, this);
     this.log = LogWriter.start(found.wal(), LOG_BATCH_BYTES, LOG_QUEUE_LENGTH, new FromLog());
   }
 
@@ -112,6 +116,7 @@ final class NodeDriver {
   void start() {
     onLoop(() -> {
       peers.open();
+      started = true;
       task.wakeUp();
     });
     works.execute(this::reportIfBlocked);
@@ -166,7 +171,16 @@ final class NodeDriver {
     });
   }
 
-  /// Called on the node's thread.
+  /// @throws IllegalStateException if a call that waits for the node would wait in vain
+  void requireMayBlock() {
+    if (loop.inLoop()) {
+      throw new IllegalStateException("this call blocks, so a callback must not make it");
+    }
+    if (!started || stopped) {
+      throw new IllegalStateException(stopped ? "this node has stopped" : "start this node first");
+    }
+  }
+
   boolean isStopped() {
     return stopped;
   }
@@ -182,6 +196,7 @@ final class NodeDriver {
     try {
       long deadline = node.run(task::now);
       peers.follow();
+      addresses.follow();
       if (node.peers.haveRemovedThisNode() && !leaving) {
         leave();
       }
@@ -231,6 +246,7 @@ final class NodeDriver {
   private void report(NodeEvent event) {
     events.add(event);
     eventLog.tell(event);
+    addresses.observe(event);
   }
 
   // ---- the end

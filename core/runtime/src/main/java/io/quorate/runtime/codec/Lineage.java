@@ -29,7 +29,8 @@ public record Lineage(
   /// Changes whenever an operator makes a survivor the only member.
   ///
   /// @param number counts these recoveries
-  /// @param id random; it distinguishes recoveries of different survivors
+  /// @param id random; it distinguishes recoveries of different survivors. Before the first one it
+  ///   identifies the backups from which an embedded cluster was restored, or is 0
   public record Generation(long number, long id) {
     public static final Generation FIRST = new Generation(0, 0);
 

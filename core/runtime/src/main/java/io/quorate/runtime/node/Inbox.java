@@ -5,12 +5,14 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.MalformedException;
+import io.quorate.runtime.codec.MemberNotice;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +23,15 @@ public final class Inbox {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
 
   private final Node node;
+  private BiConsumer<NodeId, MemberNotice> memberNotices = (_, _) -> {};
 
   Inbox(Node node) {
     this.node = node;
+  }
+
+  /// Sets the listener for what embedded nodes send about their members.
+  public void onMemberNotice(BiConsumer<NodeId, MemberNotice> listener) {
+    memberNotices = listener;
   }
 
   /// A frame has arrived from a peer. A frame that cannot be read is dropped.
@@ -45,6 +53,8 @@ public final class Inbox {
 
   private void received(NodeId from, PeerMessage message) {
     switch (message) {
+      case PeerMessage.Notice(var group, var content) when group == MemberNotice.GROUP ->
+          memberNotices.accept(from, MemberNotice.decode(content));
       case PeerMessage.OfGroup _, PeerMessage.Register _ when node.writes.isOverloaded() -> {
         // lost
       }

@@ -43,7 +43,7 @@ public final class LineageException extends IllegalStateException {
                 + " second one. Keep a copy of this node's directory if clients have"
                 + " written to it. Then empty it, and add the node to the existing cluster: a"
                 + " server with 'quorate member add' and --initial-cluster-state existing, an embedded"
-                + " node with LiveNode.join and Group.changeMembers")
+                + " node with LiveNode.join and LiveNode.addNode")
             .formatted(peer, others, own, group),
         false);
   }

@@ -8,6 +8,7 @@ import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.runtime.snapshot.SnapshotContent;
@@ -168,10 +169,23 @@ public final class NewNode implements AutoCloseable {
   /// As [#addGroup(long, long, StateMachine)], with another engine than that of the node.
   public void addGroup(long group, long index, StateMachine<?> state, EngineKind kind)
       throws IOException {
+    addGroup(group, index, 0, state.view(), kind);
+  }
+
+  /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group whose clock continues.
+  void addGroup(long group, long index, long millis, StateMachine.View state, EngineKind kind)
+      throws IOException {
     SnapshotHead head = new SnapshotHead(EPOCH, index, founders);
-    SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, 0, 0), state.view(), false);
+    SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, millis, 0), state, false);
     NodeId self = new NodeId(identity.nodeId());
     records.addAll(kind.rebuilt(codec, group, self, new Engine.Epoch(EPOCH, self), head));
+  }
+
+  /// Makes the node refuse peers that have begun with other backups.
+  ///
+  /// @param origin identifies the backups
+  void restoredFrom(long origin) {
+    records.add(codec.encode(Lineage.FIRST.with(new Lineage.Generation(0, origin))));
   }
 
   /// The files for the state machine of a group. Background work is done at once.

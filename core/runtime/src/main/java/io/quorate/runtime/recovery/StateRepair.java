@@ -4,6 +4,7 @@ import io.quorate.wal.FileDisk;
 import io.quorate.wal.Wal;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -16,11 +17,19 @@ import java.util.TreeSet;
 public final class StateRepair {
   private StateRepair() {}
 
+  /// Whether a node has used this directory itself. The node of a server uses a subdirectory.
+  public static boolean isNodeDirectory(Path directory) {
+    return Files.exists(directory.resolve(FileDisk.LOCK));
+  }
+
   /// @return the groups whose state was discarded
   /// @throws IOException if the directory cannot be used, or there is no log, or this node alone
   ///   has the state of a group
   /// @throws RuntimeException if the node is running
   public static SortedSet<Long> discardState(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      throw new IOException(directory + " holds no data of a node");
+    }
     requireOthers(directory);
     try (FileDisk disk = FileDisk.open(directory)) {
       if (!Wal.exists(disk)) {

@@ -382,4 +382,9 @@ public final class AppliedState<S extends StateMachine<R>, R> {
       }
     });
   }
+
+  /// The group's time at the last entry that was applied.
+  public long millis() {
+    return clock.millis();
+  }
 }

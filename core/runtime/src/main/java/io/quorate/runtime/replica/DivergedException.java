@@ -9,7 +9,7 @@ public final class DivergedException extends RuntimeException {
 
   DivergedException(String group, Divergence divergence) {
     super(
-        "%s: %s. This replica is in the minority, so this node stops. Its log is intact. Run 'quorate repair' to delete the state, which the node then fetches from the others."
+        "%s: %s. This replica is in the minority, so this node stops. Its log is intact. Run 'quorate repair' on its directory, or call LiveNode.repair if the node is embedded. That deletes the state, which the node then fetches from the others."
             .formatted(group, divergence));
   }
 }

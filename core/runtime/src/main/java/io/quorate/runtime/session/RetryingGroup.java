@@ -107,4 +107,10 @@ public final class RetryingGroup<S extends StateMachine<R>, R> {
   public Group<Sessions<S, R>, SessionResult<R>> group() {
     return group;
   }
+
+  /// As [#host], for a node that is added to an existing group; see [LiveNode#join].
+  public static <S extends StateMachine<R>, R> RetryingGroup<S, R> join(
+      LiveNode node, long group, S stateMachine, ResultCodec<R> results) {
+    return new RetryingGroup<>(node.join(group, new Sessions<>(stateMachine, results)));
+  }
 }

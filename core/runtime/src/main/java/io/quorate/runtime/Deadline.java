@@ -1,0 +1,58 @@
+package io.quorate.runtime;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The time limit of a blocking call of [LiveNode].
+final class Deadline {
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  private final NodeDriver driver;
+  private final Duration timeout;
+  private final long startNanos = System.nanoTime();
+
+  /// @throws IllegalStateException on the node's thread, which has to do the work
+  Deadline(NodeDriver driver, Duration timeout) {
+    driver.requireMayBlock();
+    this.driver = driver;
+    this.timeout = timeout;
+  }
+
+  /// Waits before the next attempt.
+  ///
+  /// @param obstacle what the call waits for
+  /// @throws IllegalStateException if the node has stopped
+  void pause(String obstacle) throws InterruptedException, TimeoutException {
+    if (driver.isStopped()) {
+      throw new IllegalStateException("this node has stopped");
+    }
+    if (left().isNegative()) {
+      throw expired(obstacle);
+    }
+    Thread.sleep(PAUSE);
+  }
+
+  <T> T await(CompletableFuture<T> future, String obstacle)
+      throws InterruptedException, TimeoutException {
+    try {
+      return future.get(TimeUnit.NANOSECONDS.convert(left()), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException _) {
+      throw expired(obstacle);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  private Duration left() {
+    return timeout.minusNanos(System.nanoTime() - startNanos);
+  }
+
+  private TimeoutException expired(String obstacle) {
+    return new TimeoutException(
+        "not complete after %d ms: %s. It is safe to repeat the call"
+            .formatted(timeout.toMillis(), obstacle));
+  }
+}
