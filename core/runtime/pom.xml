@@ -15,6 +15,7 @@
 
   <properties>
     <quorate.test.parallel>true</quorate.test.parallel>
+    <micrometer.version>1.18.0</micrometer.version>
   </properties>
   <dependencies>
     <dependency>
@@ -44,6 +45,13 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <!-- Only NodeMetrics needs it; a program that uses that class declares Micrometer itself. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${micrometer.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- @CheckReturnValue, for the compilers of programs that ignore an outcome. -->
     <dependency>

@@ -8,6 +8,7 @@ module io.quorate.runtime {
   requires transitive io.quorate.protocol;
   requires transitive io.quorate.wal;
   requires transitive io.quorate.net;
+  requires static micrometer.core;
   requires org.jctools.core;
   requires org.slf4j;
 
