@@ -121,4 +121,16 @@ class ExamplesTest {
       return ports;
     }
   }
+
+  @Test
+  void a_claim_survives_the_replacement_of_its_node_and_a_restore() throws Exception {
+    List<String> addresses = freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    ClaimsOperations.run(
+        folder,
+        addresses.get(0),
+        addresses.get(1),
+        new PrintStream(printed, true, StandardCharsets.UTF_8));
+    assertThat(printed.toString(StandardCharsets.UTF_8).strip()).isEqualTo("berlin belongs to ada");
+  }
 }
