@@ -129,6 +129,8 @@
     <grpc.protoc.version>1.83.1</grpc.protoc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
+    <!-- Metrics of the client, for programs that have it. -->
+    <micrometer.version>1.18.0</micrometer.version>
     <!-- Bounded queues between threads. -->
     <jctools.version>4.0.7</jctools.version>
     <!-- etcd's configuration file. -->

@@ -79,6 +79,14 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+<!-- Only for ClientMetrics. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${micrometer.version}</version>
+      <optional>true</optional>
+    </dependency>
+
     <!-- @CheckReturnValue, for the compilers of programs that ignore an outcome. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>

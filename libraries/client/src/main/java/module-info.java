@@ -9,7 +9,7 @@ module io.quorate.client {
   requires transitive io.quorate.net;
   requires io.quorate.optimistic;
   requires com.google.protobuf;
-  requires io.grpc;
+  requires transitive io.grpc;
   requires io.grpc.netty;
   requires io.grpc.stub;
   // Only gRPC uses it, whose jars do not say what they require.
@@ -18,6 +18,7 @@ module io.quorate.client {
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
   requires HdrHistogram;
+  requires static micrometer.core;
 
   exports io.quorate.client;
 

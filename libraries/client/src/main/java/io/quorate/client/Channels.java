@@ -86,7 +86,7 @@ final class Channels {
       for (Endpoint endpoint : endpoints) {
         NettyChannelBuilder channel = options.apply(to(endpoint));
         endpoint.credentials().ifPresent(user -> channel.intercept(new Login(user, token)));
-        channels.add(channel.build());
+        channels.add(channel.intercept(endpoint.interceptors()).build());
       }
       return List.copyOf(channels);
     } catch (RuntimeException e) {

@@ -2,12 +2,14 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.grpc.ClientInterceptor;
 import io.quorate.net.tls.Tls;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /// The address at which a node serves clients.
@@ -16,16 +18,27 @@ import org.apiguardian.api.API;
 /// @param port 1 to 65535
 /// @param tls absent for plain text
 /// @param credentials the user who sends requests; absent if the server needs none
+/// @param interceptors see [#withInterceptors]
 @API(status = STABLE)
 public record Endpoint(
-    String host, int port, Optional<Tls> tls, Optional<Credentials> credentials) {
+    String host,
+    int port,
+    Optional<Tls> tls,
+    Optional<Credentials> credentials,
+    List<ClientInterceptor> interceptors) {
   public Endpoint {
+    interceptors = List.copyOf(interceptors);
     if (host.isEmpty()) {
       throw new IllegalArgumentException("an endpoint needs a host");
     }
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
     }
+  }
+
+  /// An endpoint without interceptors.
+  public Endpoint(String host, int port, Optional<Tls> tls, Optional<Credentials> credentials) {
+    this(host, port, tls, credentials, List.of());
   }
 
   /// An endpoint without TLS.
@@ -40,12 +53,24 @@ public record Endpoint(
 
   /// The same endpoint, with TLS that offers `h2` by ALPN, such as [ClientTls] makes.
   public Endpoint withTls(Tls tls) {
-    return new Endpoint(host, port, Optional.of(tls), credentials);
+    return new Endpoint(host, port, Optional.of(tls), credentials, interceptors);
   }
 
   /// The same endpoint, for requests of this user. Use the same user for all nodes of a cluster.
   public Endpoint withCredentials(Credentials user) {
-    return new Endpoint(host, port, tls, Optional.of(user));
+    return new Endpoint(host, port, tls, Optional.of(user), interceptors);
+  }
+
+  /// The same endpoint, with more interceptors for all calls to this node, such as [ClientMetrics].
+  /// As in gRPC, the last one runs first. They see neither the login nor the token. They run on
+  /// event loops, so they must not block, and they must not repeat a call.
+  public Endpoint withInterceptors(ClientInterceptor... more) {
+    return new Endpoint(
+        host,
+        port,
+        tls,
+        credentials,
+        Stream.concat(interceptors.stream(), Arrays.stream(more)).toList());
   }
 
   /// Reads `host:port`, `http://host:port` or `https://host:port`; an IPv6 address stands in

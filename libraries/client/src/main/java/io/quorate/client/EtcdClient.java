@@ -438,6 +438,14 @@ public final class EtcdClient implements AutoCloseable {
     return lockQueue(name, ttl).future();
   }
 
+  /// The lock of [#lock] as a reentrant lock of Java. This does not acquire it.
+  ///
+  /// @throws IllegalArgumentException if the time is not positive
+  public FencedLock javaLock(String name, Duration ttl) {
+    LeaseKeeper.requirePositive(ttl);
+    return new FencedLock(name, () -> lockQueue(Bytes.utf8(name), ttl));
+  }
+
   private LockQueue.Attempt<Lock> lockQueue(Bytes name, Duration ttl) {
     return LockQueue.acquire(calls, leases.grant(ttl), name, Bytes.EMPTY, Lock::new);
   }
@@ -451,12 +459,26 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws InterruptedException as [#lock]
   public Leadership campaign(Bytes election, Bytes value, Duration ttl)
       throws InterruptedException {
-    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new).await();
+    return electionQueue(election, value, ttl).await();
   }
 
   /// As [#campaign]; the future is like that of [#lockAsync].
   public CompletableFuture<Leadership> campaignAsync(Bytes election, Bytes value, Duration ttl) {
-    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new).future();
+    return electionQueue(election, value, ttl).future();
+  }
+
+  /// Takes part in the election of [#campaign] until the latch is closed. Returns at once, also if
+  /// no node can be reached. Close the latch before the client.
+  ///
+  /// @throws IllegalArgumentException if the time is not positive
+  public LeaderLatch leaderLatch(
+      String name, Bytes value, Duration ttl, LeaderLatch.Listener listener) {
+    return LeaderLatch.start(
+        calls.nodes(), name, () -> electionQueue(Bytes.utf8(name), value, ttl), listener);
+  }
+
+  private LockQueue.Attempt<Leadership> electionQueue(Bytes election, Bytes value, Duration ttl) {
+    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new);
   }
 
   /// The leader in an election: its key, the value that it has proclaimed, and as `createRevision`

@@ -41,9 +41,7 @@ final class LeaseKeeper {
   ///
   /// @throws IllegalArgumentException if the time is not positive
   CompletableFuture<Lease> grant(Duration ttl) {
-    if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("a lease needs a positive time, not " + ttl);
-    }
+    requirePositive(ttl);
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setTTL(ttl.plusNanos(999_999_999).toSeconds()).build();
     UnaryCalls until = calls.untilTimeout();
@@ -70,6 +68,12 @@ final class LeaseKeeper {
               }
             });
     return result;
+  }
+
+  static void requirePositive(Duration ttl) {
+    if (ttl.isNegative() || ttl.isZero()) {
+      throw new IllegalArgumentException("a lease needs a positive time, not " + ttl);
+    }
   }
 
   private CompletableFuture<Lease> grant(UnaryCalls until, LeaseGrantRequest request) {

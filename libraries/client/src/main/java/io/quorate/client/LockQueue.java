@@ -129,10 +129,39 @@ final class LockQueue<L extends Lock> {
       try {
         return calls.awaitInterruptibly(acquired);
       } catch (InterruptedException | EtcdException | CancellationException e) {
-        if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
-          lease.join().close();
-        }
+        leave();
         throw e;
+      }
+    }
+
+    /// As [#await()], whether or not the thread is interrupted.
+    L join() {
+      try {
+        return calls.await(acquired);
+      } catch (EtcdException | CancellationException e) {
+        leave();
+        throw e;
+      }
+    }
+
+    /// As [#join]; empty if another client is before this one.
+    Optional<L> joinIfFree() {
+      var unused = waits.thenRun(this::cancel);
+      try {
+        return Optional.of(join());
+      } catch (CancellationException e) {
+        return Optional.empty();
+      }
+    }
+
+    /// Gives up, unless the client has the first place already.
+    void cancel() {
+      acquired.cancel(false);
+    }
+
+    private void leave() {
+      if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
+        lease.join().close();
       }
     }
 
@@ -145,7 +174,7 @@ final class LockQueue<L extends Lock> {
                   wait,
                   Runnable::run,
                   () -> {
-                    var unused = waits.thenRun(() -> acquired.cancel(false));
+                    var unused = waits.thenRun(this::cancel);
                   });
       try {
         return Optional.of(await());
