@@ -44,6 +44,7 @@
     <module>libraries/api</module>
     <module>libraries/client</module>
     <module>libraries/jta</module>
+    <module>libraries/spring-boot-starter</module>
     <module>libraries/checker</module>
     <module>libraries/bom</module>
     <module>service/flags</module>

@@ -13,6 +13,7 @@
     <module>plain</module>
     <module>client</module>
     <module>spring-boot</module>
+    <module>spring-boot-3</module>
     <module>transactions</module>
   </modules>
 </project>

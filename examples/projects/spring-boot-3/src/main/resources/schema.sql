@@ -1,0 +1,1 @@
+create table if not exists reports (name varchar(80) primary key);
