@@ -66,6 +66,13 @@
       <version>7.2.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- The constructor of ClientMetrics names it. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
