@@ -44,6 +44,20 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+<!-- The example of an interceptor. -->
+    <dependency>
+      <groupId>io.opentelemetry.instrumentation</groupId>
+      <artifactId>opentelemetry-grpc-1.6</artifactId>
+      <version>2.28.1-alpha</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>1.62.0</version>
+      <scope>test</scope>
+    </dependency>
+
     <!-- The projects in the folder "projects" use these. -->
     <dependency>
       <groupId>io.quorate</groupId>
