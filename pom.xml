@@ -129,6 +129,8 @@
     <grpc.version>1.85.1</grpc.version>
     <grpc.protoc.version>1.83.1</grpc.protoc.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The API is generated and compiled for this one, so programs may keep theirs. -->
+    <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- Metrics of the client, for programs that have it. -->
     <micrometer.version>1.18.0</micrometer.version>

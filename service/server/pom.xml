@@ -72,6 +72,11 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
+    <!-- Of the same version as protobuf-java-util; the API brings an older one. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <!-- The mapping between protocol buffers and JSON, which etcd's gateway follows. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -28,6 +28,11 @@
       <artifactId>quorate-zookeeper</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- For the client's load generator. -->
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-check</artifactId>

@@ -10,6 +10,7 @@ module io.quorate.client {
   requires io.quorate.optimistic;
   requires com.google.protobuf;
   requires transitive io.grpc;
+  requires io.grpc.internal;
   requires io.grpc.netty;
   requires io.grpc.stub;
   // Only gRPC uses it, whose jars do not say what they require.
@@ -17,7 +18,7 @@ module io.quorate.client {
   requires io.netty.common;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
-  requires HdrHistogram;
+  requires static HdrHistogram;
   requires static micrometer.core;
 
   exports io.quorate.client;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// and with responses handled on the event loop.
 ///
 /// gRPC resolves a host name whenever it connects, so a server may move. An unknown host is treated
-/// like a server that cannot be reached. Java and gRPC cache addresses for 30 seconds, unless
+/// like a server that cannot be reached. Java caches addresses for 30 seconds, unless
 /// `networkaddress.cache.ttl` is set.
 final class Channels {
   /// A fixed window. Without one gRPC estimates the best size with a ping for nearly every
@@ -54,6 +54,7 @@ final class Channels {
 
   /// @throws EtcdException if the client's certificate cannot be used
   static NettyChannelBuilder to(Endpoint endpoint) {
+    Libraries.prepare();
     NettyChannelBuilder channel =
         NettyChannelBuilder.forTarget(endpoint.target())
             .disableServiceConfigLookUp()

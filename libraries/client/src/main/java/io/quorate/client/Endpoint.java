@@ -81,12 +81,14 @@ public record Endpoint(
     var stripped = text.strip();
     var secure = stripped.startsWith("https://");
     try {
-      var uri = new URI(secure || stripped.startsWith("http://") ? stripped : "http://" + stripped);
+      var url = secure || stripped.startsWith("http://") ? stripped : "http://" + stripped;
+      var uri = withoutUnderscores(url);
       var path = uri.getPath();
       if (uri.getHost() == null || uri.getPort() < 0 || !(path.isEmpty() || path.equals("/"))) {
         throw malformed(text);
       }
-      var host = uri.getHost();
+      var start = uri.toString().lastIndexOf(uri.getHost() + ":");
+      var host = url.substring(start, start + uri.getHost().length());
       var endpoint =
           new Endpoint(
               host.startsWith("[") ? host.substring(1, host.length() - 1) : host, uri.getPort());
@@ -108,10 +110,16 @@ public record Endpoint(
   /// @throws IllegalArgumentException if the host name is malformed
   String target() {
     try {
-      return new URI("dns", "", "/" + authority(), null).toString();
+      withoutUnderscores("//" + authority()).parseServerAuthority();
+      return new URI(HostResolver.SCHEME, "", "/" + authority(), null).toString();
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException("endpoint " + this + " names no host", e);
     }
+  }
+
+  /// To Java's parser a name with an underscore is no host, so a letter stands in for it.
+  private static URI withoutUnderscores(String url) throws URISyntaxException {
+    return new URI(url.replace('_', 'x'));
   }
 
   private String authority() {

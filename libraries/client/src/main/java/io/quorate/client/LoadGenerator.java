@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 /// number of clients is the number of open requests. A slow cluster therefore gets fewer requests.
 ///
 /// A few event loops run all clients, because the generator often shares its machine with the
-/// servers that it measures.
+/// servers that it measures. A program that uses it must depend on HdrHistogram itself.
 ///
 /// @deprecated internal to `quorate bench`; run that command
 @API(status = DEPRECATED)

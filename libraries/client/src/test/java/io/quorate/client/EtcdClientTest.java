@@ -227,4 +227,14 @@ class EtcdClientTest {
         .containsExactly(0);
     assertThat(ProtoBytes.endOfPrefix(Bytes.EMPTY).toByteArray()).containsExactly(0);
   }
+
+  @Test
+  void a_host_name_may_have_underscores_but_no_other_signs() {
+    assertThat(Endpoint.parse("shop_etcd_1:2379")).isEqualTo(new Endpoint("shop_etcd_1", 2379));
+    assertThat(Endpoint.parse("https://_x.shop_net:1/")).hasToString("https://_x.shop_net:1");
+    assertThatThrownBy(() -> Endpoint.parse("shop_etcd:23_9"))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> EtcdClient.of(new Endpoint("shop_e!", 1), Duration.ofSeconds(1)))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
 }

@@ -66,7 +66,7 @@ final class FakeNames extends NameResolverProvider implements AutoCloseable {
 
   @Override
   public String getDefaultScheme() {
-    return "dns";
+    return HostResolver.SCHEME;
   }
 
   @Override
@@ -74,7 +74,7 @@ final class FakeNames extends NameResolverProvider implements AutoCloseable {
     return true;
   }
 
-  /// Above gRPC's own.
+  /// Above the client's own.
   @Override
   protected int priority() {
     return 10;
