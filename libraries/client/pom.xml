@@ -41,6 +41,11 @@
       <artifactId>quorate-net</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Before gRPC, so that its own version decides that of the Unix classes. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
@@ -91,10 +96,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
     <!-- Only for the load generator: constant cost per record and exact percentiles. -->
     <dependency>
