@@ -1,4 +1,10 @@
-/// Nodes, groups and replicas: where protocols meet disk, network and clients.
+/// A replicated state machine in a Java program. Begin with these classes:
+///
+/// - [io.quorate.runtime.StateMachine] is what you implement.
+/// - [io.quorate.runtime.LiveNode] runs it, with a log and peers.
+/// - [io.quorate.runtime.Group] submits commands and queries.
+/// - [io.quorate.runtime.Outcome] says whether a command was executed.
+/// - [io.quorate.runtime.session.RetryingGroup] repeats commands, and executes each once.
 @org.jspecify.annotations.NullMarked
 module io.quorate.runtime {
   requires static transitive org.apiguardian.api;

@@ -1,4 +1,10 @@
-/// A small client of etcd's v3 API, and the load generator.
+/// A client of Quorate and etcd. Begin with these classes:
+///
+/// - [io.quorate.client.EtcdClient] reads and writes keys, and creates leases and locks.
+/// - [io.quorate.client.Endpoint] names a server, with TLS and a user.
+/// - [io.quorate.client.Outcome] says whether a write was executed.
+/// - [io.quorate.client.Watch] follows changes.
+/// - [io.quorate.client.LeaderLatch] elects one of several programs.
 @org.jspecify.annotations.NullMarked
 module io.quorate.client {
   requires static transitive org.apiguardian.api;

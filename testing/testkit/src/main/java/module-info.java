@@ -1,5 +1,10 @@
-/// Tests with real servers on this machine: clusters, a network with faults, and clients whose
-/// histories are checked.
+/// Real servers for tests. Begin with these classes:
+///
+/// - [io.quorate.testkit.QuorateServer] starts a server or a cluster for JUnit.
+/// - [io.quorate.testkit.QuorateNode] kills, restarts and isolates one server.
+/// - [io.quorate.testkit.LocalCluster] runs any server with the flags of etcd as processes.
+/// - [io.quorate.testkit.ServerProcess] is one of these.
+/// - [io.quorate.testkit.PeerNetwork] cuts and slows the links between them.
 @org.jspecify.annotations.NullMarked
 module io.quorate.testkit {
   requires static transitive org.apiguardian.api;

@@ -34,6 +34,7 @@ final class FormatSurface {
               1,
               "client.decision.StoredDecision",
               "VERSION"),
+          new Format("backup of an embedded group", 1, "runtime.recovery.GroupBackup", "FORMAT"),
           new Format("note about finished transactions", 1, "jta.cluster.Note", "VERSION"),
           new Format("members and keyspaces", 4, "server.cluster.MemberFormat", "VERSION"));
 
