@@ -101,7 +101,6 @@
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-      <optional>true</optional>
     </dependency>
 <!-- Only for ClientMetrics. -->
     <dependency>

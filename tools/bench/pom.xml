@@ -28,11 +28,6 @@
       <artifactId>quorate-zookeeper</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For the client's load generator. -->
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-check</artifactId>

@@ -24,7 +24,7 @@ module io.quorate.client {
   requires io.netty.common;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
-  requires static HdrHistogram;
+  requires HdrHistogram;
   requires static micrometer.core;
 
   exports io.quorate.client;

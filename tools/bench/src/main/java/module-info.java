@@ -4,8 +4,6 @@ module io.quorate.bench {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
   requires io.quorate.zookeeper;
-  // The load generator of the client uses it.
-  requires HdrHistogram;
 
   exports io.quorate.bench to
       io.quorate.app;

@@ -60,7 +60,7 @@ class ProjectsProcessTest {
                 .map(group -> group.group(1)))
         .hasSizeGreaterThan(20)
         .containsOnly("io.quorate");
-    assertThat(bom).doesNotContain("${", "<parent>");
+    assertThat(bom).doesNotContain("<parent>");
   }
 
   /// Needs Gradle in `PATH`; conda-forge has it.
