@@ -54,7 +54,7 @@ class DocumentedCommandsTest {
 
   static List<Path> documents() throws IOException {
     try (Stream<Path> root = Files.list(ROOT);
-        Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(root, docs).filter(file -> file.toString().endsWith(".md")).toList();
     }
   }
@@ -124,17 +124,28 @@ class DocumentedCommandsTest {
 
   @SlowTest
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/guide.md"})
+  @ValueSource(
+      strings = {
+        "README.md",
+        "docs/server.md docs/commands.md docs/keyspaces.md docs/watches.md docs/locks.md docs/reads.md docs/transactions.md docs/tls.md"
+      })
   @Timeout(120)
-  void the_commands_work_as_printed(String page) throws Exception {
+  void the_commands_work_as_printed(String pages) throws Exception {
     List<Integer> ports = LocalCluster.freePorts(2);
     int port = ports.getFirst();
     String events = "127.0.0.1:" + ports.getLast();
-    DocumentedCommands commands = DocumentedCommands.of(ROOT.resolve(page));
+    List<DocumentedCommands> all = new ArrayList<>();
+    for (String page : pages.split(" ")) {
+      all.add(DocumentedCommands.of(ROOT.resolve(page)));
+    }
     List<String> script =
         Stream.concat(
-                commands.lines().stream().map(line -> line.replace("./quorate", "quorate")),
-                commands.phrases().stream().filter(phrase -> phrase.matches(COMPLETE)))
+                all.stream()
+                    .flatMap(page -> page.lines().stream())
+                    .map(line -> line.replace("./quorate", "quorate")),
+                all.stream()
+                    .flatMap(page -> page.phrases().stream())
+                    .filter(phrase -> phrase.matches(COMPLETE)))
             .filter(line -> NOT_RUN.keySet().stream().noneMatch(line::startsWith))
             .map(line ->
                 line.replaceAll("(10\\.0\\.0\\.\\d|127\\.0\\.0\\.1):2379", "127.0.0.1:" + port))

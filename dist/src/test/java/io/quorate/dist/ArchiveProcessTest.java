@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Installs the archive and uses it as `docs/operations.md` describes.
+/// Installs the archive and uses it as `docs/install.md` describes.
 @SystemTest
 @EnabledOnOs(OS.LINUX)
 class ArchiveProcessTest {
@@ -130,6 +130,13 @@ class ArchiveProcessTest {
     Path launcher = installation.resolve("bin/quorate");
     Path link = Files.createSymbolicLink(folder.resolve("etcd"), launcher);
     assertThat(run(link.toString(), "--version")).startsWith("etcd Version: 3.");
+  }
+
+  @Test
+  void the_manual_is_installed() {
+    for (String page : List.of("README.md", "docs/README.md", "docs/internals/log.md")) {
+      assertThat(installation.resolve(page)).isNotEmptyFile();
+    }
   }
 
   @Test

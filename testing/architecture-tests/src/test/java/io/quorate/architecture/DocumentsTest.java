@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +22,7 @@ class DocumentsTest {
   /// An example that needs a broker and two databases, which the tests of its module start.
   private static final String MESSAGE_BANK = "libraries/jta/src/test/java/io/quorate/jta/bank";
 
-  private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]+)(#[^)]*)?\\)");
+  private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
   private static final Pattern QUOTE =
       Pattern.compile("```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern ARTIFACT = Pattern.compile("io\\.quorate:([\\w-]+)(?::([\\w.-]+))?");
@@ -56,6 +58,27 @@ class DocumentsTest {
   }
 
   @Test
+  void the_index_lists_every_page() {
+    Path docs = Project.ROOT.resolve("docs");
+    List<String> listed =
+        LINK.matcher(Project.text("docs/README.md")).results().map(link -> link.group(1)).toList();
+    assertThat(
+            Project.files(docs, ".md").stream()
+                .map(page -> docs.relativize(page).toString())
+                .filter(page -> !page.equals("README.md")))
+        .isSubsetOf(listed);
+  }
+
+  @Test
+  void both_readmes_have_the_same_links_and_figures() {
+    Pattern fact = Pattern.compile("\\]\\((?!README)[^)]*\\)|\\d+[.,]\\d+|`[^`\\n]+`");
+    Function<String, List<String>> facts =
+        file ->
+            fact.matcher(Project.text(file)).results().map(MatchResult::group).sorted().toList();
+    assertThat(facts.apply("README.zh-CN.md")).isEqualTo(facts.apply("README.md"));
+  }
+
+  @Test
   void mechanisms_name_existing_code_and_tests() {
     List<String> words = Project.quotedWords(rows(Project.text("docs/mechanisms.md")));
     assertThat(CodeNames.ofProject().unknown(words)).isEmpty();
@@ -88,8 +111,9 @@ class DocumentsTest {
   @Test
   void a_broken_link_is_detected() {
     String text =
-        "[a](README.md) [b](docs/none.md) [c](https://etcd.io) [d](ARCHITECTURE.md#words)";
-    assertThat(deadLinks(Project.ROOT.resolve("x.md"), text)).containsExactly("docs/none.md");
+        "[a](README.md) [b](docs/none.md) [c](https://etcd.io) [d](ARCHITECTURE.md#words) [e](ARCHITECTURE.md#a-put)";
+    assertThat(deadLinks(Project.ROOT.resolve("x.md"), text))
+        .containsExactly("docs/none.md", "ARCHITECTURE.md#words");
   }
 
   @Test
@@ -131,9 +155,24 @@ class DocumentsTest {
   private static List<String> deadLinks(Path document, String text) {
     return LINK.matcher(text)
         .results()
-        .map(link -> link.group(1))
-        .filter(target -> !Files.exists(document.resolveSibling(target)))
+        .filter(link -> !exists(document, link.group(1), link.group(2)))
+        .map(link -> link.group(1) + (link.group(2) == null ? "" : "#" + link.group(2)))
         .toList();
+  }
+
+  /// @param anchor null if the link has none
+  private static boolean exists(Path document, String file, String anchor) {
+    Path target = file.isEmpty() ? document : document.resolveSibling(file);
+    return Files.exists(target)
+        && (anchor == null
+            || Project.text(target)
+                .lines()
+                .filter(line -> line.startsWith("#"))
+                .map(line ->
+                    line.toLowerCase(Locale.ROOT)
+                        .replaceAll("^#+ |[^\\p{L}\\d_ -]", "")
+                        .replace(' ', '-'))
+                .anyMatch(anchor::equals));
   }
 
   /// Artifacts that the BOM does not list, and those with another version than the BOM's.

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LostQuorumProcessTest {
   private static final Bytes KEY = Bytes.utf8("k");
 
-  /// Documented in `docs/operations.md`.
+  /// Documented in `docs/disaster-recovery.md`.
   private static final int REMOVED = 77;
 
   @TempDir private Path folder;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(EngineName.class)
 class MembersProcessTest {
-  /// Documented in `docs/operations.md`.
+  /// Documented in `docs/members.md`.
   private static final int REMOVED = 77;
 
   private static final int USAGE = 64;

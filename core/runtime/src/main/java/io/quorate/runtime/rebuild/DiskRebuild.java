@@ -60,7 +60,8 @@ import org.slf4j.LoggerFactory;
 /// | 4 | none | it writes a new log: group 7 begins after entry 124, and node 3 votes for no other node in epoch 5 ([io.quorate.runtime.EngineKind#rebuilt]) |
 ///
 /// This is safe because every quorum that could still count an old vote or acknowledgement of node
-/// 3 shares another member with the quorum that committed entry 120. docs/design.md has the proof.
+/// 3 shares another member with the quorum that committed entry 120. docs/internals/repair.md has
+/// the proof.
 ///
 /// [RebuildPeers] has the answers of step 1. [RebuildGroups] knows what is still missing in each
 /// group. [SnapshotFetcher] does step 3, and [LogRepair] writes the log.

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 
 /// Measures how long reads of each level take at a follower, after their session has read or
 /// written at the leader, where a message takes 30 ms. `-Dquorate.rewrite=true` writes the result
-/// into `docs/guide.md`.
+/// into `docs/reads.md`.
 class ReadPricesTest {
-  private static final Path PAGE = Checkout.ROOT.resolve("docs/guide.md");
+  private static final Path PAGE = Checkout.ROOT.resolve("docs/reads.md");
   private static final String TABLE_HEAD =
       """
       | level | `x` after writing `x` | `y` after writing `x` | `y` after reading a new `x` |
