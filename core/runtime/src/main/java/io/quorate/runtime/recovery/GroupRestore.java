@@ -2,7 +2,6 @@ package io.quorate.runtime.recovery;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.EngineKind;
-import io.quorate.runtime.codec.Lineage;
 import io.quorate.wal.Identity;
 import java.io.IOException;
 import java.io.OutputStream;
