@@ -149,7 +149,7 @@ public final class LeaderLatch implements AutoCloseable {
         LOG.warn("Cannot campaign in election {}, trying again: {}", name, e.getMessage());
         await(closed, PAUSE_AFTER_FAILURE.toNanos());
       }
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // a listener in Kotlin may throw a checked exception
       LOG.error("The listener of election {} has failed", name, e);
       await(closed, PAUSE_AFTER_FAILURE.toNanos());
     }

@@ -15,6 +15,7 @@ import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.LeaderLatch;
 import io.quorate.client.ReadLevel;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -145,6 +147,28 @@ class LeaderLatchTest {
     latch.complete(client.leaderLatch(NAME, Bytes.EMPTY, TTL, failingOnce));
     expect("a gained", "a lost", "a gained", "a lost");
     awaitCandidates(0);
+  }
+
+  @Test
+  void it_campaigns_again_after_a_checked_exception_as_from_a_listener_in_kotlin()
+      throws Exception {
+    LeaderLatch.Listener failing =
+        new Recorder("a") {
+          @Override
+          public void gained(long fencingToken) {
+            super.gained(fencingToken);
+            throwUndeclared(new IOException("expected by the test"));
+          }
+        };
+    latches.add(client.leaderLatch(NAME, Bytes.EMPTY, TTL, failing));
+
+    expect("a gained", "a lost");
+    assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo("a gained");
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <E extends Exception> void throwUndeclared(Exception exception) throws E {
+    throw (E) exception;
   }
 
   @Test
