@@ -22,6 +22,7 @@ final class LeaderInitiator implements SmartLifecycle {
   private final Bytes id;
   private final ApplicationEventPublisher events;
   private volatile @Nullable LeaderLatch running;
+  private volatile @Nullable Thread publishing;
 
   LeaderInitiator(
       EtcdClient client, QuorateProperties.Leader settings, ApplicationEventPublisher events) {
@@ -35,7 +36,8 @@ final class LeaderInitiator implements SmartLifecycle {
   @Override
   public void start() {
     Publisher publisher = new Publisher();
-    LeaderLatch latch = client.leaderLatch(settings.prefix() + role, id, settings.ttl(), publisher);
+    String name = settings.prefix() + QuorateLockRegistry.escape(role);
+    LeaderLatch latch = client.leaderLatch(name, id, settings.ttl(), publisher);
     running = latch;
     publisher.latch.complete(latch);
   }
@@ -46,6 +48,24 @@ final class LeaderInitiator implements SmartLifecycle {
     running = null;
     if (latch != null) {
       latch.close();
+    }
+  }
+
+  /// Stops on another thread, so that Spring's timeout of the shutdown applies. A listener that has
+  /// called `System.exit` never returns, and the shutdown hook would wait for it for ever.
+  @Override
+  public void stop(Runnable stopped) {
+    Runnable stop =
+        () -> {
+          stop();
+          stopped.run();
+        };
+    if (Thread.currentThread().equals(publishing)) {
+      stop.run(); // the latch does not wait for a listener that closes it
+    } else {
+      Thread thread = new Thread(stop, "quorate-leader-stop-" + role);
+      thread.setDaemon(true);
+      thread.start();
     }
   }
 
@@ -62,6 +82,7 @@ final class LeaderInitiator implements SmartLifecycle {
 
     @Override
     public void gained(long fencingToken) {
+      publishing = Thread.currentThread();
       token = fencingToken;
       events.publishEvent(new OnGrantedEvent(LeaderInitiator.this, term(), role));
     }

@@ -50,8 +50,12 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
 
   /// A lock's queue is all keys below its name and a slash. Without the escape, the holder of `a/b`
   /// would stand in the queue of `a`.
+  static String escape(String text) {
+    return text.replace("%", "%25").replace("/", "%2F");
+  }
+
   private String name(Object key) {
-    return prefix + key.toString().replace("%", "%25").replace("/", "%2F");
+    return prefix + escape(key.toString());
   }
 
   /// The number of locks that are remembered.

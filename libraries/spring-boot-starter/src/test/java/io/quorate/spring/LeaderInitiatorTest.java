@@ -3,11 +3,18 @@ package io.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
@@ -57,6 +64,65 @@ class LeaderInitiatorTest {
         });
     assertThat(events.next(OnRevokedEvent.class).isLeader()).isFalse();
     assertThat(Contexts.SERVER.client().leader(Bytes.utf8("leaders/reports"))).isEmpty();
+  }
+
+  /// A listener that calls `System.exit` waits for the shutdown hook, which closes the context.
+  @Test
+  void a_listener_that_waits_for_the_end_of_the_context_does_not_prevent_it() throws Exception {
+    CompletableFuture<Void> granted = new CompletableFuture<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    DefaultLifecycleProcessor impatient = new DefaultLifecycleProcessor();
+    impatient.setTimeoutPerShutdownPhase(200);
+    withListener(
+            "exits",
+            () -> {
+              granted.complete(null);
+              closed.orTimeout(10, TimeUnit.SECONDS).join();
+            })
+        .withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, () -> impatient)
+        .run(_ -> granted.get(30, TimeUnit.SECONDS));
+
+    assertThat(closed.complete(null)).isTrue();
+  }
+
+  @Test
+  void a_listener_may_close_the_context() {
+    CompletableFuture<ConfigurableApplicationContext> started = new CompletableFuture<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    withListener(
+            "closes",
+            () -> {
+              started.join().close();
+              closed.complete(null);
+            })
+        .run(context -> {
+          started.complete(context.getSourceApplicationContext());
+          assertThat(closed).succeedsWithin(Duration.ofSeconds(15));
+        });
+  }
+
+  @Test
+  void a_role_with_a_slash_has_an_election_of_its_own() {
+    CompletableFuture<Void> inner = new CompletableFuture<>();
+    CompletableFuture<Void> outer = new CompletableFuture<>();
+    withListener("billing/eu", () -> inner.complete(null))
+        .run(_ -> {
+          inner.get(30, TimeUnit.SECONDS);
+          withListener("billing", () -> outer.complete(null))
+              .run(_ -> assertThat(outer).succeedsWithin(Duration.ofSeconds(10)));
+        });
+  }
+
+  private static ApplicationContextRunner withListener(String role, Runnable whenGranted) {
+    ApplicationListener<ApplicationEvent> listener =
+        event -> {
+          if (event instanceof OnGrantedEvent) {
+            whenGranted.run();
+          }
+        };
+    return Contexts.starter()
+        .withPropertyValues("quorate.leader.role=" + role)
+        .withInitializer(context -> context.addApplicationListener(listener));
   }
 
   @Test
