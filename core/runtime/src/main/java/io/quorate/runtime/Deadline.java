@@ -27,7 +27,7 @@ final class Deadline {
   /// @throws IllegalStateException if the node has stopped
   void pause(String obstacle) throws InterruptedException, TimeoutException {
     if (driver.isStopped()) {
-      throw new IllegalStateException("this node has stopped");
+      throw stopped();
     }
     if (left().isNegative()) {
       throw expired(obstacle);
@@ -44,6 +44,10 @@ final class Deadline {
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     }
+  }
+
+  static IllegalStateException stopped() {
+    return new IllegalStateException("this node has stopped");
   }
 
   private Duration left() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,6 +36,14 @@ final class NodeChange {
 
   /// See [LiveNode#addNode].
   void add(HostPort address) throws InterruptedException, TimeoutException {
+    try {
+      addToAll(address);
+    } catch (RejectedExecutionException _) {
+      throw Deadline.stopped();
+    }
+  }
+
+  private void addToAll(HostPort address) throws InterruptedException, TimeoutException {
     catchUp();
     requireUsable(address);
     driver.onLoop(() -> driver.addresses.expect(subject, address));
@@ -50,6 +59,14 @@ final class NodeChange {
 
   /// See [LiveNode#removeNode].
   void remove() throws InterruptedException, TimeoutException {
+    try {
+      removeFromAll();
+    } catch (RejectedExecutionException _) {
+      throw Deadline.stopped();
+    }
+  }
+
+  private void removeFromAll() throws InterruptedException, TimeoutException {
     if (subject.equals(driver.node.self)) {
       throw new IllegalArgumentException(
           "node %s cannot remove itself: call removeNode on another member".formatted(subject));

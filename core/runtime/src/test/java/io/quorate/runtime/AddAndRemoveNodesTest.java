@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +122,31 @@ class AddAndRemoveNodesTest {
       nodes.stop(1);
       assertThatThrownBy(() -> node.removeNode(new NodeId(2), BRIEFLY))
           .hasMessage("this node has stopped");
+    }
+  }
+
+  @Test
+  void a_call_ends_with_the_reason_if_its_node_is_closed_meanwhile() {
+    for (int cluster = 1; cluster <= 5; cluster++) { // the end can fall on any step of the call
+      try (EmbeddedNodes nodes = new EmbeddedNodes(folder, cluster)) {
+        nodes.found(1);
+        LiveNode node = nodes.node(1);
+        FutureTask<Throwable> call =
+            new FutureTask<>(() ->
+                catchThrowable(
+                    () -> node.addNode(new NodeId(2), nodes.address(2), EmbeddedNodes.PATIENCE)));
+        Thread.ofPlatform().start(call);
+        LiveMembersTest.await(() ->
+            nodes.members(1).size() == 1
+                && nodes.group(1, 1).status().engine().configuration().isMember(new NodeId(2)));
+
+        nodes.stop(1);
+
+        assertThat(call)
+            .succeedsWithin(EmbeddedNodes.PATIENCE, InstanceOfAssertFactories.THROWABLE)
+            .isInstanceOf(IllegalStateException.class)
+            .hasMessage("this node has stopped");
+      }
     }
   }
 
