@@ -157,6 +157,25 @@ class EmbeddedRecoveryTest {
   }
 
   @Test
+  void a_founder_that_was_restored_with_other_founders_is_left_out() throws Exception {
+    Path second = folder.resolve("second");
+    new GroupBackup(1, 2, 5, 0).write(new Notes().view(), second);
+    List<Path> files = List.of(backup("a"), second);
+    try (EmbeddedNodes nodes = new EmbeddedNodes(folder, 2)) {
+      LiveNode.restore(nodes.settings(1, 2, 3), files);
+      LiveNode.restore(nodes.settings(2, 1, 3), files);
+      LiveNode.restore(nodes.settings(3, 1, 2, 4, 5), files);
+      nodes.host(3, 1, 2, 4, 5);
+      nodes.host(1, 2, 3);
+      nodes.host(2, 1, 3);
+      nodes.write(1, "b");
+
+      assertThat(nodes.read(2, 1)).containsExactly("a", "b");
+      assertThat(nodes.group(3, 1).status().leadersSeen()).isZero();
+    }
+  }
+
+  @Test
   void a_snapshot_on_demand_covers_what_is_applied() throws Exception {
     try (EmbeddedNodes nodes = new EmbeddedNodes(folder, 1)) {
       nodes.found(1);

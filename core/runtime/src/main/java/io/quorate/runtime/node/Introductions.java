@@ -166,7 +166,7 @@ public final class Introductions {
   /// The same text reaches the logs of both sides.
   public static String otherGeneration(Generation own, Generation other) {
     if (own.number() == 0 && other.number() == 0) {
-      return "these nodes were not restored from the same backups. Call LiveNode.restore with the same files on all founders";
+      return "these nodes were not restored from the same backups. Call LiveNode.restore with the same files and members on all founders";
     }
     return "split brain: 'quorate recover-quorum' has separated these nodes (generations %d and %d). Stop the members from before the recovery"
         .formatted(own.number(), other.number());

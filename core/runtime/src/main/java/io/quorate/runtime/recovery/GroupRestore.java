@@ -1,6 +1,7 @@
 package io.quorate.runtime.recovery;
 
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.EngineKind;
 import io.quorate.wal.Identity;
 import java.io.IOException;
@@ -14,9 +15,11 @@ import java.util.TreeMap;
 /// Creates the directory of a founder of a new embedded cluster from [backups][GroupBackup].
 ///
 /// The log of each group continues after the index of its backup, and its clock after that time.
-/// The [Lineage.Generation] is derived from the backups, so founders that were restored from
-/// different ones refuse each other.
+/// The [Lineage.Generation] is derived from the backups and the founders, so nodes that differ in
+/// either refuse each other.
 public final class GroupRestore {
+  private static final long MIXER = 0x9e3779b97f4a7c15L;
+
   private GroupRestore() {}
 
   /// @throws IllegalArgumentException if there is no backup, two are of the same group, or one is
@@ -35,7 +38,10 @@ public final class GroupRestore {
       for (GroupBackup.Verified backup : backups) {
         GroupBackup header = backup.header();
         node.addGroup(header.group(), header.index(), header.millis(), backup::copyStateTo, engine);
-        origin = origin * 0x9e3779b97f4a7c15L + backup.checksum();
+        origin = origin * MIXER + backup.checksum();
+      }
+      for (NodeId founder : founders.voters()) {
+        origin = origin * MIXER + founder.value();
       }
       node.restoredFrom(origin);
       node.finish(Map.of());
