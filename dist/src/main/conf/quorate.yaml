@@ -201,19 +201,19 @@
 # certificate of --cert-file or --auto-tls. Off if empty.
 #zookeeper-tls-listen: ''
 
-# The user who may do everything on ZooKeeper's ports, as NAME:BASE64 with the SHA-1 hash of
-# NAME:PASSWORD. Nobody if empty.
+# The superuser, who bypasses ACLs on ZooKeeper's ports, as NAME:BASE64 with the SHA-1 hash of
+# NAME:PASSWORD. None if empty.
 #zookeeper-super-digest: ''
 
 # File with the users who can log in with SASL (DIGEST-MD5) on ZooKeeper's ports, one NAME:PASSWORD
-# a line. Nobody can if empty.
+# a line. Off if empty.
 #zookeeper-sasl-users-file: ''
 
 # Largest size of a request of ZooKeeper's clients in bytes, up to 32 MiB. Java's client has the
 # same limit for answers, jute.maxbuffer.
 #zookeeper-jute-maxbuffer: 1048575
 
-# The commands of four letters that ZooKeeper's port answers, such as ruok and mntr; * for all.
+# The four-letter words that ZooKeeper's port answers, such as ruok and mntr; * for all.
 #zookeeper-4lw-commands-whitelist: srvr
 
 # A zoo.cfg whose settings for clients apply, unless their flags are given. The log names each
@@ -241,10 +241,10 @@
 # Lets all of ZooKeeper's clients do everything, whatever the ACLs say.
 #zookeeper-skip-acl: false
 
-# The SASL users who may do everything on ZooKeeper's ports.
+# The SASL superusers, who bypass ACLs on ZooKeeper's ports.
 #zookeeper-sasl-superusers: ''
 
-# The subject of the certificate whose client may do everything on ZooKeeper's TLS port.
+# The subject of the certificate of the superuser, who bypasses ACLs on ZooKeeper's TLS port.
 #zookeeper-x509-superuser: ''
 
 # Keytab with the principals SERVICE/HOST of this server, for logins with Kerberos (GSSAPI) on

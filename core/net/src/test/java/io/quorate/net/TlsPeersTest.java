@@ -181,7 +181,8 @@ class TlsPeersTest {
       one.dial(2, two.address());
       assertThat(List.of(log.awaitWarning(), log.awaitWarning()))
           .allSatisfy(line ->
-              assertThat(line).contains("127.0.0.1:", "holds for [10.9.8.7], not for 127.0.0.1"));
+              assertThat(line)
+                  .contains("127.0.0.1:", "is valid for [10.9.8.7], not for 127.0.0.1"));
     }
     try (TestNode two = node(2, member("node2").fromAnywhere(), 0);
         TestNode one = node(1, setup, 0)) {
@@ -227,7 +228,8 @@ class TlsPeersTest {
         TestNode two = node(2, new Setup().own(far).trusting(authority), 0)) {
       one.dial(2, two.address());
       assertThat(List.of(log.awaitWarning(), log.awaitWarning()))
-          .anySatisfy(line -> assertThat(line).contains("holds for [10.9.8.7], not for 127.0.0.1"))
+          .anySatisfy(
+              line -> assertThat(line).contains("is valid for [10.9.8.7], not for 127.0.0.1"))
           .anySatisfy(line -> assertThat(line).contains("it refuses the certificate of this side"));
       assertThat(one.events).isEmpty();
     }
@@ -342,7 +344,7 @@ class TlsPeersTest {
         new TestNode(1, transport, PeerOptions.DEFAULTS, TestNode::admitRightIncarnation)) {
       assertThatThrownBy(() -> one.loop.call(() -> one.network.bindTls("127.0.0.1", 0)))
           .isInstanceOf(IllegalStateException.class)
-          .hasMessage("no certificate to show to those who connect");
+          .hasMessage("no server certificate is configured");
     }
   }
 

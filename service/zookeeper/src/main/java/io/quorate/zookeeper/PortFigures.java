@@ -59,7 +59,7 @@ final class PortFigures implements MetricSource {
     all.add(gauge("outstanding_requests", counters.outstanding(), "Requests without an answer."));
     all.add(
         gauge("num_alive_connections", connections.count(), "Connections of ZooKeeper's clients."));
-    all.add(gauge("znode_count", now.nodes(), "Nodes in the tree."));
+    all.add(gauge("znode_count", now.nodes(), "Znodes in the tree."));
     all.add(gauge("watch_count", now.watches(), "Watches of this server's clients."));
     all.add(gauge("approximate_data_size", now.bytes(), "Bytes that the tree takes."));
     all.add(gauge("ephemerals_count", now.ephemerals(), "Ephemeral znodes."));

@@ -56,7 +56,7 @@ final class SoftQuotas implements TreeSearch.Task<Quota> {
       present.add(quota.path());
       if (!known.contains(quota.path())) {
         LOG.warn(
-            "{} exceeds a soft limit of its quota: it has {} nodes with {} bytes, and the limits"
+            "{} exceeds a soft limit of its quota: it has {} znodes with {} bytes, and the limits"
                 + " are {} and {} (-1 for none)",
             quota.path(),
             quota.usage().nodes(),

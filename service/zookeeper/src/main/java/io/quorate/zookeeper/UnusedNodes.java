@@ -24,7 +24,7 @@ record UnusedNodes(Keyspace keyspace, Scheduler scheduler) implements TreeSearch
 
   @Override
   public String subject() {
-    return "unused nodes";
+    return "unused znodes";
   }
 
   @Override
@@ -44,7 +44,7 @@ record UnusedNodes(Keyspace keyspace, Scheduler scheduler) implements TreeSearch
           .keys()
           .submit(
               new Command.DeleteUnusedNodes(found),
-              outcome -> LOG.debug("deleted {} unused nodes: {}", found.size(), outcome));
+              outcome -> LOG.debug("deleted {} unused znodes: {}", found.size(), outcome));
     }
   }
 

@@ -53,7 +53,7 @@ final class MigrationDisplay implements MigrationListener {
           "at revision %,d, %,d behind, %s"
               .formatted(revision, behind, verified ? "keys compared" : "not compared yet");
       case MigrationProgress.Nodes(long done, long known) ->
-          "%,d nodes copied or compared, %,d more known".formatted(done, known - done);
+          "%,d znodes copied or compared, %,d more known".formatted(done, known - done);
       case MigrationProgress.Followed(long zxid, boolean equal) ->
           (equal ? "equal at zxid 0x%x" : "at zxid 0x%x, not compared yet").formatted(zxid);
     };

@@ -19,14 +19,14 @@ final class ZooKeeperFlags {
       names = "--from-zookeeper",
       required = true,
       paramLabel = "HOST:PORT,...",
-      description = "Servers that have the nodes, such as 10.0.0.1:2181.")
+      description = "Servers that have the znodes, such as 10.0.0.1:2181.")
   private String source = "";
 
   @Option(
       names = "--to-zookeeper",
       required = true,
       paramLabel = "HOST:PORT,...",
-      description = "Servers that get the nodes: those of --zookeeper-listen.")
+      description = "Servers that get the znodes: those of --zookeeper-listen.")
   private String target = "";
 
   @Option(
@@ -34,7 +34,7 @@ final class ZooKeeperFlags {
       paramLabel = "SCHEME:SECRET",
       description =
           "Identity for both sides, such as digest:USER:PASSWORD. It must be allowed to read and"
-              + " administer all nodes. Can be repeated.")
+              + " administer all znodes. Can be repeated.")
   private List<String> authInfos = new ArrayList<>();
 
   @Option(

@@ -66,7 +66,7 @@ public sealed interface AllowedNames {
       AlternativeNames own = AlternativeNames.of(certificate);
       return names.stream().anyMatch(own::include)
           ? Optional.empty()
-          : Optional.of("it holds for %s, which is none of %s".formatted(own, names));
+          : Optional.of("it is valid for %s, which is none of %s".formatted(own, names));
     }
   }
 }

@@ -66,7 +66,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     check(chain, () -> authorities.checkServerTrusted(chain, authType));
     AlternativeNames names = AlternativeNames.of(chain[0]);
     if (host == null || !names.include(host)) {
-      throw refused(chain[0], "holds for %s, not for %s".formatted(names, host));
+      throw refused(chain[0], "is valid for %s, not for %s".formatted(names, host));
     }
   }
 

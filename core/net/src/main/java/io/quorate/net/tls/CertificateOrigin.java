@@ -24,7 +24,7 @@ public final class CertificateOrigin {
       return Optional.empty();
     }
     return Optional.of(
-        "the certificate %s holds for %s, not for %s"
+        "the certificate %s is valid for %s, not for %s"
             .formatted(CertificateCheck.describe(certificate), names, remote.getHostAddress()));
   }
 
@@ -41,7 +41,7 @@ public final class CertificateOrigin {
       return Optional.empty();
     }
     return Optional.of(
-        "the certificate %s holds for %s, not for %s, where this node is reached"
+        "the certificate %s is valid for %s, not for %s, where this node is reached"
             .formatted(CertificateCheck.describe(certificate), names, hosts));
   }
 

@@ -56,10 +56,7 @@ public final class SelfSigned {
       Instant end = now.plus(YEAR.multipliedBy(years));
       Files.createDirectories(folder, readableByOwner(folder, "rwx------"));
       write(files, hosts, now, end);
-      LOG.warn(
-          "made the certificate {}, valid until {}; nobody vouches for it",
-          files.certificate(),
-          end);
+      LOG.warn("created a self-signed certificate {}, valid until {}", files.certificate(), end);
     }
     return files;
   }

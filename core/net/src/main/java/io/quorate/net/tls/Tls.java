@@ -172,8 +172,8 @@ public final class Tls {
         .formatted(
             files.own().map(pair -> CertificateCheck.describe(pair.chain().get(0))).orElse("none"),
             files.authorities().isEmpty()
-                ? "none is demanded of those who connect"
-                : "those who connect need one of %d authorities"
+                ? "client certificates are not required"
+                : "mTLS requires a client certificate from one of %d CAs"
                     .formatted(files.authorities().size()),
             files.revoked().size());
   }

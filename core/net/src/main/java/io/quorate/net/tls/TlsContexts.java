@@ -57,7 +57,7 @@ final class TlsContexts {
   /// @throws IllegalStateException without a certificate
   SslContext acceptor() {
     return acceptor.orElseThrow(
-        () -> new IllegalStateException("no certificate to show to those who connect"));
+        () -> new IllegalStateException("no server certificate is configured"));
   }
 
   /// Created when it is first used: a server that only accepts connections does not need it.

@@ -70,7 +70,7 @@ class AlternativeNamesTest {
         .hasValueSatisfying(text ->
             assertThat(text)
                 .startsWith("the certificate CN=a ")
-                .endsWith("holds for [127.0.0.1], not for 10.9.8.7"));
+                .endsWith("is valid for [127.0.0.1], not for 10.9.8.7"));
     assertThat(CertificateOrigin.complaint(byName, there)).isPresent();
   }
 

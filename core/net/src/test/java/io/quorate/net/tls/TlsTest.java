@@ -192,7 +192,7 @@ class TlsTest {
       assertThat(wire.dial(tls(member("node")))).isNotEqualTo(Wire.GREETING);
       assertThat(wire.accepted())
           .endsWith(
-              "is not allowed: it holds for [localhost, 127.0.0.1], which is none of [db.example,"
+              "is not allowed: it is valid for [localhost, 127.0.0.1], which is none of [db.example,"
                   + " 10.0.0.9]");
     }
   }
@@ -203,7 +203,7 @@ class TlsTest {
     try (Wire wire = new Wire(tls(new Setup().own(elsewhere)))) {
       assertThat(wire.dial(tls(new Setup().trusting(authority))))
           .isEqualTo(
-              "the certificate CN=far (serial %x) holds for [10.1.2.3], not for 127.0.0.1"
+              "the certificate CN=far (serial %x) is valid for [10.1.2.3], not for 127.0.0.1"
                   .formatted(Authority.serial(elsewhere)));
       assertThat(wire.accepted()).startsWith("it refuses the certificate of this side ");
     }
@@ -214,7 +214,7 @@ class TlsTest {
     KeyPairFiles old = authority.issueBare("localhost", UnaryOperator.identity());
     try (Wire wire = new Wire(tls(new Setup().own(old)))) {
       assertThat(wire.dial(tls(new Setup().trusting(authority)), "localhost"))
-          .endsWith("holds for no host, not for localhost");
+          .endsWith("is valid for no host, not for localhost");
     }
   }
 

@@ -39,7 +39,7 @@ public final class BlockedThread {
             .map(frame -> "\n    at " + frame)
             .collect(Collectors.joining());
     return Optional.of(
-        "this node answers nobody, because its thread has been busy for %d s. Either a state machine or a callback blocks it, or other processes take all processor time:%s"
+        "this node is unresponsive, because its thread has been busy for %d s. Either a state machine or a callback blocks it, or other processes take all processor time:%s"
             .formatted(Duration.ofNanos(task.now() - run.beganAt()).toSeconds(), stack));
   }
 }

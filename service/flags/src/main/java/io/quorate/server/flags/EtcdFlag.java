@@ -576,14 +576,14 @@ public enum EtcdFlag {
       OWN,
       digest(),
       "",
-      "The user who may do everything on ZooKeeper's ports, as NAME:BASE64 with the SHA-1 hash of"
-          + " NAME:PASSWORD. Nobody if empty."),
+      "The superuser, who bypasses ACLs on ZooKeeper's ports, as NAME:BASE64 with the SHA-1 hash of"
+          + " NAME:PASSWORD. None if empty."),
   ZOOKEEPER_SASL_USERS_FILE(
       OWN,
       text(),
       "",
       "File with the users who can log in with SASL (DIGEST-MD5) on ZooKeeper's ports, one"
-          + " NAME:PASSWORD a line. Nobody can if empty."),
+          + " NAME:PASSWORD a line. Off if empty."),
   ZOOKEEPER_JUTE_MAXBUFFER(
       OWN,
       integer(1 << 10, 32 << 20),
@@ -594,7 +594,7 @@ public enum EtcdFlag {
       OWN,
       list(),
       "srvr",
-      "The commands of four letters that ZooKeeper's port answers, such as ruok and mntr; * for"
+      "The four-letter words that ZooKeeper's port answers, such as ruok and mntr; * for"
           + " all."),
   ZOOKEEPER_CONFIG(
       OWN,
@@ -633,12 +633,12 @@ public enum EtcdFlag {
       "false",
       "Lets all of ZooKeeper's clients do everything, whatever the ACLs say."),
   ZOOKEEPER_SASL_SUPERUSERS(
-      OWN, list(), "", "The SASL users who may do everything on ZooKeeper's ports."),
+      OWN, list(), "", "The SASL superusers, who bypass ACLs on ZooKeeper's ports."),
   ZOOKEEPER_X509_SUPERUSER(
       OWN,
       text(),
       "",
-      "The subject of the certificate whose client may do everything on ZooKeeper's TLS port."),
+      "The subject of the certificate of the superuser, who bypasses ACLs on ZooKeeper's TLS port."),
   ZOOKEEPER_KERBEROS_KEYTAB(
       OWN,
       text(),

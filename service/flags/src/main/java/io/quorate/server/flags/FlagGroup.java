@@ -11,7 +11,7 @@ public enum FlagGroup {
   TRACING("Distributed tracing"),
   TUNING("Checks, compaction and other tuning"),
   UNSAFE("Unsafe"),
-  OBSOLETE("Flags of earlier releases"),
+  OBSOLETE("Flags of etcd 3.5 and older"),
   OWN("Not in etcd");
 
   private final String title;

@@ -104,7 +104,7 @@ record KeyspaceLoader(
   private void requireRightKeyspace(KeyValue change) throws IOException {
     if (change.key().equals(Tree.MARKER) && !keyspace.equals(Keyspaces.OF_TREES)) {
       throw new IOException(
-          "%s has the nodes of ZooKeeper's clients: restore it with --keyspace %s=%s"
+          "%s has znodes: restore it with --keyspace %s=%s"
               .formatted(backup.path(), Keyspaces.OF_TREES, backup.path()));
     }
   }

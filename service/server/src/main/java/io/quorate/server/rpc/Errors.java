@@ -141,13 +141,13 @@ public final class Errors {
                   + " of this member, and no other member has it");
       case HAS_TREE, TREE_SESSION_ENDED ->
           Status.FAILED_PRECONDITION.withDescription(
-              "quorate: the keyspace contains ZooKeeper's nodes; change them with its clients");
+              "quorate: the keyspace contains znodes; change them with a ZooKeeper client");
       case HAS_OTHER_KEYS ->
           Status.FAILED_PRECONDITION.withDescription(
-              "quorate: the keyspace has keys that are not ZooKeeper's nodes");
+              "quorate: the keyspace has keys that are not znodes");
       case RESERVED_KEY ->
           Status.INVALID_ARGUMENT.withDescription(
-              "quorate: the key is reserved, because it marks keyspaces with ZooKeeper's nodes");
+              "quorate: the key is reserved, because it marks keyspaces with znodes");
     };
   }
 

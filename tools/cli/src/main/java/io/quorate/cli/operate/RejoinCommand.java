@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "",
       "A member without its data does not know how it voted, so it cannot continue under the same"
           + " ID. This command removes it, adds a new member with the same peer URLs, and prints"
-          + " the flags that start it. The new member is a learner until it has nine tenths of the"
+          + " the flags that start it. The new member is a learner until it has 90%% of the"
           + " log, and then becomes a voter automatically. If the lost member was a learner, the"
           + " new one stays one.",
       "",

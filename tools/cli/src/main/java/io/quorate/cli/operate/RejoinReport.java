@@ -57,6 +57,6 @@ record RejoinReport(
         "",
         learner
             ? "It stays a learner, as before."
-            : "It is a learner until it has nine tenths of the log. Then it becomes a voter automatically.");
+            : "It is a learner until it has 90% of the log. Then it becomes a voter automatically.");
   }
 }

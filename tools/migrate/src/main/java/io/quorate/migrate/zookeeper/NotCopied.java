@@ -11,19 +11,18 @@ import java.util.TreeSet;
 /// What the target lacks of the source, with the reason.
 final class NotCopied {
   enum Reason {
-    EPHEMERAL("not copied: %,d nodes that are ephemeral: their clients create them again"),
+    EPHEMERAL("not copied: %,d ephemeral znodes: their clients create them again"),
     HIDDEN(
-        "not copied: %,d nodes that cannot be read with their permissions: add --zookeeper-auth"),
-    REFUSED("not copied: %,d nodes that may not be written at the target: add --zookeeper-auth"),
-    UNKNOWN_SCHEME(
-        "not copied: %,d nodes with permissions of a scheme that the target does not support"),
+        "not copied: %,d znodes that cannot be read because of their ACLs: add --zookeeper-auth"),
+    REFUSED("not copied: %,d znodes that may not be written at the target: add --zookeeper-auth"),
+    UNKNOWN_SCHEME("not copied: %,d znodes with an ACL scheme that the target does not support"),
     SEQUENCE(
-        "sequence numbers begin anew below %,d nodes that do not permit creations: add"
+        "sequence numbers restart below %,d znodes whose ACLs deny CREATE: add"
             + " --zookeeper-auth"),
     NOT_DELETED(
-        "not deleted at the target: %,d nodes whose parents do not permit it: add"
+        "not deleted at the target: %,d znodes whose parents' ACLs deny DELETE: add"
             + " --zookeeper-auth"),
-    OTHER("not copied: %,d nodes that were refused by the target");
+    OTHER("not copied: %,d znodes that were refused by the target");
 
     private final String text;
 

@@ -25,7 +25,7 @@ record OtherChanges(long after, long until) {
 
   static MigrationException found(String path) {
     return new MigrationException(
-        "another client has changed the target (node %s), so nothing more is copied; --overwrite makes it equal to the source again"
+        "another client has changed the target (znode %s), so nothing more is copied; --overwrite makes it equal to the source again"
             .formatted(path));
   }
 }

@@ -114,7 +114,7 @@ public final class TreeMigration implements AutoCloseable {
           : OtherChanges.ACCEPTED;
     } else if (found.get(1) instanceof FoundNode.Present root && root.children().size() > 1) {
       throw new MigrationException(
-          "the target is not empty (%,d nodes below /) and no copy of the source: use an empty cluster, or --overwrite to make it equal to the source"
+          "the target is not empty (%,d znodes below /) and no copy of the source: use an empty cluster, or --overwrite to make it equal to the source"
               .formatted(root.children().size() - 1));
     }
     return OtherChanges.ACCEPTED;

@@ -108,7 +108,7 @@ class ZooKeeperMigrationTest {
     assertThat(migrate(false))
         .singleElement()
         .asString()
-        .startsWith("not copied: 1 nodes that are ephemeral")
+        .startsWith("not copied: 1 ephemeral znodes")
         .endsWith("(such as /session)");
     Map<String, String> expected = nodes(source);
     expected.remove("/session");
@@ -160,7 +160,7 @@ class ZooKeeperMigrationTest {
     create(target, "/mine", "1");
     assertThatThrownBy(() -> migrate(false))
         .isInstanceOf(MigrationException.class)
-        .hasMessageStartingWith("the target is not empty (1 nodes below /)");
+        .hasMessageStartingWith("the target is not empty (1 znodes below /)");
     create(source, "/a", "1");
     migrate(true);
     assertThat(nodes(target)).isEqualTo(nodes(source));
@@ -168,7 +168,7 @@ class ZooKeeperMigrationTest {
     target.setData("/a", bytes("of a client that has moved"), -1);
     assertThatThrownBy(() -> migrate(false))
         .isInstanceOf(MigrationException.class)
-        .hasMessageStartingWith("another client has changed the target (node /a)");
+        .hasMessageStartingWith("another client has changed the target (znode /a)");
     assertThat(target.getData("/a", false, null)).isEqualTo(bytes("of a client that has moved"));
   }
 
@@ -183,7 +183,7 @@ class ZooKeeperMigrationTest {
           });
       assertThatThrownBy(running::run)
           .isInstanceOf(MigrationException.class)
-          .hasMessageStartingWith("another client has changed the target (node /b)");
+          .hasMessageStartingWith("another client has changed the target (znode /b)");
       moved.get();
     }
     assertThat(target.exists("/b", false)).isNotNull();
@@ -200,7 +200,7 @@ class ZooKeeperMigrationTest {
       assertThat(anonymous.notCopied())
           .singleElement()
           .asString()
-          .startsWith("not copied: 2 nodes that cannot be read");
+          .startsWith("not copied: 2 znodes that cannot be read");
     }
     assertThat(nodes(target)).containsOnlyKeys("/");
     assertThat(migrate(false)).isEmpty();
