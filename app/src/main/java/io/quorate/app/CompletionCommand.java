@@ -37,10 +37,10 @@ final class CompletionCommand extends Subcommand {
 
       # Names that only the cluster knows.
       function _quorate_keyspaces() {
-        quorate keyspace list 2>/dev/null | tail -n +4 | cut -d ' ' -f 1
+        quorate keyspace list -w simple 2>/dev/null | tail -n +4 | cut -d ' ' -f 1
       }
       function _quorate_members() {
-        quorate member list 2>/dev/null | cut -d , -f 1
+        quorate member list -w simple 2>/dev/null | cut -d , -f 1
       }
       """;
 

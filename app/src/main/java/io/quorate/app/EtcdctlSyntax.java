@@ -15,9 +15,37 @@ import picocli.CommandLine.Model.OptionSpec;
 /// `--prefix=true`.
 final class EtcdctlSyntax {
   /// Options without a value that scripts have before the name of the command.
-  private static final Set<String> FLAGS = Set.of("--insecure-skip-tls-verify", "--json", "--hex");
+  private static final Set<String> FLAGS =
+      Set.of(
+          "--insecure-skip-tls-verify",
+          "--insecure-transport",
+          "--insecure-discovery",
+          "--json",
+          "--hex",
+          "--debug",
+          "--cluster");
 
   private EtcdctlSyntax() {}
+
+  /// The name of the command, found without the parser; empty if there is none, or if the command
+  /// line begins with a request for help or the version.
+  static String commandName(String... arguments) {
+    int next = 0;
+    while (next < arguments.length && arguments[next].startsWith("-")) {
+      if (arguments[next].matches("--|-h|--help|-V|--version")) {
+        return "";
+      }
+      next += isComplete(arguments[next]) ? 1 : 2;
+    }
+    return next < arguments.length ? arguments[next] : "";
+  }
+
+  /// Whether the next word is not the value of this option, as after `--hex`, `--user=a`, `-wjson`.
+  private static boolean isComplete(String option) {
+    return FLAGS.contains(option)
+        || option.contains("=")
+        || (!option.startsWith("--") && option.length() > 2);
+  }
 
   /// The same command line for the parser.
   static String[] adapt(CommandLine quorate, String... arguments) {
@@ -55,11 +83,11 @@ final class EtcdctlSyntax {
     while (next < words.size() && words.get(next).startsWith("-")) {
       String option = words.get(next);
       OptionSpec known = command.getCommandSpec().findOption(option);
-      boolean isAlone = known == null ? FLAGS.contains(option) : known.arity().max() == 0;
+      boolean isAlone = known == null ? isComplete(option) : known.arity().min() == 0;
       if (option.equals("--") || (known != null && (known.usageHelp() || known.versionHelp()))) {
         return words.size();
       }
-      next += isAlone || option.contains("=") ? 1 : 2;
+      next += isAlone ? 1 : 2;
     }
     return next;
   }
@@ -70,6 +98,12 @@ final class EtcdctlSyntax {
       CommandSpec command, Iterator<String> words, List<String> adapted) {
     while (words.hasNext()) {
       String word = words.next();
+      if (word.startsWith("-") && EtcdctlOptions.isIgnored(word.split("=", 2)[0], command)) {
+        if (!isComplete(word) && words.hasNext()) {
+          words.next();
+        }
+        continue;
+      }
       flag(command, word).forEach(adapted::add);
       OptionSpec option = command.optionsMap().get(word);
       if (word.equals("--")) {

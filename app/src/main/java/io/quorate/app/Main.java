@@ -1,6 +1,7 @@
 package io.quorate.app;
 
 import io.quorate.check.CheckCommand;
+import io.quorate.cli.Program;
 import io.quorate.cli.StandardOutput;
 import io.quorate.client.CommandThread;
 import io.quorate.server.flags.LogOptions;
@@ -43,11 +44,14 @@ public final class Main {
       LogbackSetup.configure(
           new LogOptions(LogOptions.Level.WARN, LogOptions.Format.CONSOLE, logOutputs(arguments)));
     }
-    if (MANY_CONNECTIONS.stream().noneMatch(name -> isCommand(name, arguments))) {
+    if (!MANY_CONNECTIONS.contains(EtcdctlSyntax.commandName(arguments))) {
       CommandThread.use();
     }
     return QuorateCommand.run(
-        StandardOutput.ofProcess(System.out.charset()), standardError(), arguments);
+        Program.named(System.getProperty("quorate.program", "")),
+        StandardOutput.ofProcess(System.out.charset()),
+        standardError(),
+        arguments);
   }
 
   /// Simulated nodes log the faults that are injected into them, so their log is off.

@@ -11,6 +11,7 @@ import io.quorate.check.CheckCommand;
 import io.quorate.cli.Advice;
 import io.quorate.cli.LineWriter;
 import io.quorate.cli.OutputFailedException;
+import io.quorate.cli.Program;
 import io.quorate.cli.keys.CompactCommand;
 import io.quorate.cli.keys.DeleteCommand;
 import io.quorate.cli.keys.GetCommand;
@@ -46,12 +47,14 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -113,30 +116,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
     },
     synopsisSubcommandLabel = "COMMAND",
     optionListHeading = "%nOptions:%n",
-    commandListHeading = "%nCommands:%n",
+    commandListHeading = "",
     footer = {
       "",
       "Examples:",
       "  quorate demo                 start three nodes and crash the leader",
-      "  quorate console              see how protocols work, and what a cluster does",
       "  quorate server               start one node on etcd's ports",
-      "  quorate server --help        list all server flags (they are etcd's)",
-      "  quorate gateway start        forward connections to the members of a cluster",
       "  quorate put key value        write a key; get and del read and delete it",
-      "  quorate compact 1200         discard the history before a revision",
-      "  quorate watch key            print each change of a key",
-      "  quorate member list          list the members",
-      "  quorate status               show the replica of each member",
-      "  quorate events               stream cluster events",
-      "  quorate support              collect what a bug report needs",
-      "  quorate keyspace list        list the keyspaces of a cluster",
-      "  quorate snapshot save FILE   save a backup, for quorate restore",
-      "  quorate txn list             list unfinished transactions",
-      "  quorate migrate --help       move from a running etcd, or back",
-      "  quorate simulate             run clusters under faults, in virtual time",
-      "  quorate check --help         check whether a recorded history is linearizable",
-      "  quorate verify               test real servers under faults",
-      "  quorate bench compare        compare this server with etcd, on this machine"
+      "  quorate COMMAND --help       show the options and examples of a command"
     })
 final class QuorateCommand implements Runnable {
   private static final int FAILED = 1;
@@ -169,6 +156,9 @@ final class QuorateCommand implements Runnable {
   static CommandLine commandLine() {
     CommandLine command = new CommandLine(new QuorateCommand());
     FormerNames.addTo(command);
+    command
+        .getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpGroup::renderAll);
     requireNonNull(command.getSubcommands().get("help"))
         .getCommandSpec()
         .usageMessage()
@@ -225,12 +215,18 @@ final class QuorateCommand implements Runnable {
   }
 
   static int run(PrintWriter out, PrintWriter err, String... arguments) {
-    CommandLine command =
-        commandLine(
-            Stream.of(arguments)
-                .dropWhile(word -> word.startsWith("--") && word.contains("="))
-                .findFirst()
-                .orElse(""));
+    return run(Program.QUORATE, out, err, arguments);
+  }
+
+  static int run(Program program, PrintWriter out, PrintWriter err, String... arguments) {
+    String name = EtcdctlSyntax.commandName(arguments);
+    Optional<String> refusal =
+        program.isOfEtcd() ? EtcdctlOptions.refusalOfCommand(name) : Optional.empty();
+    if (refusal.isPresent()) {
+      err.println(program.word() + ": " + refusal.get());
+      return USAGE;
+    }
+    CommandLine command = commandLine(name).setCommandName(program.word());
     command
         .getCommandSpec()
         .versionProvider(() -> VersionCommand.text().lines().toArray(String[]::new));
@@ -273,6 +269,10 @@ final class QuorateCommand implements Runnable {
   private static String reason(ParameterException mistake) {
     if (mistake instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().getFirst();
+      Optional<String> refusal = EtcdctlOptions.refusal(first.replaceFirst("=.*", ""));
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
       if (!first.startsWith("-") && hasArguments(mistake.getCommandLine())) {
         return "argument '%s' is one too many: put quotes around a text with spaces"
             .formatted(first);

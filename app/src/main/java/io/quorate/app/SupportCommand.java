@@ -58,7 +58,7 @@ import picocli.CommandLine.Option;
 final class SupportCommand extends ClusterCommand {
   private static final int LOG_BYTES_MAX = 20 << 20;
   private static final Set<String> NOT_FOR_OTHERS =
-      Set.of("--output", "--log", "--user", "--password", "--json");
+      Set.of("--output", "--log", "--user", "--password", "--json", "--write-out");
 
   @Option(
       names = "--output",
@@ -75,6 +75,9 @@ final class SupportCommand extends ClusterCommand {
   /// The files of the archive by their names.
   private final Map<String, String> files = new LinkedHashMap<>();
 
+  /// What was written, for output.
+  record Report(String archive, List<String> files) {}
+
   private SupportCommand() {}
 
   @Override
@@ -83,12 +86,12 @@ final class SupportCommand extends ClusterCommand {
     Path archive = create();
     List<String> connection = connection(members.getFirst());
     files.put("versions.txt", versions());
-    add("status.txt", connection, "status");
+    add("status.txt", connection, "status", "-w", "simple");
     add("status.json", connection, "status", "--json");
     add("members.txt", connection, "member", "list", "-w", "table");
     add("endpoints.txt", connection, "endpoint", "status", "-w", "table");
     add("alarms.txt", connection, "alarm", "list");
-    add("keyspaces.txt", connection, "keyspace", "list");
+    add("keyspaces.txt", connection, "keyspace", "list", "-w", "simple");
     members.forEach(this::addMetrics);
     Set<Path> found = new LinkedHashSet<>(logs);
     for (LocalServer server :
@@ -100,11 +103,15 @@ final class SupportCommand extends ClusterCommand {
       files.put("logs/%d-%s".formatted(files.size(), log.getFileName()), end(log));
     }
     write(archive);
-    out().println("Wrote %s.".formatted(archive));
-    contents().lines().forEach(out()::println);
-    if (found.isEmpty()) {
-      out().println("No log was found on this machine. Add one with --log FILE.");
-    }
+    show(
+        new Report(archive.toString(), List.copyOf(files.keySet())),
+        (_, out) -> {
+          out.println("Wrote %s.".formatted(archive));
+          contents().lines().forEach(out::println);
+          if (found.isEmpty()) {
+            out.println("No log was found on this machine. Add one with --log FILE.");
+          }
+        });
     return DONE;
   }
 
@@ -156,7 +163,7 @@ final class SupportCommand extends ClusterCommand {
   private void addMetrics(Endpoint member) {
     String name = "metrics-%s.txt".formatted(member.toString().replaceAll("[^\\w.-]+", "-"));
     try {
-      files.put(name, MetricsPage.of(member).text());
+      files.put(name, MetricsPage.of(member, timeout()).text());
     } catch (IOException | IllegalArgumentException e) {
       files.put(name, e + "\n");
     }

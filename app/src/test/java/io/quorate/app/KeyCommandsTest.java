@@ -267,7 +267,7 @@ class KeyCommandsTest {
     assertThat(execute("put", "k", "v", "--endpoints", "127.0.0.1:1")).isOne();
     assertThat(err.toString()).contains("no server listens there: start 'quorate server'");
     assertThat(execute("get", "k", "--endpoints", "https://127.0.0.1:" + PORT)).isOne();
-    assertThat(err.toString()).contains("the server does not speak TLS (use http://");
+    assertThat(err.toString()).contains("has no TLS: use http://");
     assertThat(execute("put", "k", "--file", data.toString())).isOne();
     assertThat(err.toString()).contains(data + " is a folder");
   }

@@ -325,7 +325,7 @@ class QuorateCommandTest {
           migrate --from-zookeeper a:1         | --to-zookeeper
           migrate --from-zookeeper a:1 --to-zookeeper b | --to-zookeeper: endpoint "b" is neither host:port nor
           migrate --from-zookeeper a:1 --to-zookeeper b:1,a:1 | --from-zookeeper and --to-zookeeper both name a:1
-          migrate --from-zookeeper a:1 --to-zookeeper b:1 --to c:1 | cannot be combined with --from, --to or --no-history
+          migrate --from-zookeeper a:1 --to-zookeeper b:1 --to c:1 | cannot be combined with --from, --to, --no-history
           migrate --from-zookeeper a:1 --to-zookeeper b:1 --zookeeper-auth x | --zookeeper-auth: expected SCHEME:SECRET
           status --user ann                    | user 'ann' needs a password
           status --password secret             | a password needs a user

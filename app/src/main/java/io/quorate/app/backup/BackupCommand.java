@@ -12,12 +12,14 @@ import picocli.CommandLine.Command;
     header = "Saves a backup of the whole cluster.",
     description = {
       "",
-      "The file has all keyspaces with their leases and settings, ZooKeeper's nodes, and the users."
+      "The file has all keyspaces with their leases and settings, znodes, and the users."
           + " It has every write that was acknowledged before the command began, and no half of a"
           + " transaction. It replaces an earlier file only when it is complete, and only its owner may"
           + " read it. 'quorate restore' creates a new cluster from it.",
       "",
-      "The cluster needs its majority. Without one, 'quorate snapshot save' saves what one member has."
+      "The cluster needs its majority. Without one, 'quorate snapshot save' saves what one member has.",
+      "",
+      "The transfer has no time limit, unless --command-timeout is given."
     },
     footer = {
       "",

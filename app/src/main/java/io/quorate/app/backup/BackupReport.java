@@ -75,6 +75,10 @@ record BackupReport(
       out.println();
       further.print(out);
     }
+    printIfBehind(out);
+  }
+
+  void printIfBehind(PrintWriter out) {
     if (mayBeBehind) {
       out.printf(
           "The backup may be behind: it has revision %d of a member that had no leader. The cluster"

@@ -3,8 +3,11 @@ package io.quorate.app.backup;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.testkit.CheckFailedException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -16,6 +19,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Parameters;
 
 /// The base of the commands that save a backup to a file, a pipe or a device.
@@ -42,7 +47,43 @@ abstract class BackupWriting extends ClusterCommand {
         return send(out);
       }
     }
-    return ask(this::save, BackupReport::print);
+    return ask(this::save, this::print);
+  }
+
+  private void print(BackupReport report, PrintWriter out) {
+    if (program().isOfEtcd()) {
+      out.println("Snapshot saved at " + report.file());
+      report.printIfBehind(err());
+    } else {
+      report.print(out);
+    }
+  }
+
+  /// The size of a backup is unknown, so only a timeout that the user has chosen limits it.
+  private void fetchInTime(EtcdClient client, OutputStream out) throws IOException {
+    if (!hasTimeout()) {
+      fetch(client, out);
+      return;
+    }
+    CompletableFuture<Boolean> inTime =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(false, timeout().toMillis(), TimeUnit.MILLISECONDS);
+    var _ =
+        inTime.thenAccept(isInTime -> {
+          if (!isInTime) {
+            client.close(); // ends the call
+          }
+        });
+    try {
+      fetch(client, out);
+    } catch (EtcdException e) {
+      if (inTime.isDone()) {
+        throw new CheckFailedException("the backup did not finish within --command-timeout");
+      }
+      throw e;
+    } finally {
+      inTime.complete(true);
+    }
   }
 
   /// Writes a backup to a reader, who has to check it.
@@ -50,7 +91,7 @@ abstract class BackupWriting extends ClusterCommand {
     return ask(
         client -> {
           try {
-            fetch(client, out);
+            fetchInTime(client, out);
             return true;
           } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -87,7 +128,7 @@ abstract class BackupWriting extends ClusterCommand {
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 isUnix ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0]);
         OutputStream out = Channels.newOutputStream(channel)) {
-      fetch(client, out);
+      fetchInTime(client, out);
       channel.force(true);
     }
   }

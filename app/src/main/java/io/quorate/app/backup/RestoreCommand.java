@@ -5,6 +5,7 @@ import io.quorate.backup.EtcdDirectory;
 import io.quorate.backup.EtcdLog;
 import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
@@ -18,10 +19,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,8 +47,8 @@ import picocli.CommandLine.Parameters;
           + " the one with the highest zxid.",
       "",
       "The options are those of 'etcdutl snapshot restore'. Clients may have seen later revisions"
-          + " than the backup has. So the revision is increased by a thousand million, and the"
-          + " history before that is compacted: watches then begin anew instead of missing changes."
+          + " than the backup has. So the revision is increased by one billion, and the"
+          + " history before that is compacted: watches then restart instead of missing changes."
     },
     footer = {
       "",
@@ -56,7 +59,7 @@ import picocli.CommandLine.Parameters;
       "  quorate restore backup.db --data-dir /var/lib/quorate",
       "  quorate restore /var/lib/etcd --data-dir /var/lib/quorate --bump-revision 0",
       "  quorate restore --from-zookeeper /var/lib/zookeeper --data-dir n1.quorate",
-      "  quorate restore backup.db --keyspace zookeeper=nodes.db --data-dir n1.quorate",
+      "  quorate restore backup.db --keyspace zookeeper=znodes.db --data-dir n1.quorate",
       "  quorate restore backup.db --data-dir n1.quorate --name n1 \\",
       "    --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 \\",
       "    --initial-advertise-peer-urls http://10.0.0.1:2380"
@@ -94,9 +97,9 @@ public final class RestoreCommand extends Subcommand {
 
   @Option(
       names = "--data-dir",
-      required = true,
       paramLabel = "DIR",
-      description = "Data directory to create. It may exist if it is empty.")
+      description =
+          "Data directory to create. It may exist if it is empty. Required, except through the links etcdctl and etcdutl, where the default is NAME.etcd.")
   private String folder = "";
 
   @Option(
@@ -151,8 +154,15 @@ public final class RestoreCommand extends Subcommand {
       description = "For a file without a SHA-256, such as a copy of etcd's member/snap/db.")
   private boolean unverified;
 
-  @Option(names = "--json", description = "Print JSON.")
-  private boolean json;
+  @Option(
+      names = "--initial-memory-map-size",
+      paramLabel = "BYTES",
+      hidden = true,
+      description = "Has no effect; accepted because etcdutl has it.")
+  @SuppressWarnings("UnusedVariable") // for picocli, which sets it
+  private String mappedBytes = "";
+
+  @Mixin private OutputFlags output = new OutputFlags();
 
   /// What was restored, for output.
   record Report(
@@ -171,6 +181,11 @@ public final class RestoreCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    var _ = output.form(); // a mistake there must be found before the directory is created
+    boolean hasDefaultFolder = folder.isEmpty();
+    if (hasDefaultFolder) {
+      folder = defaultFolder();
+    }
     requireAtLeast(0, "--bump-revision", addedRevisions);
     if (compacted && addedRevisions == 0) {
       throw usageError("--mark-compacted requires --bump-revision");
@@ -196,7 +211,20 @@ public final class RestoreCommand extends Subcommand {
     } catch (FlagException e) {
       throw usageError(e.getMessage());
     }
+    if (hasDefaultFolder) {
+      err()
+          .printf(
+              "Start the server with --data-dir %s: its default is another directory.%n", folder);
+    }
     return 0;
+  }
+
+  /// That of etcd's tools, where their scripts look for the result.
+  private String defaultFolder() {
+    if (!program().isOfEtcd()) {
+      throw usageError("Missing required option: '--data-dir=DIR'");
+    }
+    return Objects.requireNonNullElse(name, "default") + ".etcd";
   }
 
   private void importZooKeeper(Path data, ServerOptions options) throws IOException {
@@ -207,8 +235,7 @@ public final class RestoreCommand extends Subcommand {
     Restore.Result result =
         Restore.ofZooKeeper(content, options, new RestoreProgress(progress(), Optional.empty()))
             .run();
-    show(
-        json,
+    output.print(
         new Imported(
             folder,
             Long.toHexString(result.cluster()),
@@ -216,6 +243,7 @@ public final class RestoreCommand extends Subcommand {
             last,
             content.znodes(),
             result.leases()),
+        out(),
         RestoreCommand::print);
     content
         .warnings()
@@ -286,7 +314,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void show(Restore.Result result) {
-    show(json, report(result), RestoreCommand::print);
+    output.print(report(result), out(), RestoreCommand::print);
     if (result.missingLeases() > 0) {
       err()
           .printf(

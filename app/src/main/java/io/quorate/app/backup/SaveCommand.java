@@ -17,7 +17,9 @@ import picocli.CommandLine.Option;
     description = {
       "",
       "The backup has the state of the server that answers. It replaces an earlier file only when"
-          + " it is complete, and only its owner may read it. 'quorate backup' saves all keyspaces."
+          + " it is complete, and only its owner may read it. 'quorate backup' saves all keyspaces.",
+      "",
+      "The transfer has no time limit, unless --command-timeout is given."
     })
 final class SaveCommand extends BackupWriting {
   @Option(

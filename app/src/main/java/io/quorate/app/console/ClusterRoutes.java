@@ -17,7 +17,6 @@ import java.util.Optional;
 
 /// What the pages ask about a live cluster, with the connections to its members.
 final class ClusterRoutes implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final EtcdClient cluster;
   private final Transactions transactions;
@@ -25,9 +24,9 @@ final class ClusterRoutes implements AutoCloseable {
   private final Map<String, Route> routes;
 
   /// @param allowsWrites whether the console may change the cluster
-  ClusterRoutes(List<Endpoint> members, boolean allowsWrites) {
-    this.cluster = EtcdClient.of(members, TIMEOUT);
-    this.transactions = Transactions.of(members, TIMEOUT);
+  ClusterRoutes(List<Endpoint> members, boolean allowsWrites, Duration timeout) {
+    this.cluster = EtcdClient.of(members, timeout);
+    this.transactions = Transactions.of(members, timeout);
     this.monitor = new ClusterMonitor(members, cluster);
     List<Route> all = new ArrayList<>(monitor.routes());
     all.add(KeyspaceRoutes.list(cluster));

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The server of the console, and its connections to a cluster.
 final class Console implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private static final int DEFAULT_PORT = 8379;
 
   /// A history takes several times its length in memory.
@@ -33,6 +36,7 @@ final class Console implements AutoCloseable {
 
   private final List<Endpoint> members;
   private final boolean allowsWrites;
+  private final Duration timeout;
   private final Map<String, Route> routes;
   private final ConsoleServer server;
 
@@ -44,6 +48,13 @@ final class Console implements AutoCloseable {
   /// @param allowsWrites whether the console may change the cluster
   /// @throws BindException if the port is taken
   Console(List<Endpoint> members, OptionalInt port, boolean allowsWrites) throws IOException {
+    this(members, port, allowsWrites, TIMEOUT);
+  }
+
+  /// @param timeout of each request to the cluster
+  Console(List<Endpoint> members, OptionalInt port, boolean allowsWrites, Duration timeout)
+      throws IOException {
+    this.timeout = timeout;
     this.members = members;
     this.allowsWrites = allowsWrites;
     this.routes =
@@ -71,7 +82,7 @@ final class Console implements AutoCloseable {
 
   private synchronized ClusterRoutes cluster() {
     if (cluster == null) {
-      cluster = new ClusterRoutes(members, allowsWrites);
+      cluster = new ClusterRoutes(members, allowsWrites, timeout);
     }
     return cluster;
   }

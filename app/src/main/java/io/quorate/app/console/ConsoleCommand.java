@@ -1,14 +1,18 @@
 package io.quorate.app.console;
 
 import io.quorate.cli.ConnectionFlags;
+import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.TimeoutFlag;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `quorate console`.
@@ -61,6 +65,10 @@ public final class ConsoleCommand extends Subcommand {
   @Option(names = "--no-open", description = "Do not open a browser.")
   private boolean doesNotOpen;
 
+  @Mixin private TimeoutFlag timeout = new TimeoutFlag(Console.TIMEOUT);
+
+  @Mixin private OutputFlags output = new OutputFlags();
+
   @ArgGroup(exclusive = false, heading = "%nConnection:%n")
   private ConnectionFlags connection = new ConnectionFlags();
 
@@ -73,7 +81,8 @@ public final class ConsoleCommand extends Subcommand {
         new Console(
             endpoints(endpoints, connection),
             port == null ? OptionalInt.empty() : OptionalInt.of(port),
-            allowsWrites)) {
+            allowsWrites,
+            timeout.value())) {
       greet(console);
       new CountDownLatch(1).await();
       return 0;
@@ -84,8 +93,14 @@ public final class ConsoleCommand extends Subcommand {
   }
 
   private void greet(Console console) {
-    out().println("The console is at " + console.address());
-    if (doesNotOpen || !Browser.open(console.invitation())) {
+    output.printCompact(
+        Map.of("address", console.address().toString()),
+        out(),
+        (_, out) -> out.println("The console is at " + console.address()));
+    boolean isOpen = !doesNotOpen && Browser.open(console.invitation());
+    if (output.form().isForPrograms()) {
+      return;
+    } else if (!isOpen) {
       int used = console.address().getPort();
       out()
           .printf(

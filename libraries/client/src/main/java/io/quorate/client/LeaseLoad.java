@@ -35,7 +35,7 @@ public final class LeaseLoad implements AutoCloseable {
   /// Longer than it takes to grant many leases.
   private static final Duration TTL = Duration.ofMinutes(10);
 
-  private static final Duration CONNECTING = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /// @param connections each renews an equal part of the leases
   /// @param interval how often each lease is renewed
@@ -54,6 +54,7 @@ public final class LeaseLoad implements AutoCloseable {
   public record Result(Duration granting, long renewals, long missing, Latencies latencies) {}
 
   private final Plan plan;
+  private final Duration timeout;
   private final Connections connections;
   private final long[] leases;
   private final AtomicInteger granted = new AtomicInteger();
@@ -67,8 +68,9 @@ public final class LeaseLoad implements AutoCloseable {
   private Duration granting = Duration.ZERO;
   private volatile boolean isClosed;
 
-  private LeaseLoad(Plan plan, Connections connections) {
+  private LeaseLoad(Plan plan, Duration timeout, Connections connections) {
     this.plan = plan;
+    this.timeout = timeout;
     this.connections = connections;
     this.leases = new long[plan.leases];
   }
@@ -86,9 +88,16 @@ public final class LeaseLoad implements AutoCloseable {
   ///
   /// @throws EtcdException if a server cannot be reached or refuses a lease
   public static LeaseLoad connect(Plan plan) throws InterruptedException {
-    var load = new LeaseLoad(plan, Connections.over(plan.endpoints, plan.connections, 1));
+    return connect(plan, TIMEOUT);
+  }
+
+  /// As [#connect(Plan)].
+  ///
+  /// @param timeout of connecting, and of each grant
+  public static LeaseLoad connect(Plan plan, Duration timeout) throws InterruptedException {
+    var load = new LeaseLoad(plan, timeout, Connections.over(plan.endpoints, plan.connections, 1));
     try {
-      load.connections.connect(CONNECTING);
+      load.connections.connect(timeout);
       load.grantAll();
       return load;
     } catch (RuntimeException | InterruptedException e) {
@@ -151,6 +160,7 @@ public final class LeaseLoad implements AutoCloseable {
       return;
     }
     LeaseGrpc.newStub(connections.channel(number))
+        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .leaseGrant(
             LeaseGrantRequest.newBuilder().setTTL(TTL.plus(plan.interval).toSeconds()).build(),
             new StreamObserver<>() {

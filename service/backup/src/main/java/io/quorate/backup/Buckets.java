@@ -27,6 +27,7 @@ final class Buckets {
   static final Bytes FINISHED_COMPACTION = Bytes.utf8("finishedCompactRev");
   static final Bytes LOG_INDEX = Bytes.utf8("consistent_index");
   static final Bytes LOG_TERM = Bytes.utf8("term");
+  static final Bytes STORAGE_VERSION = Bytes.utf8("storageVersion");
   static final Bytes LOG_MEMBERS = Bytes.utf8("confState");
 
   /// An entry of Quorate, which etcd ignores.

@@ -269,14 +269,18 @@ public final class EtcdBackup implements Backup {
   }
 
   /// A bucket with few entries.
-  private Map<Bytes, Bytes> entries(String bucket) throws IOException {
+  BoltFile database() {
+    return file;
+  }
+
+  Map<Bytes, Bytes> entries(String bucket) throws IOException {
     Map<Bytes, Bytes> entries = new HashMap<>();
     forEach(bucket, entries::put);
     return entries;
   }
 
   /// Older servers do not have all buckets.
-  private void forEach(String bucket, EntryVisitor visitor) throws IOException {
+  void forEach(String bucket, EntryVisitor visitor) throws IOException {
     Optional<Bucket> found = file.bucket(prefix + bucket);
     try {
       if (found.isPresent()) {

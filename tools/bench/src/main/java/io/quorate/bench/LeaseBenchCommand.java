@@ -1,6 +1,5 @@
 package io.quorate.bench;
 
-import io.quorate.cli.Json;
 import io.quorate.client.LeaseLoad;
 import io.quorate.client.LoadResult;
 import java.io.IOException;
@@ -48,6 +47,10 @@ final class LeaseBenchCommand extends RunningClusterCommand {
       double latencyMicrosP50,
       double latencyMicrosP99) {}
 
+  LeaseBenchCommand() {
+    super(Duration.ofSeconds(20));
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireAtLeast(1, "--leases", leases);
@@ -61,7 +64,7 @@ final class LeaseBenchCommand extends RunningClusterCommand {
             leases,
             Duration.ofSeconds(interval),
             Duration.ofSeconds(seconds));
-    try (LeaseLoad load = LeaseLoad.connect(plan)) {
+    try (LeaseLoad load = LeaseLoad.connect(plan, timeout())) {
       return measure(() -> round(load), () -> print(load.measure()));
     }
   }
@@ -91,18 +94,17 @@ final class LeaseBenchCommand extends RunningClusterCommand {
             result.missing(),
             result.latencies().p50().toNanos() / 1e3,
             result.latencies().p99().toNanos() / 1e3);
-    if (json()) {
-      out().println(Json.line(report));
-    } else {
-      out().printf("%,d leases, renewed every %d s for %d s%n%n", leases, interval, seconds);
-      out().printf("  grants      %,.0f/s%n", report.grantsPerSecond);
-      out().printf("  renewals    %,d%n", report.renewals);
-      out()
-          .printf(
+    showCompact(
+        report,
+        (_, out) -> {
+          out.printf("%,d leases, renewed every %d s for %d s%n%n", leases, interval, seconds);
+          out.printf("  grants      %,.0f/s%n", report.grantsPerSecond);
+          out.printf("  renewals    %,d%n", report.renewals);
+          out.printf(
               "  latency     p50 %.2f ms, p99 %.2f ms%n",
               report.latencyMicrosP50 / 1e3, report.latencyMicrosP99 / 1e3);
-      out().printf("  missing     %,d%n", report.missing);
-    }
+          out.printf("  missing     %,d%n", report.missing);
+        });
     return report.missing == 0 ? 0 : 1;
   }
 }

@@ -1,7 +1,8 @@
 package io.quorate.bench;
 
-import io.quorate.cli.Json;
 import io.quorate.client.Amount;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyPlan;
 import io.quorate.client.LoadGenerator;
 import io.quorate.client.LoadPlan;
@@ -9,6 +10,7 @@ import io.quorate.client.Operation;
 import io.quorate.client.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,8 +85,9 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Time after which a request counts as failed (default: ${DEFAULT-VALUE}).")
-  private int timeout = 20;
+      description =
+          "Time after which a request counts as failed (default: that of --command-timeout).")
+  private @Nullable Integer timeoutSeconds;
 
   @Option(
       names = "--threads",
@@ -95,11 +98,18 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
       })
   private int threads = 1;
 
+  LoadCommand() {
+    super(Duration.ofSeconds(20));
+  }
+
   abstract Operation operation(int valueSize);
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     LoadPlan plan = requireValid(this::plan);
+    if (hasTimeout()) {
+      parsedEndpoints().forEach(this::awaitConnection);
+    }
     ProgressDisplay display = new ProgressDisplay(progress());
     try (LoadGenerator load = LoadGenerator.connect(plan, display)) {
       load.prepare();
@@ -107,13 +117,16 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
     }
   }
 
+  /// The load generator has a limit of its own for opening all its connections.
+  private void awaitConnection(Endpoint endpoint) {
+    try (EtcdClient client = connect(List.of(endpoint))) {
+      client.awaitConnection(timeout());
+    }
+  }
+
   private int measureOnce(LoadGenerator load, LoadPlan plan) throws InterruptedException {
     LoadReport report = measure(load, plan);
-    if (json()) {
-      out().println(Json.line(report));
-    } else {
-      report.print(out());
-    }
+    showCompact(report, LoadReport::print);
     return report.failed() == 0 ? 0 : 1;
   }
 
@@ -131,7 +144,7 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
     requireAtLeast(0, "--warm-up", warmUp);
     requireAtLeast(0, "--value-size", valueSize);
     requireAtLeast(1, "--key-space", keySpace);
-    requireAtLeast(1, "--timeout", timeout);
+    Duration limit = timeoutUnless("--timeout", timeoutSeconds);
     requireAtLeast(1, "--threads", threads);
     if (clients < connecting) {
       throw usageError("--clients %d is less than --connections %d".formatted(clients, connecting));
@@ -148,7 +161,7 @@ abstract sealed class LoadCommand extends RunningClusterCommand {
         seconds == null
             ? new Amount.Requests(total)
             : new Amount.Lasting(Duration.ofSeconds(seconds)),
-        Duration.ofSeconds(timeout),
+        limit,
         threads,
         42);
   }

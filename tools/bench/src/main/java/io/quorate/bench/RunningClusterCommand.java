@@ -3,6 +3,7 @@ package io.quorate.bench;
 import io.quorate.bench.LoadProcess.Measurement;
 import io.quorate.cli.ClusterCommand;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /// The base of benchmarks that send load to a running cluster.
@@ -10,6 +11,11 @@ abstract sealed class RunningClusterCommand extends ClusterCommand
     permits LeaseBenchCommand, LoadCommand, WatchBenchCommand {
   @Option(names = "--on-demand", hidden = true, description = "For LoadProcess.")
   private boolean onDemand;
+
+  /// @param timeout the default of `--command-timeout`
+  RunningClusterCommand(Duration timeout) {
+    super(timeout);
+  }
 
   /// Measures once, or for [LoadProcess] once for each line of standard input.
   ///

@@ -1,6 +1,5 @@
 package io.quorate.bench;
 
-import io.quorate.cli.Json;
 import io.quorate.client.LoadResult;
 import io.quorate.client.WatchLoad;
 import java.io.IOException;
@@ -70,6 +69,10 @@ final class WatchBenchCommand extends RunningClusterCommand {
       double delayMicrosP50,
       double delayMicrosP99) {}
 
+  WatchBenchCommand() {
+    super(Duration.ofSeconds(TIMEOUT_SECONDS));
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireAtLeast(1, "--connections", connections);
@@ -80,13 +83,7 @@ final class WatchBenchCommand extends RunningClusterCommand {
     requireAtLeast(0, "--value-size", valueSize);
     WatchLoad.Plan plan =
         new WatchLoad.Plan(
-            parsedEndpoints(),
-            connections,
-            watchers,
-            puts,
-            writers,
-            valueSize,
-            Duration.ofSeconds(TIMEOUT_SECONDS));
+            parsedEndpoints(), connections, watchers, puts, writers, valueSize, timeout());
     try (WatchLoad load = WatchLoad.connect(plan)) {
       if (warmUp > 0) {
         var _ = load.measure(warmUp);
@@ -123,19 +120,17 @@ final class WatchBenchCommand extends RunningClusterCommand {
             result.events() / seconds,
             result.delays().p50().toNanos() / 1e3,
             result.delays().p99().toNanos() / 1e3);
-    if (json()) {
-      out().println(Json.line(report));
-    } else {
-      out()
-          .printf(
+    showCompact(
+        report,
+        (_, out) -> {
+          out.printf(
               "%,d events to %,d watchers in %.2f s%n%n", report.events, watchers, report.seconds);
-      out().printf("  throughput  %,.0f events/s%n", report.eventsPerSecond);
-      out()
-          .printf(
+          out.printf("  throughput  %,.0f events/s%n", report.eventsPerSecond);
+          out.printf(
               "  delay       p50 %.2f ms, p99 %.2f ms after the answer to the put%n",
               report.delayMicrosP50 / 1e3, report.delayMicrosP99 / 1e3);
-      out().printf("  missing     %,d%n", report.missing);
-    }
+          out.printf("  missing     %,d%n", report.missing);
+        });
     return report.missing == 0 ? 0 : 1;
   }
 }

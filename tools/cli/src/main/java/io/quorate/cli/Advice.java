@@ -1,33 +1,95 @@
 package io.quorate.cli;
 
-import java.util.LinkedHashMap;
+import io.quorate.client.Endpoint;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// What a user can do about a common failure of a request.
 public final class Advice {
   /// By the words of the failure.
-  private static final Map<String, String> KNOWN = new LinkedHashMap<>();
+  private static final List<Map.Entry<String, String>> KNOWN =
+      List.of(
+          Map.entry("user name is empty", "see --user"),
+          Map.entry(
+              "Connection refused",
+              "no server listens there: start 'quorate server', or name another one with --endpoints"),
+          Map.entry("not signed by a trusted authority", "name its authority with --cacert"));
 
-  static {
-    KNOWN.put("user name is empty", "see --user");
-    KNOWN.put(
-        "Connection refused",
-        "no server listens there: start 'quorate server', or name another one with --endpoints");
-    String port = "is this the port for clients, and do they need https:// there?";
-    KNOWN.put("Connection reset by peer", port);
-    KNOWN.put("Network closed for unknown reason", port);
-    KNOWN.put("not signed by a trusted authority", "name its authority with --cacert");
-    KNOWN.put("does not speak TLS", "use http:// in --endpoints");
-  }
+  /// The failures at a port that speaks another protocol.
+  private static final Pattern OTHER_PROTOCOL =
+      Pattern.compile(
+          "Connection reset|Broken pipe|Network closed for unknown reason|HTTP status code"
+              + "|does not speak TLS|Channel Pipeline|Hex dump|http2 exception");
+
+  /// What gRPC and Netty add for their developers.
+  private static final Pattern INTERNALS = Pattern.compile("(?s)(\\n|\\.? Hex dump).*");
+
+  private static final Pattern LEADING_ENDPOINT =
+      Pattern.compile("((?:https://)?(?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d+)(?::| is) ");
+
+  private static final String USE_CLIENT_PORT =
+      "use the client port of --listen-client-urls, 2379 by default";
 
   private Advice() {}
 
   /// The reason of a failure, with advice if there is any.
+  ///
+  /// @param why if it begins with an endpoint, that may be asked which port it is
   public static String addTo(String why) {
-    return KNOWN.entrySet().stream()
+    return addTo(why, List.of());
+  }
+
+  /// @param dialled the endpoints in question, unless the reason begins with one
+  static String addTo(String why, List<Endpoint> dialled) {
+    return KNOWN.stream()
         .filter(known -> why.contains(known.getKey()))
         .findFirst()
         .map(known -> "%s (%s)".formatted(why, known.getValue()))
-        .orElse(why);
+        .orElseGet(() -> addAboutPort(why, dialled));
+  }
+
+  /// As [#addTo(String)], for commands without `--endpoints`: only advice about a wrong port.
+  public static String addAboutPort(String why) {
+    return addAboutPort(why, List.of());
+  }
+
+  private static String addAboutPort(String why, List<Endpoint> dialled) {
+    if (!OTHER_PROTOCOL.matcher(why).find()) {
+      return why;
+    }
+    String advice =
+        leadingEndpoint(why).map(List::of).orElse(dialled).stream()
+            .flatMap(endpoint -> mistake(endpoint).stream())
+            .findFirst()
+            .orElse("is this the client port, and does it need http:// or https://?");
+    return "%s (%s)".formatted(INTERNALS.matcher(why).replaceFirst(""), advice);
+  }
+
+  private static Optional<Endpoint> leadingEndpoint(String why) {
+    Matcher leading = LEADING_ENDPOINT.matcher(why);
+    try {
+      return leading.lookingAt() ? Optional.of(Endpoint.parse(leading.group(1))) : Optional.empty();
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> mistake(Endpoint endpoint) {
+    boolean usesTls = endpoint.tls().isPresent();
+    String mistake =
+        switch (PortKind.of(endpoint)) {
+          case PEER -> "is a peer port: " + USE_CLIENT_PORT;
+          case METRICS -> "is a metrics port: " + USE_CLIENT_PORT;
+          case ZOOKEEPER -> "is a ZooKeeper port: " + USE_CLIENT_PORT;
+          case CLIENT -> usesTls ? "has no TLS: use http://, and no TLS options" : "";
+          case TLS -> usesTls ? "" : "requires TLS: use https://, and --cacert for a private CA";
+          case UNKNOWN -> "";
+        };
+    return mistake.isEmpty()
+        ? Optional.empty()
+        : Optional.of("%s %s".formatted(new Endpoint(endpoint.host(), endpoint.port()), mistake));
   }
 }

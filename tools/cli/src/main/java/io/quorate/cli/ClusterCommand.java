@@ -5,11 +5,14 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The base of commands that send requests to a cluster.
@@ -30,20 +33,41 @@ public abstract class ClusterCommand extends Subcommand {
       })
   private String endpoints = "127.0.0.1:2379";
 
-  @Option(names = "--json", description = "Print JSON.")
-  private boolean json;
+  @Mixin private TimeoutFlag timeout;
+
+  @Mixin private OutputFlags output = new OutputFlags();
 
   @ArgGroup(exclusive = false, heading = "%nConnection:%n")
   private ConnectionFlags connection = new ConnectionFlags();
 
-  protected ClusterCommand() {}
+  private volatile List<Endpoint> dialled = List.of();
 
+  protected ClusterCommand() {
+    this(TIMEOUT);
+  }
+
+  /// @param timeout the default of `--command-timeout`
+  protected ClusterCommand(Duration timeout) {
+    this.timeout = new TimeoutFlag(timeout);
+  }
+
+  /// Whether `--json` is given, as opposed to `--write-out json`.
   protected final boolean json() {
-    return json;
+    return output.hasJsonFlag();
+  }
+
+  /// @throws picocli.CommandLine.ParameterException if there is no such form
+  protected final OutputForm form() {
+    return output.form();
   }
 
   protected final <R> void show(R result, BiConsumer<R, PrintWriter> people) {
-    show(json, result, people);
+    output.print(result, out(), people);
+  }
+
+  /// As [#show(Object, BiConsumer)], with JSON in one line.
+  protected final <R> void showCompact(R result, BiConsumer<R, PrintWriter> people) {
+    output.printCompact(result, out(), people);
   }
 
   /// Sends a request to the cluster and prints the answer.
@@ -80,17 +104,40 @@ public abstract class ClusterCommand extends Subcommand {
   }
 
   /// How long a request may take.
-  protected Duration timeout() {
-    return TIMEOUT;
+  protected final Duration timeout() {
+    return timeout.value();
+  }
+
+  /// The [#timeout()], unless another option of the command gives the limit in seconds.
+  protected final Duration timeoutUnless(String option, @Nullable Integer seconds) {
+    if (seconds == null) {
+      return timeout();
+    }
+    requireAtLeast(1, option, seconds);
+    return Duration.ofSeconds(seconds);
+  }
+
+  /// Whether the user has chosen the [#timeout()].
+  protected final boolean hasTimeout() {
+    return timeout.isGiven();
+  }
+
+  /// The [#timeout()] of a request whose answer is optional.
+  protected final Duration timeoutAtMost(Duration limit) {
+    return Collections.min(List.of(timeout(), limit));
   }
 
   /// Prints the reason of a failure.
   protected final int failed(String why) {
-    err().println("quorate: " + Advice.addTo(why));
+    err().println("quorate: " + Advice.addTo(why, dialled));
     return FAILED;
   }
 
+  /// Also checks the other common options, so that a mistake is found before the first request.
   protected final List<Endpoint> parsedEndpoints() {
-    return endpoints(endpoints, connection);
+    var _ = form();
+    var _ = timeout();
+    dialled = endpoints(endpoints, connection);
+    return dialled;
   }
 }

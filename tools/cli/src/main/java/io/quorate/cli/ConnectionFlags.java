@@ -42,6 +42,14 @@ public final class ConnectionFlags {
   @Option(names = "--insecure-skip-tls-verify", description = "Accept any server certificate.")
   private boolean unverified;
 
+  @Option(
+      names = "--insecure-transport",
+      arity = "0..1",
+      fallbackValue = "true",
+      hidden = true,
+      description = "With the value false, use TLS even without one of the flags above.")
+  private boolean allowsPlaintext = true;
+
   /// A client certificate and its key, which are valid only together.
   static final class ClientCertificate {
     @Option(
@@ -82,7 +90,15 @@ public final class ConnectionFlags {
             Optional.ofNullable(own).map(each -> each.certificate).or(() -> file("ETCDCTL_CERT")),
             Optional.ofNullable(own).map(each -> each.key).or(() -> file("ETCDCTL_KEY")),
             unverified || "true".equals(environment.apply("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")));
-    return access.to(endpoints);
+    return access.to(endpoints).stream()
+        .map(each -> allowsPlaintext ? each : secure(each))
+        .toList();
+  }
+
+  private static Endpoint secure(Endpoint endpoint) {
+    return endpoint.tls().isPresent()
+        ? endpoint
+        : endpoint.withTls(Endpoint.parse("https://" + endpoint).tls().orElseThrow());
   }
 
   /// Asks for the password at most once.

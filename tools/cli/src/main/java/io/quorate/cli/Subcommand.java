@@ -90,6 +90,11 @@ public abstract class Subcommand implements Callable<Integer> {
     return spec.commandLine().getParseResult().matchedOptions();
   }
 
+  /// The name by which the program was called.
+  protected final Program program() {
+    return Program.named(spec.root().name());
+  }
+
   /// The name of this command.
   protected final String name() {
     return spec.name();

@@ -1,6 +1,8 @@
 package io.quorate.migrate;
 
+import io.quorate.cli.Advice;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.TimeoutFlag;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -15,6 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `quorate migrate`.
@@ -32,7 +35,7 @@ import picocli.CommandLine.Option;
       "",
       "After an interruption, the same command continues where it was.",
       "",
-      "With --from-zookeeper and --to-zookeeper, it copies the nodes of a running ZooKeeper in the"
+      "With --from-zookeeper and --to-zookeeper, it copies the znodes of a running ZooKeeper in the"
           + " same way, and says at the end what could not be copied.",
       ""
     },
@@ -84,12 +87,14 @@ public final class MigrateCommand extends Subcommand {
               + " are deleted.")
   private boolean overwrite;
 
+  @Mixin private TimeoutFlag timeout = new TimeoutFlag(TIMEOUT);
+
   @Override
   public Integer call() {
     try {
       return zooKeeper == null ? migrateKeys() : migrateNodes(zooKeeper);
     } catch (EtcdException | MigrationException | IOException e) {
-      err().println("quorate: " + e.getMessage());
+      err().println("quorate: " + Advice.addAboutPort(String.valueOf(e.getMessage())));
       return FAILED;
     } catch (InterruptedException _) {
       return INTERRUPTED;
@@ -107,8 +112,8 @@ public final class MigrateCommand extends Subcommand {
     List<Endpoint> from = endpoints("--from", source);
     List<Endpoint> to = endpoints("--to", target);
     checkDifferent("--from", from, "--to", to);
-    try (EtcdClient old = EtcdClient.of(from, TIMEOUT);
-        EtcdClient copy = EtcdClient.of(to, TIMEOUT)) {
+    try (EtcdClient old = EtcdClient.of(from, timeout.value());
+        EtcdClient copy = EtcdClient.of(to, timeout.value())) {
       return migrate(old, copy);
     }
   }
@@ -160,8 +165,8 @@ public final class MigrateCommand extends Subcommand {
       throw usageError(
           "--from-zookeeper cannot be combined with --from, --to, --no-history or --same-revisions");
     }
-    Ensemble from = requireValid(flags::source);
-    Ensemble to = requireValid(flags::target);
+    Ensemble from = withTimeout(requireValid(flags::source));
+    Ensemble to = withTimeout(requireValid(flags::target));
     TreeMigration.Options options =
         new TreeMigration.Options(requireValid(flags::authInfos), overwrite, untilEqual);
     checkDifferent("--from-zookeeper", from.servers(), "--to-zookeeper", to.servers());
@@ -192,5 +197,9 @@ public final class MigrateCommand extends Subcommand {
       display.note("stopped; the same command continues here");
       return false;
     }
+  }
+
+  private Ensemble withTimeout(Ensemble side) {
+    return timeout.isGiven() ? new Ensemble(side.servers(), side.login(), timeout.value()) : side;
   }
 }

@@ -2,9 +2,10 @@ package io.quorate.verify;
 
 import io.quorate.cli.ConnectionFlags;
 import io.quorate.cli.DurationText;
-import io.quorate.cli.Json;
+import io.quorate.cli.OutputFlags;
 import io.quorate.cli.StatusLine;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.TimeoutFlag;
 import io.quorate.cli.process.UntilSignal;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -100,7 +101,8 @@ public final class VerifyCommand extends Subcommand {
   @Option(
       names = "--endpoints",
       paramLabel = "HOST:PORT,...",
-      description = "Test a running cluster instead, without faults.")
+      description =
+          "Test a running cluster instead, without faults. Each member must answer within --command-timeout before the test begins.")
   private @Nullable String endpoints;
 
   @Option(
@@ -145,16 +147,18 @@ public final class VerifyCommand extends Subcommand {
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "Write the result to a page with the faults on a time line.")
+      description = "Write the result to a page with the faults on a timeline.")
   private @Nullable Path html;
 
-  @Option(names = "--json", description = "Print the result as JSON.")
-  private boolean json;
+  @Mixin private TimeoutFlag timeout = new TimeoutFlag(TIMEOUT);
+
+  @Mixin private OutputFlags output = new OutputFlags();
 
   @Mixin private ConnectionFlags connection = new ConnectionFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    var _ = output.form(); // a mistake there must be found before the trial
     Plan plan = plan();
     requireWritable();
     Path folder =
@@ -191,11 +195,7 @@ public final class VerifyCommand extends Subcommand {
     if (html != null) {
       Files.writeString(html, ReportPage.of(report));
     }
-    if (json) {
-      out().println(Json.line(report));
-    } else {
-      report.print(out());
-    }
+    output.printCompact(report, out(), Report::print);
     return report.exitCode();
   }
 
@@ -234,15 +234,15 @@ public final class VerifyCommand extends Subcommand {
     }
     List<Endpoint> nodes = endpoints(text, connection);
     for (Endpoint node : nodes) {
-      try (EtcdClient client = EtcdClient.of(node, TIMEOUT)) {
+      try (EtcdClient client = EtcdClient.of(node, timeout.value())) {
         var _ = client.status();
       }
     }
     return new Plan.RunningCluster("the cluster at " + text, nodes, hasKeyspaces(nodes));
   }
 
-  private static boolean hasKeyspaces(List<Endpoint> nodes) {
-    try (EtcdClient client = EtcdClient.of(nodes, TIMEOUT)) {
+  private boolean hasKeyspaces(List<Endpoint> nodes) {
+    try (EtcdClient client = EtcdClient.of(nodes, timeout.value())) {
       return !client.keyspaces().isEmpty();
     } catch (EtcdException _) {
       return false;

@@ -15,12 +15,16 @@ public final class BoltFile {
 
   private final SortedMap<String, Bucket> buckets = new TreeMap<>();
 
-  private BoltFile() {}
+  private final long bytes;
+
+  private BoltFile(long bytes) {
+    this.bytes = bytes;
+  }
 
   /// @param length the first bytes of the file, without what may follow the database
   public static BoltFile open(FileChannel file, long length) throws IOException {
     PageReader pages = PageReader.open(file, length);
-    BoltFile opened = new BoltFile();
+    BoltFile opened = new BoltFile(pages.bytes());
     new TreeWalk(
             pages,
             element -> {
@@ -40,5 +44,10 @@ public final class BoltFile {
   /// The names of all buckets, sorted.
   public List<String> names() {
     return List.copyOf(buckets.keySet());
+  }
+
+  /// The size of the pages in use. The file may be longer.
+  public long bytes() {
+    return bytes;
   }
 }

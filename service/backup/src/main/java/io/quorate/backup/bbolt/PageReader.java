@@ -107,4 +107,9 @@ final class PageReader {
   ///
   /// @param end where the value ends, and with it the element
   record Element(Bytes key, long valueAt, long end, boolean isBucket) {}
+
+  /// The size of all pages.
+  long bytes() {
+    return head.pages() * head.pageBytes();
+  }
 }

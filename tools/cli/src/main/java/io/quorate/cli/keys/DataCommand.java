@@ -2,10 +2,10 @@ package io.quorate.cli.keys;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.quorate.cli.OutputForm;
 import io.quorate.cli.ValueWriter;
 import io.quorate.cli.operate.Answer;
 import io.quorate.cli.operate.KeyspaceRequestCommand;
-import io.quorate.cli.operate.OutputForm;
 import io.quorate.client.Compacted;
 import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;

@@ -5,9 +5,9 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeRequest.SortOrder;
 import io.quorate.api.etcd.RangeRequest.SortTarget;
 import io.quorate.api.etcd.RequestOp;
+import io.quorate.cli.OutputForm;
 import io.quorate.cli.ValueWriter;
 import io.quorate.cli.operate.Messages;
-import io.quorate.cli.operate.OutputForm;
 import io.quorate.client.Found;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -46,11 +46,6 @@ import picocli.CommandLine.Option;
     })
 public final class GetCommand extends KeyCommand {
   private static final int NOT_FOUND = 2;
-
-  /// For etcdctl, a key that does not exist is no error, it prints a line for each value that it
-  /// has not asked for, and always ends the last line. The launcher sets the property if it is
-  /// called by this name.
-  private static final boolean AS_ETCDCTL = Boolean.getBoolean("quorate.etcdctl");
 
   @Mixin private RangeArguments keys = new RangeArguments();
 
@@ -106,6 +101,30 @@ public final class GetCommand extends KeyCommand {
       description = "${COMPLETION-CANDIDATES} (default: KEY).")
   private Target target = Target.KEY;
 
+  @Option(
+      names = "--min-mod-rev",
+      paramLabel = "REVISION",
+      description = "Omit keys last changed before this revision.")
+  private long modifiedMin;
+
+  @Option(
+      names = "--max-mod-rev",
+      paramLabel = "REVISION",
+      description = "Omit keys last changed after this revision.")
+  private long modifiedMax;
+
+  @Option(
+      names = "--min-create-rev",
+      paramLabel = "REVISION",
+      description = "Omit keys created before this revision.")
+  private long createdMin;
+
+  @Option(
+      names = "--max-create-rev",
+      paramLabel = "REVISION",
+      description = "Omit keys created after this revision.")
+  private long createdMax;
+
   enum Order {
     ASCEND,
     DESCEND
@@ -154,6 +173,10 @@ public final class GetCommand extends KeyCommand {
         .setRangeEnd(Messages.string(range.end()))
         .setLimit(limit)
         .setRevision(revision)
+        .setMinModRevision(modifiedMin)
+        .setMaxModRevision(modifiedMax)
+        .setMinCreateRevision(createdMin)
+        .setMaxCreateRevision(createdMax)
         .setSerializable(consistency.equals("s"))
         .setKeysOnly(content() == Content.KEYS)
         .setCountOnly(content() == Content.COUNT)
@@ -194,13 +217,17 @@ public final class GetCommand extends KeyCommand {
     return codeFor(range, found.count() > 0);
   }
 
+  /// For etcdctl, a key that does not exist is no error.
+
   private int codeFor(KeyRange range, boolean exists) {
-    if (exists || !range.isOneKey() || content() == Content.COUNT || AS_ETCDCTL) {
+    if (exists || !range.isOneKey() || content() == Content.COUNT || program().isOfEtcd()) {
       return DONE;
     }
     failed("key '%s' does not exist".formatted(keys.key()));
     return NOT_FOUND;
   }
+
+  /// etcdctl prints a line for each value that it has not asked for, and always ends the last line.
 
   private void print(Found found, boolean isOneKey) {
     try (ValueWriter out = values()) {
@@ -208,9 +235,9 @@ public final class GetCommand extends KeyCommand {
         if (printed == null || !printed.values) {
           out.println(shown(each.key()));
         }
-        if (printed == null || (printed.keys && AS_ETCDCTL)) {
+        if (printed == null || (printed.keys && program().isOfEtcd())) {
           out.println(shown(each.value()));
-        } else if (printed.values && isOneKey && !AS_ETCDCTL) {
+        } else if (printed.values && isOneKey && !program().isOfEtcd()) {
           out.printOnly(shown(each.value()));
         } else if (printed.values) {
           out.println(shown(each.value()));

@@ -13,6 +13,10 @@ public final class DefragCommand extends RequestCommand {
   @SuppressWarnings("UnusedVariable") // for picocli, which sets it
   private boolean cluster;
 
+  @Option(names = "--data-dir", paramLabel = "DIR", hidden = true, description = "Has no effect.")
+  @SuppressWarnings("UnusedVariable") // for picocli, which sets it
+  private String folder = "";
+
   @Override
   public Integer call() {
     out().println("nothing to do: the storage needs no defragmentation");

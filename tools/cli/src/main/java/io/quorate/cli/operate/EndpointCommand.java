@@ -12,6 +12,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.cli.Access;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Concurrently;
+import io.quorate.cli.OutputForm;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -192,7 +193,6 @@ public final class EndpointCommand extends CommandGroup {
             "Raft Index",
             "Raft Applied Index",
             "Errors");
-    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
     @Override
     public Integer call() {
@@ -209,24 +209,13 @@ public final class EndpointCommand extends CommandGroup {
       return List.of(
           Long.toHexString(id),
           status.getVersion(),
-          size(status.getDbSize()),
+          GoSize.of(status.getDbSize()),
           Boolean.toString(status.getLeader() == id),
           Boolean.toString(status.getIsLearner()),
           Long.toUnsignedString(status.getRaftTerm()),
           Long.toUnsignedString(status.getRaftIndex()),
           Long.toUnsignedString(status.getRaftAppliedIndex()),
           String.join(", ", status.getErrorsList()));
-    }
-
-    /// As `20 kB` or `1.3 MB`.
-    private static String size(long bytes) {
-      double size = bytes;
-      int unit = 0;
-      while (size >= 1000 && unit < UNITS.size() - 1) {
-        size /= 1000;
-        unit++;
-      }
-      return (unit > 0 && size < 10 ? "%.1f %s" : "%.0f %s").formatted(size, UNITS.get(unit));
     }
   }
 

@@ -41,11 +41,19 @@ public final class MemberCommand extends CommandGroup {
     private static final List<String> HEADING =
         List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner");
 
+    @Option(
+        names = "--consistency",
+        paramLabel = "LEVEL",
+        description =
+            "l (linearizable), or s (serializable): the possibly stale list of one member, which needs no quorum (default: ${DEFAULT-VALUE}).")
+    private String consistency = "l";
+
     @Override
     public Integer call() {
+      String level = parseName("--consistency", consistency, new String[] {"l", "s"}, word -> word);
       return send(
           ClusterGrpc.getMemberListMethod(),
-          MemberListRequest.newBuilder().setLinearizable(true).build(),
+          MemberListRequest.newBuilder().setLinearizable(level.equals("l")).build(),
           response ->
               new Answer(
                   Messages.json(response),
@@ -129,7 +137,7 @@ public final class MemberCommand extends CommandGroup {
 
   @Command(
       name = "remove",
-      header = "Removes a member for good.",
+      header = "Removes a member permanently.",
       description = {"", "Its server stops. It cannot return with its data.", ""})
   static final class Remove extends OneMember {
     @Override

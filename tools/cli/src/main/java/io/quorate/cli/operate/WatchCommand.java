@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.cli.OutputForm;
 import io.quorate.cli.QuotedWord;
 import io.quorate.cli.ValueWriter;
 import io.quorate.client.EtcdClient;

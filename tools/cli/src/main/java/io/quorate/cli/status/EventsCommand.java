@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.cli.ClusterCommand;
-import io.quorate.cli.Json;
 import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.StandardStream;
 import io.quorate.client.Endpoint;
@@ -44,7 +43,6 @@ import picocli.CommandLine.Option;
       "  quorate events --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"
     })
 public final class EventsCommand extends ClusterCommand {
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(2);
 
   /// An event, for `--json`.
@@ -79,16 +77,13 @@ public final class EventsCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     requireAtLeast(1, "--count", count);
     List<EtcdClient> clients = new ArrayList<>();
-    try (EtcdClient cluster = EtcdClient.of(parsedEndpoints(), NAMES_TIMEOUT)) {
+    try (EtcdClient cluster = EtcdClient.of(parsedEndpoints(), timeoutAtMost(NAMES_TIMEOUT))) {
       names.refresh(cluster);
       List<CompletableFuture<Void>> streams = new ArrayList<>();
       for (Endpoint endpoint : parsedEndpoints()) {
-        EtcdClient client = EtcdClient.of(endpoint, TIMEOUT);
+        EtcdClient client = EtcdClient.of(endpoint, timeout());
         clients.add(client);
-        streams.add(
-            client
-                .watchEvents(new Printer(endpoint))
-                .whenComplete((_, failure) -> over(endpoint, failure)));
+        streams.add(watch(client, endpoint).whenComplete((_, failure) -> over(endpoint, failure)));
       }
       var _ =
           CompletableFuture.allOf(streams.toArray(CompletableFuture<?>[]::new))
@@ -103,6 +98,13 @@ public final class EventsCommand extends ClusterCommand {
       clients.forEach(EtcdClient::close);
     }
     return result();
+  }
+
+  /// The stream itself has no time limit. A member that does not answer delays no other one.
+  private CompletableFuture<Void> watch(EtcdClient client, Endpoint endpoint) {
+    return CompletableFuture.runAsync(
+            () -> client.awaitConnection(timeout()), Thread::startVirtualThread)
+        .thenCompose(_ -> client.watchEvents(new Printer(endpoint)));
   }
 
   private synchronized int result() {
@@ -123,10 +125,10 @@ public final class EventsCommand extends ClusterCommand {
     }
   }
 
-  private synchronized void show(String line) {
+  private synchronized void print(Object report, String line) {
     if (shown < count && outputFailure == null) {
       try {
-        out().println(line);
+        showCompact(report, (_, out) -> out.println(line));
         shown++;
       } catch (OutputFailedException e) {
         outputFailure = e;
@@ -146,27 +148,22 @@ public final class EventsCommand extends ClusterCommand {
 
     @Override
     public void happened(ServerEvent event) {
-      show(
-          json()
-              ? Json.line(
-                  new Report(
-                      endpoint,
-                      event.sequence(),
-                      event.at().toString(),
-                      event.group(),
-                      names.group(event).orElse(null),
-                      event.kind(),
-                      event.facts(),
-                      names.members(event)))
-              : "%s  %s  %s  %s".formatted(event.at(), endpoint, subject(event), text(event)));
+      print(
+          new Report(
+              endpoint,
+              event.sequence(),
+              event.at().toString(),
+              event.group(),
+              names.group(event).orElse(null),
+              event.kind(),
+              event.facts(),
+              names.members(event)),
+          "%s  %s  %s  %s".formatted(event.at(), endpoint, subject(event), text(event)));
     }
 
     @Override
     public void missed(long missed) {
-      show(
-          json()
-              ? Json.line(new Gap(endpoint, missed))
-              : "%s  %d events are missing".formatted(endpoint, missed));
+      print(new Gap(endpoint, missed), "%s  %d events are missing".formatted(endpoint, missed));
     }
   }
 

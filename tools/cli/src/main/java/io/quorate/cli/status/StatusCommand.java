@@ -61,6 +61,10 @@ public final class StatusCommand extends ClusterCommand {
       description = "Keyspace to show (default: ${DEFAULT-VALUE}).")
   private String keyspace = "default";
 
+  public StatusCommand() {
+    super(TIMEOUT);
+  }
+
   @Override
   public Integer call() {
     List<MemberReport> reports = Concurrently.map(parsedEndpoints(), this::ask);
@@ -69,8 +73,8 @@ public final class StatusCommand extends ClusterCommand {
   }
 
   private MemberReport ask(Endpoint endpoint) {
-    try (EtcdClient client = EtcdClient.of(endpoint, TIMEOUT)) {
-      client.awaitConnection(CONNECT_TIMEOUT);
+    try (EtcdClient client = EtcdClient.of(endpoint, timeout())) {
+      client.awaitConnection(hasTimeout() ? timeout() : CONNECT_TIMEOUT);
       return MemberReport.ask(endpoint, client, keyspace);
     } catch (EtcdException e) {
       return MemberReport.unreachable(endpoint.toString(), e.failure().message());

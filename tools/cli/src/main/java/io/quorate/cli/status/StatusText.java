@@ -65,8 +65,7 @@ final class StatusText {
         .filter(report -> report.problem() != null)
         .forEach(report ->
             out.println(
-                "no answer from %s: %s"
-                    .formatted(report.endpoint(), Advice.addTo(String.valueOf(report.problem())))));
+                "no answer from " + Advice.addTo(report.endpoint() + ": " + report.problem())));
     reports.stream()
         .map(MemberReport::member)
         .filter(Objects::nonNull)

@@ -58,7 +58,7 @@ final class ListCommand extends ClusterCommand {
 
   /// The names of the members. Without them, the output contains IDs.
   private Map<Long, String> memberNames() {
-    try (EtcdClient client = EtcdClient.of(parsedEndpoints(), NAMES_TIMEOUT)) {
+    try (EtcdClient client = EtcdClient.of(parsedEndpoints(), timeoutAtMost(NAMES_TIMEOUT))) {
       return client.members().stream()
           .collect(Collectors.toMap(ClusterMember::id, ClusterMember::name));
     } catch (EtcdException _) {

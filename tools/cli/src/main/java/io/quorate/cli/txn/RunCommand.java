@@ -64,8 +64,8 @@ final class RunCommand extends ClusterCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Time limit of all attempts together (default: ${DEFAULT-VALUE}).")
-  private int timeoutSeconds = 10;
+      description = "Time limit of all attempts together (default: that of --command-timeout).")
+  private @Nullable Integer timeoutSeconds;
 
   @Option(
       names = "--protocol",
@@ -84,12 +84,16 @@ final class RunCommand extends ClusterCommand {
   @Parameters(paramLabel = "STATEMENT", arity = "0..*", description = "See above.")
   private List<String> words = new ArrayList<>();
 
+  RunCommand() {
+    super(Duration.ofSeconds(10));
+  }
+
   @Override
   public Integer call() throws IOException {
-    requireAtLeast(1, "--timeout", timeoutSeconds);
+    Duration limit = timeoutUnless("--timeout", timeoutSeconds);
     TransactionScript script = parsed();
     List<Endpoint> members = parsedEndpoints();
-    try (Transactions transactions = Transactions.of(members, Duration.ofSeconds(timeoutSeconds))) {
+    try (Transactions transactions = Transactions.of(members, limit)) {
       return show(transactions.run(script::run));
     } catch (IllegalArgumentException e) {
       return failed(String.valueOf(e.getMessage()));

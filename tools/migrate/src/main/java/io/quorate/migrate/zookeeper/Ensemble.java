@@ -1,6 +1,7 @@
 package io.quorate.migrate.zookeeper;
 
 import io.quorate.client.Endpoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,8 +9,15 @@ import java.util.Optional;
 ///
 /// @param servers with their TLS settings
 /// @param login empty without SASL
-public record Ensemble(List<Endpoint> servers, Optional<JaasLogin> login) {
+/// @param timeout of the session, and of each request
+public record Ensemble(List<Endpoint> servers, Optional<JaasLogin> login, Duration timeout) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   public Ensemble {
     servers = List.copyOf(servers);
+  }
+
+  public Ensemble(List<Endpoint> servers, Optional<JaasLogin> login) {
+    this(servers, login, TIMEOUT);
   }
 }

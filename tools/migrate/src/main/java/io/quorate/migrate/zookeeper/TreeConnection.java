@@ -26,9 +26,8 @@ final class TreeConnection implements AutoCloseable {
     static final int CREATED = 1;
   }
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
   private final Endpoint server;
+  private final Duration timeout;
   private final ZooKeeperClient client;
   private final Queue<CompletableFuture<NodeReply>> waiting = new ConcurrentLinkedQueue<>();
   private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -36,8 +35,9 @@ final class TreeConnection implements AutoCloseable {
   private volatile long zxid;
   private volatile boolean isClosed;
 
-  private TreeConnection(Endpoint server, ZooKeeperClient client, long seenZxid) {
+  private TreeConnection(Endpoint server, ZooKeeperClient client, Duration timeout, long seenZxid) {
     this.server = server;
+    this.timeout = timeout;
     this.client = client;
     this.zxid = seenZxid;
     Thread reader = new Thread(this::readAll, "answers of " + server);
@@ -55,14 +55,15 @@ final class TreeConnection implements AutoCloseable {
     IOException failure = new IOException("no servers");
     for (Endpoint each : ensemble.servers()) {
       try {
-        ZooKeeperClient client = new ZooKeeperClient(each, TIMEOUT, seenZxid).awaitSession();
+        ZooKeeperClient client =
+            new ZooKeeperClient(each, ensemble.timeout(), seenZxid).awaitSession();
         if (ensemble.login().isPresent()) {
           ensemble.login().get().logIn(client, each.host());
         }
         for (AuthInfo authInfo : authInfos) {
           client.authenticate(authInfo.scheme(), authInfo.secret());
         }
-        return new TreeConnection(each, client, seenZxid);
+        return new TreeConnection(each, client, ensemble.timeout(), seenZxid);
       } catch (IOException e) {
         failure = e;
       }
@@ -85,7 +86,7 @@ final class TreeConnection implements AutoCloseable {
       fail(new IOException("the connection is lost"));
     }
     try {
-      return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("%s does not answer".formatted(server), e);
     }

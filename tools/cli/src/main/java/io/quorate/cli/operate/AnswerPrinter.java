@@ -1,45 +1,20 @@
 package io.quorate.cli.operate;
 
+import io.quorate.cli.OutputForm;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The forms in which a command prints an [Answer], with etcdctl's names.
-public enum OutputForm {
-  /// Sentences, or the cells of a row with commas between them.
-  SIMPLE,
-  /// A table, if the answer is one. Otherwise as [#SIMPLE].
-  TABLE,
-  /// The response in one line.
-  JSON,
-  /// Each field of the response on a line of its own.
-  FIELDS;
-
-  /// For completion.
-  static final class Names extends ArrayList<String> {
-    private static final long serialVersionUID = 1L;
-
-    Names() {
-      super(Stream.of(OutputForm.values()).map(OutputForm::word).toList());
-    }
-  }
-
-  /// Whether it shows the fields of the response.
-  public boolean isForPrograms() {
-    return this == JSON || this == FIELDS;
-  }
-
-  String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
+/// Prints an [Answer] as etcdctl does.
+public final class AnswerPrinter {
+  private AnswerPrinter() {}
 
   /// @param hex whether IDs are hexadecimal; in JSON only those of members
-  void print(Answer answer, PrintWriter out, boolean hex) {
-    switch (this) {
+  public static void print(Answer answer, OutputForm form, PrintWriter out, boolean hex) {
+    switch (form) {
       case JSON -> out.println(hex ? answer.withHexIds() : answer.response());
       case FIELDS -> new FieldLines(out, hex).print(answer.response());
       case TABLE -> printTable(answer, out);
@@ -49,7 +24,7 @@ public enum OutputForm {
 
   private static void printTable(Answer answer, PrintWriter out) {
     if (answer.heading().isEmpty()) {
-      SIMPLE.print(answer, out, false);
+      print(answer, OutputForm.SIMPLE, out, false);
       return;
     }
     List<String> heading =
