@@ -36,6 +36,10 @@ final class Director {
     return firstStates;
   }
 
+  World world() {
+    return world;
+  }
+
   Agreement agreement() {
     return world.agreement();
   }

@@ -155,6 +155,26 @@ public final class Script {
     return new Script(changed);
   }
 
+  /// A script without the story below a command. The lines up to that command keep their numbers.
+  ///
+  /// @param number of the command, from 0
+  Script withoutStoryAfter(int number) {
+    int line = commands().get(number).line();
+    List<Block> kept = new ArrayList<>();
+    for (Block block : blocks) {
+      List<String> lines = new ArrayList<>();
+      for (int i = 0; i < block.commands.size(); i++) {
+        if (block.line + i <= line || !isStory(block.commands.get(i))) {
+          lines.add(block.commands.get(i));
+        }
+      }
+      if (!lines.isEmpty()) {
+        kept.add(new Block(block.line, lines, block.ruled, block.outcome));
+      }
+    }
+    return new Script(kept);
+  }
+
   /// The story of the scenario, in parts that belong to the commands below them.
   public List<Chapter> chapters() {
     List<Chapter> chapters = new ArrayList<>();

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /// Adds a command to a scenario, at the place that a run has reached after a certain step. All
-/// other commands stay. Those that have no effect any more say so when the result runs.
+/// other commands stay. Those that have no effect any more say so when the result runs. The story
+/// after that place is removed, because it tells other events. [Continuation] runs the result on
+/// until its outcome.
 ///
 /// The step may be in the middle of a command that delivers or loses several messages. That command
 /// is then replaced by one command for each message.
@@ -68,7 +70,7 @@ public final class WhatIf {
         later.forEach(step -> addSingle(command, step, lines));
       }
     }
-    return run.script().withLines(number, lines).text();
+    return run.script().withoutStoryAfter(number).withLines(number, lines).text();
   }
 
   private void addAction(String action, OptionalLong message, List<String> lines) {

@@ -11,6 +11,7 @@ import io.quorate.protocol.Timer;
 import io.quorate.protocol.scenario.Step.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -305,6 +306,26 @@ final class World {
   }
 
   // ---- clock and disks
+
+  /// A running timer, with the earliest time at which it may run out.
+  record Due(NodeId node, Timer timer, long at) {}
+
+  /// The timer that may run out first. Of several, it is that of the first server.
+  Optional<Due> earliestTimer() {
+    return servers.values().stream()
+        .flatMap(server ->
+            server.timers.entrySet().stream()
+                .map(timer -> new Due(server.id, timer.getKey(), timer.getValue())))
+        .min(Comparator.comparingLong(Due::at));
+  }
+
+  /// The first server with a write that waits for [#sync].
+  Optional<NodeId> writer() {
+    return servers.values().stream()
+        .filter(server -> !server.writing.isEmpty())
+        .map(server -> server.id)
+        .findFirst();
+  }
 
   void pass(long nanos) {
     now += nanos;

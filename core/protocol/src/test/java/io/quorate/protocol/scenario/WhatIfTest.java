@@ -57,6 +57,14 @@ class WhatIfTest {
   }
 
   @Test
+  void the_story_ends_at_the_change() {
+    ScenarioRun run = run("# Before\nnodes 1 2 3\nexpire 1 election\n# After\nsettle\n\n# The end");
+    assertThat(run(WhatIf.add(run, 0, "crash 1", OptionalLong.empty())).script().chapters())
+        .extracting(Script.Chapter::english)
+        .containsExactly("Before");
+  }
+
+  @Test
   void a_wrong_step_or_message_is_refused() {
     ScenarioRun run = run(ELECTION);
     assertThatThrownBy(() -> WhatIf.add(run, 99, "crash 1", OptionalLong.empty()))

@@ -2,6 +2,7 @@ package io.quorate.simulator.recording;
 
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.Timer;
+import io.quorate.protocol.scenario.Continuation;
 import io.quorate.protocol.scenario.LogEntry;
 import io.quorate.protocol.scenario.NodeState;
 import io.quorate.protocol.scenario.Packet;
@@ -28,9 +29,8 @@ final class ScriptRecorder {
     ScenarioRun run = ScenarioRun.of(source.text(), protocol);
     if (source.change().isPresent()) {
       Source.Change change = source.change().get();
-      run =
-          ScenarioRun.of(
-              WhatIf.add(run, change.after(), change.action(), number(change.message())), protocol);
+      String changed = WhatIf.add(run, change.after(), change.action(), number(change.message()));
+      run = ScenarioRun.of(Continuation.add(changed, protocol), protocol);
     }
     List<String> steps = steps(run);
     List<String> lines = withChapters(steps, run);
