@@ -16,14 +16,15 @@ import java.util.Optional;
 /// state: they rest, or repeat an election that cannot succeed. This needs no knowledge of the
 /// protocol. The result is a script with ordinary commands, so it can be saved and changed again.
 public final class Continuation {
-  /// The most steps that are tried. The command that reaches this bound is completed.
+  /// The most steps that are tried.
   private static final int STEPS_MOST = 3_000;
 
   /// So many timers without a new state show that none will come. An election timeout is ten
   /// heartbeats long.
   private static final int QUIET_TIMERS = 60;
 
-  /// A proposer without a majority raises these numbers for ever, which is no progress.
+  /// A proposer that never learns of a decision raises these numbers for ever, and that of the
+  /// accepted proposal. That is no progress.
   private static final List<String> BALLOTS = List.of("used", "promised");
 
   private static final String SILENTLY = "silently ";
@@ -54,10 +55,11 @@ public final class Continuation {
   private final Map<List<NodeState>, Integer> seen = new LinkedHashMap<>();
 
   private int quietTimers;
-  private int steps;
+  private int stepsLeft;
 
-  private Continuation(Director director) {
+  private Continuation(Director director, int stepsMost) {
     this.director = director;
+    this.stepsLeft = stepsMost;
   }
 
   /// Returns the text with the commands that lead to its outcome.
@@ -70,13 +72,13 @@ public final class Continuation {
   static String add(String text, Protocol protocol, int stepsMost) {
     Director director = new Director(protocol);
     Script.parse(text).commands().forEach(director::perform);
-    return text + "\n" + new Continuation(director).run(stepsMost);
+    return text + "\n" + new Continuation(director, stepsMost).run();
   }
 
-  private String run(int stepsMost) {
+  private String run() {
     seen.put(progress(), 0);
     Optional<String> next = next();
-    for (; next.isPresent() && steps < stepsMost; next = next()) {
+    for (; next.isPresent() && stepsLeft > 0; next = next()) {
       perform(next.get());
     }
     int needed = needed();
@@ -102,13 +104,28 @@ public final class Continuation {
 
   private void perform(String action) {
     Script.Command command = new Script.Command(0, SILENTLY + action);
-    steps += director.perform(command).size();
+    if (!action.equals(SETTLE)) {
+      stepsLeft -= director.perform(command).size();
+    } else if (!settles()) {
+      return;
+    }
     commands.add(command.text());
     if (seen.putIfAbsent(progress(), commands.size()) == null) {
       quietTimers = 0;
     } else if (command.verb().equals("expire")) {
       quietTimers++;
     }
+  }
+
+  /// Does what `settle` does, and returns whether that ends within the bound. Servers whose logs
+  /// have diverged may answer each other for ever.
+  private boolean settles() {
+    World world = director.world();
+    for (; stepsLeft > 0 && !world.network().isEmpty(); stepsLeft--) {
+      world.deliver(world.network().getFirst());
+      world.steps();
+    }
+    return world.network().isEmpty();
   }
 
   /// The number of commands that lead to the present state, with the messages that are then under
@@ -129,6 +146,8 @@ public final class Continuation {
   private static NodeState progress(NodeState state) {
     Map<String, String> values = new LinkedHashMap<>(state.values());
     BALLOTS.forEach(values::remove);
+    values.computeIfPresent(
+        "accepted", (_, proposal) -> proposal.substring(proposal.indexOf('=') + 1));
     return new NodeState(state.up(), values, state.log(), List.of());
   }
 }

@@ -7,9 +7,12 @@ import io.quorate.protocol.multipaxos.MultiPaxosProtocol;
 import io.quorate.protocol.paxos.PaxosProtocol;
 import io.quorate.protocol.raft.RaftProtocol;
 import io.quorate.protocol.zab.ZabProtocol;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,6 +77,27 @@ class ContinuationTest {
     assertThat(Continuation.add(LED_BY_3 + "crash 3", RaftProtocol.INSTANCE, 1))
         .containsOnlyOnce("silently")
         .contains("without an outcome");
+  }
+
+  @Test
+  void messages_that_never_end_stop_at_the_limit() throws IOException {
+    ScenarioRun run = changed("raft/naive-switch-two-leaders", RaftProtocol.INSTANCE);
+    assertThat(run.script().text()).contains("without an outcome");
+  }
+
+  @Test
+  void a_value_that_is_accepted_again_and_again_is_no_progress() throws IOException {
+    ScenarioRun run = changed("paxos/distinguished-learners", PaxosProtocol.INSTANCE);
+    assertThat(run.script().text()).contains(OUTCOME);
+    assertThat(run.steps()).hasSizeLessThan(100);
+  }
+
+  /// A scenario in which server 1 crashes after two thirds of the steps.
+  private static ScenarioRun changed(String name, Protocol protocol) throws IOException {
+    ScenarioRun run =
+        ScenarioRun.of(Files.readString(Scenarios.HOME.resolve(name + ".txt")), protocol);
+    return continued(
+        WhatIf.add(run, run.steps().size() * 2 / 3, "crash 1", OptionalLong.empty()), protocol);
   }
 
   private static ScenarioRun continued(String text, Protocol protocol) {
