@@ -79,6 +79,39 @@ class ConsoleBrowserTest {
     assertThat(chrome.runAsync(Files.readString(PAGE_TESTS)).toString()).isEqualTo("[]");
   }
 
+  @Test
+  void what_a_lesson_claims_holds_in_its_run() throws IOException, InterruptedException {
+    String tests = Files.readString(PAGE_TESTS.resolveSibling("course-tests.js"));
+    assertThat(chrome.runAsync(tests).toString()).isEqualTo("[]");
+  }
+
+  @Test
+  void a_lesson_plays_its_change_to_the_outcome_and_the_player_links_back()
+      throws IOException, InterruptedException {
+    choose("light", "en");
+    String lesson =
+        chrome
+            .runAsync(
+                """
+                const { lessons } = await (await import("quorate/server")).get("/api/course");
+                return `course/${lessons.findIndex(({ scenario }) => scenario === "raft/replication") + 1}`;
+                """)
+            .asString();
+    show(lesson, ".course [aria-pressed]");
+    chrome.await("return document.querySelector('.course h1').textContent.includes('safe?')");
+    chrome.await(
+        "const button = document.querySelector('.course [aria-pressed]'); button.click(); return button");
+    chrome.await("return document.querySelector('.narration p').textContent.startsWith('What if')");
+    chrome.run("document.querySelector('.axis li:last-child button').click()");
+    chrome.await("return document.querySelector('.theatre .disc.leader').textContent === '2'");
+    chrome.run("document.querySelector('figcaption a').click()");
+    chrome.await("return document.querySelector('.compared')");
+    chrome.run("document.querySelector('.compared .run + .run header button').click()");
+    chrome.await("return !document.querySelector('.compared')");
+    assertThat(chrome.run("return document.querySelector('.player .back').hash").asString())
+        .isEqualTo("#/" + lesson);
+  }
+
   /// Steps through a run by keyboard, and returns the stories that were shown.
   private static final String STEP_TO_THE_END_AND_BACK =
       """
@@ -282,6 +315,9 @@ class ConsoleBrowserTest {
     "'', .figures, light, en",
     "run/raft/figure-8-overwritten?step=62, .what-if .messages, light, en",
     "run/raft/figure-8-overwritten?step=62, .what-if .messages, dark, zh",
+    "course/1, .actor, light, en",
+    "course/2, .clients, dark, zh",
+    "course/11, .actor .entry, dark, zh",
     "crashes?votes=yes, .maps, light, en",
     "cluster, .events li, light, en",
     "cluster, .events li, dark, zh",

@@ -12,10 +12,10 @@ export function Button({ tone = "plain", icon, label, children, ...rest }) {
 }
 
 const ICONS = {
-  first: "M5 4v12M15 4l-7 6 7 6z",
-  previous: "M12.5 4l-7 6 7 6z",
-  next: "M7.5 4l7 6-7 6z",
-  last: "M15 4v12M5 4l7 6-7 6z",
+  first: "M5 4v12M15 5l-5 5 5 5",
+  previous: "M16 10H4M9 5l-5 5 5 5",
+  next: "M4 10h12M11 5l5 5-5 5",
+  last: "M15 4v12M5 5l5 5-5 5",
   play: "M6 4l10 6-10 6z",
   pause: "M6 4h3v12H6zM11 4h3v12h-3z",
   close: "M5 5l10 10M15 5L5 15",

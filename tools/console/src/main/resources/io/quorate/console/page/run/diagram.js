@@ -115,7 +115,7 @@ function StepText({ step }) {
     <span class="unseen">${sentence(step)}</span>
     <span aria-hidden="true">
       ${step.node && html`<span class="who">${step.from ? `${step.from} → ${step.node}` : step.node}</span>`}
-      <b>${first}</b> ${rest.join(" ")}${lost && html`<em> ${phrase(step.why)}</em>`}
+      <b>${first}</b> <span class="rest">${rest.join(" ")}</span>${lost && html`<em> ${phrase(step.why)}</em>`}
     </span>
   </span>`;
 }

@@ -2,7 +2,8 @@
 
 import { html, useEffect, useLayoutEffect, useMemo, useState } from "preact";
 import { useKeys } from "quorate/keyboard";
-import { Button, say, useTitle } from "quorate/parts";
+import { Button, Icon, say, useTitle } from "quorate/parts";
+import { address } from "quorate/route";
 import { changeText, parseChange } from "quorate/run/changes";
 import { Diagram } from "quorate/run/diagram";
 import { Facts } from "quorate/run/facts";
@@ -25,7 +26,8 @@ const ADDRESS_DELAY = 250;
 /**
  * @param {object} properties `runs` are the run as written and the run after each of `changes`; `trial` is the state of
  *   the next change, `{busy, error}`; `busy` says that another run is on its way; `query` is that of the address, whose
- *   `step` is the number of the step to show, from 1, or 0 for the start; `actions` are more buttons
+ *   `step` is the number of the step to show, from 1, or 0 for the start, and whose `lesson` is the one to link back to;
+ *   `actions` are more buttons
  */
 export function Player({ runs, changes, trial, busy, query, canChange, onStep, onChange, onUndo, onPart, actions }) {
   const original = runs[0];
@@ -113,9 +115,11 @@ export function Player({ runs, changes, trial, busy, query, canChange, onStep, o
 
   const name = runName(original.head);
   useTitle(name);
+  const lesson = Number.parseInt(query.get("lesson"), 10);
   const before = row > 0 ? rows[row].first - 1 : -1;
   return html`<div class="player" aria-busy=${Boolean(busy)}>
     <header>
+      ${lesson > 0 && html`<a class="button back" href=${address("course", String(lesson))}><${Icon} name="previous" />${t("course.back", { number: lesson })}</a>`}
       <h1>${name}</h1>
       ${actions}
       <${Find} recording=${recording} place=${place} onFound=${reveal} />
@@ -125,7 +129,7 @@ export function Player({ runs, changes, trial, busy, query, canChange, onStep, o
         <output><b>${count(current ? current.step + 1 : 0)}</b> / ${count(recording.head.steps)}</output>
         <${Button} tone="quiet" icon="next" label=${t("run.next")} onClick=${() => showRow(row + 1)} />
         <${Button} tone="quiet" icon="last" label=${t("run.last")} onClick=${() => setPlace(last)} />
-        <${Button} tone="quiet" icon=${playing ? "pause" : "play"} label=${t("run.play")} onClick=${() => setPlaying(!playing)} />
+        <${Button} icon=${playing ? "pause" : "play"} onClick=${() => setPlaying(!playing)}>${playing ? t("run.pause") : t("run.start-playing")}<//>
       </div>
       ${recording.head.overview && onPart && html`<${Overview} recording=${recording} onPart=${onPart} />`}
       ${!compared && html`<${Orders} scenario=${original.head.source.scenario} />`}

@@ -11,7 +11,7 @@ import { t } from "quorate/words";
 
 /**
  * The address has the scenario as its path, or a run as `kind`, `engine` and `text`; each `if` is a change of the run
- * before it; `step` is where the user stands.
+ * before it; `step` is where the user stands; `lesson` is the lesson that the user comes from.
  */
 export function View({ path, query, exported }) {
   const changes = query.getAll("if");
@@ -30,7 +30,7 @@ export function View({ path, query, exported }) {
     return () => stop.abort();
   }, [wanted, again]);
 
-  const addressWith = (values) => ({ ...source.scenario ? {} : source, if: changes, from: query.get("from"), ...values });
+  const addressWith = (values) => ({ ...source.scenario ? {} : source, if: changes, from: query.get("from"), lesson: query.get("lesson"), ...values });
   /** The address follows late. By then, the reader may have gone to another run. */
   const follow = (step) => runAt(parseRoute(location.hash)) === wanted && rename("run", path, addressWith({ step }));
   /** The address changes only if the run accepts the change. */
