@@ -13,7 +13,7 @@ const BUNDLE_ARROWS = 12;
 
 /** The distance between two lanes. They stand closer if there are many, or if there is little room. */
 export function gapOf(lanes, narrow) {
-  return Math.max(22, Math.min(narrow ? 32 : 56, Math.floor((narrow ? 132 : 336) / lanes.length)));
+  return Math.max(24, Math.min(narrow ? 32 : 56, Math.floor((narrow ? 150 : 336) / lanes.length)));
 }
 
 export function Picture({ recording, rows, first, last, row, gap }) {
