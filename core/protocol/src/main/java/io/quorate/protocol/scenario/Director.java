@@ -40,6 +40,10 @@ final class Director {
     return world;
   }
 
+  List<RunningTimer> timers() {
+    return world.timers();
+  }
+
   Agreement agreement() {
     return world.agreement();
   }

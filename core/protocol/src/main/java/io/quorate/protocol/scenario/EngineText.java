@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.RequestId;
+import java.time.Duration;
 import java.util.List;
 
 /// What the engines' options and log entries look like in a scenario.
@@ -15,19 +16,21 @@ public final class EngineText {
     EngineOptions options = EngineOptions.DEFAULT;
     int maxMessageBytes = options.maxMessageBytes();
     long windowBytes = options.windowBytes();
+    Duration heartbeatInterval = options.heartbeatInterval();
     boolean quiesces = false;
     for (String word : words) {
       int value = Integer.parseInt(word.substring(word.indexOf('=') + 1));
       switch (word.substring(0, Math.max(0, word.indexOf('=')))) {
         case "maxMessageBytes" -> maxMessageBytes = value;
         case "windowBytes" -> windowBytes = value;
+        case "heartbeatMillis" -> heartbeatInterval = Duration.ofMillis(value);
         case "quiesces" -> quiesces = value == 1;
         default -> throw new IllegalArgumentException("unknown option " + word);
       }
     }
     EngineOptions given =
         new EngineOptions(
-            options.electionTimeout(), options.heartbeatInterval(), maxMessageBytes, windowBytes);
+            options.electionTimeout(), heartbeatInterval, maxMessageBytes, windowBytes);
     return quiesces ? given.withQuiescence() : given;
   }
 

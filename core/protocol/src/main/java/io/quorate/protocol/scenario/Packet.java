@@ -5,7 +5,8 @@ import io.quorate.protocol.NodeId;
 
 /// A message under way. Copies of a message have numbers of their own.
 public record Packet(long number, NodeId from, NodeId to, Message message) {
-  String kind() {
+  /// The name of the message's type, such as `Vote`.
+  public String kind() {
     return message.getClass().getSimpleName();
   }
 

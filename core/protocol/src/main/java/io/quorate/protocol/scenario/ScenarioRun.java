@@ -33,15 +33,18 @@ public record ScenarioRun(
   /// @param command its position among the commands of the script
   public record CommandStep(int command, Step step) {}
 
-  private static final int CHARACTERS_MOST = 100_000;
+  /// The limit for the commands of a scenario. Comments and effects do not count, because the text
+  /// of a run has the effects of all commands, and must be a valid scenario again.
+  public static final int CHARACTERS_MOST = 100_000;
 
   /// @throws IllegalArgumentException if the text is invalid, with the line
   public static ScenarioRun of(String text, Protocol protocol) {
-    if (text.length() > CHARACTERS_MOST) {
-      throw new IllegalArgumentException(
-          "the scenario has more than %d characters".formatted(CHARACTERS_MOST));
-    }
     Script script = Script.parse(text);
+    if (script.commands().stream().mapToInt(each -> each.text().length() + 1).sum()
+        > CHARACTERS_MOST) {
+      throw new IllegalArgumentException(
+          "the scenario has more than %d characters of commands".formatted(CHARACTERS_MOST));
+    }
     Director director = new Director(protocol);
     List<CommandStep> all = new ArrayList<>();
     List<List<String>> outcomes = new ArrayList<>();

@@ -25,8 +25,8 @@ final class Server {
   /// Writes that were begun and are not durable.
   final ArrayDeque<Effect.Persist> writing = new ArrayDeque<>();
 
-  /// The running timers, with the earliest time at which each may run out.
-  final Map<Timer, Long> timers = new EnumMap<>(Timer.class);
+  /// The running timers.
+  final Map<Timer, RunningTimer> timers = new EnumMap<>(Timer.class);
 
   /// The state after the last step; empty before the first one.
   private Optional<NodeState> last = Optional.empty();

@@ -162,11 +162,11 @@ final class World {
   void expire(NodeId id, Timer timer) {
     Server server = server(id);
     requireUp(server);
-    Long earliest = server.timers.remove(timer);
-    if (earliest == null) {
+    RunningTimer running = server.timers.remove(timer);
+    if (running == null) {
       throw new NoEffectException("%s has no %s timer running".formatted(id, Words.name(timer)));
     }
-    now = Math.max(now, earliest);
+    now = Math.max(now, running.earliest());
     step(server, List.of(new Input.Expired(timer)));
     sent.addAll(delayed);
     network.addAll(delayed);
@@ -307,16 +307,9 @@ final class World {
 
   // ---- clock and disks
 
-  /// A running timer, with the earliest time at which it may run out.
-  record Due(NodeId node, Timer timer, long at) {}
-
   /// The timer that may run out first. Of several, it is that of the first server.
-  Optional<Due> earliestTimer() {
-    return servers.values().stream()
-        .flatMap(server ->
-            server.timers.entrySet().stream()
-                .map(timer -> new Due(server.id, timer.getKey(), timer.getValue())))
-        .min(Comparator.comparingLong(Due::at));
+  Optional<RunningTimer> earliestTimer() {
+    return timers().stream().min(Comparator.comparingLong(RunningTimer::earliest));
   }
 
   /// The first server with a write that waits for [#sync].
@@ -325,6 +318,10 @@ final class World {
         .filter(server -> !server.writing.isEmpty())
         .map(server -> server.id)
         .findFirst();
+  }
+
+  List<RunningTimer> timers() {
+    return servers.values().stream().flatMap(server -> server.timers.values().stream()).toList();
   }
 
   void pass(long nanos) {
@@ -452,8 +449,11 @@ final class World {
           say("%s%s: %s".formatted(indent, server.id, event));
           agreement.add(server.id, event);
         }
-        case Effect.Arm(var timer, var atLeast, _) ->
-            server.timers.put(timer, now + atLeast.toNanos());
+        case Effect.Arm(var timer, var atLeast, var atMost) ->
+            server.timers.put(
+                timer,
+                new RunningTimer(
+                    server.id, timer, now, now + atLeast.toNanos(), now + atMost.toNanos()));
         case Effect.Disarm(var timer) -> server.timers.remove(timer);
       }
     }

@@ -6,4 +6,7 @@
 /// depends on a protocol: messages, writes and events are shown by their own `toString`, and
 /// engines start from a [io.quorate.protocol.scenario.Disk] that the protocol provides. The server
 /// does not use this package.
+///
+/// [io.quorate.protocol.scenario.Conversation] takes commands one at a time, for a caller that
+/// chooses the next one from what has happened.
 package io.quorate.protocol.scenario;

@@ -6,6 +6,7 @@ import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.Write;
 import io.quorate.protocol.scenario.Disk;
+import io.quorate.protocol.scenario.EngineText;
 import io.quorate.protocol.scenario.LogEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,25 +18,29 @@ import java.util.Optional;
 final class ZabDisk implements Disk {
   private final NodeId self;
   private final Configuration members;
+  private final EngineOptions options;
   private ZabState state = ZabState.INITIAL;
   private Optional<Zab> started = Optional.empty();
 
-  private ZabDisk(NodeId self, Configuration members) {
+  private ZabDisk(NodeId self, Configuration members, EngineOptions options) {
     this.self = self;
     this.members = members;
+    this.options = options;
   }
 
   static ZabDisk prepared(
       NodeId self, Configuration members, List<String> options, List<String> facts) {
-    if (!options.isEmpty() || !facts.isEmpty()) {
-      throw new IllegalArgumentException("Zab has no options, and starts with empty disks");
+    if (!options.stream().allMatch(option -> option.startsWith("heartbeatMillis="))
+        || !facts.isEmpty()) {
+      throw new IllegalArgumentException(
+          "Zab has no option but heartbeatMillis, and starts with empty disks");
     }
-    return new ZabDisk(self, members);
+    return new ZabDisk(self, members, EngineText.options(options));
   }
 
   @Override
   public Engine start() {
-    Zab process = new Zab(self, members, EngineOptions.DEFAULT, state);
+    Zab process = new Zab(self, members, options, state);
     started = Optional.of(process);
     return process;
   }

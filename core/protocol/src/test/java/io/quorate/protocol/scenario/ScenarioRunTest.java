@@ -108,6 +108,14 @@ class ScenarioRunTest {
   }
 
   @Test
+  void only_commands_count_towards_the_length_of_a_scenario() {
+    String word = "x".repeat(ScenarioRun.CHARACTERS_MOST);
+    assertThat(run("# %s\nnodes 1\nstatus\n----\n%s".formatted(word, word)).steps()).hasSize(1);
+    assertThatThrownBy(() -> run("nodes 1\npropose 1 " + word))
+        .hasMessageContaining("characters of commands");
+  }
+
+  @Test
   void the_page_lists_commands_that_exist() throws IOException {
     String page = Files.readString(Checkout.ROOT.resolve("docs/scenarios.md"));
     List<String> commands =
