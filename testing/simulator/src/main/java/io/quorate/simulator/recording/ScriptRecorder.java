@@ -96,11 +96,11 @@ final class ScriptRecorder {
         .with("log", state.log().stream().map(ScriptRecorder::entry).toList());
   }
 
-  private static String word(Timer timer) {
+  static String word(Timer timer) {
     return timer.name().toLowerCase(Locale.ROOT);
   }
 
-  private static JsonObject entry(LogEntry entry) {
+  static JsonObject entry(LogEntry entry) {
     return new JsonObject()
         .with("index", entry.index())
         .with("term", entry.term())

@@ -108,14 +108,14 @@ public record Source(
         node.has("message") ? Optional.of(node.get("message").asString()) : Optional.empty());
   }
 
-  private static String text(JsonNode node, String name) {
+  static String text(JsonNode node, String name) {
     if (!node.path(name).isString()) {
       throw new IllegalArgumentException("the request has no text '%s'".formatted(name));
     }
     return node.get(name).asString();
   }
 
-  private static <T> T word(String word, T[] values, Function<T, String> name) {
+  static <T> T word(String word, T[] values, Function<T, String> name) {
     return Stream.of(values)
         .filter(each -> name.apply(each).equals(word))
         .findFirst()
