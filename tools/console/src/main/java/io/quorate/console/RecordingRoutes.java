@@ -2,6 +2,7 @@ package io.quorate.console;
 
 import io.quorate.simulator.recording.CrashMap;
 import io.quorate.simulator.recording.Library;
+import io.quorate.simulator.recording.LiveRun;
 import io.quorate.simulator.recording.Recording;
 import io.quorate.simulator.recording.Source;
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
-/// Runs of protocols, for the player and the crash map. They need no cluster.
+/// Runs of protocols, for the live cluster, the player and the crash map. They need no cluster.
 final class RecordingRoutes {
   private RecordingRoutes() {}
 
@@ -18,6 +19,10 @@ final class RecordingRoutes {
         Route.get("/api/library", _ -> Answer.json(Library.json())),
         Route.get("/api/course", _ -> Answer.json(Library.course())),
         Route.post("/api/run", request -> Answer.lines(record(request))).asCalculation(),
+        Route.post("/api/live", request -> Answer.json(LiveRun.frames(request.text())))
+            .asCalculation(),
+        Route.post("/api/live/scenario", request -> Answer.json(LiveRun.scenario(request.text())))
+            .asCalculation(),
         Route.get("/api/crashes", RecordingRoutes::crashes).asCalculation(),
         Route.post("/api/export", RecordingRoutes::export).asCalculation());
   }

@@ -112,6 +112,55 @@ class ConsoleBrowserTest {
         .isEqualTo("#/" + lesson);
   }
 
+  @Test
+  void the_live_cluster_replaces_a_killed_leader_and_opens_in_the_player()
+      throws IOException, InterruptedException {
+    chrome.open(console.invitation()); // a new run
+    chrome.await("return document.querySelector('.ring')");
+    chrome.run(
+        """
+        const speed = document.querySelector(".live-clock input");
+        speed.value = speed.max;
+        speed.dispatchEvent(new Event("input"));
+        """);
+    String killed =
+        chrome
+            .await(
+                """
+                const server = document.querySelector(".ring .leader");
+                server?.dispatchEvent(new MouseEvent("click"));
+                return server?.querySelector(".name").textContent;
+                """)
+            .asString();
+    chrome.await("return document.querySelector('.ring .down')");
+    JsonNode successor =
+        chrome.await(
+            """
+            const terms = [...document.querySelectorAll(".ring :is(.leader, .follower) .term")];
+            const agree = terms.length === 4 && new Set(terms.map((term) => term.textContent)).size === 1;
+            return agree && document.querySelector(".ring .leader .name").textContent;
+            """);
+    assertThat(successor.asString()).isNotEqualTo(killed);
+
+    chrome.run("document.querySelector('.live-actions .primary').click()");
+    chrome.await(
+        """
+        const cells = [...document.querySelectorAll(".live-logs .committed")];
+        return cells.filter((cell) => cell.textContent.startsWith("A")).length === 4;
+        """);
+
+    chrome.run("document.querySelector('.live-next button').click()");
+    chrome.await("return Number(document.querySelector('.steps b').textContent) > 0");
+    assertThat(chrome.run("return document.querySelectorAll('.nodes .down').length").asInt())
+        .isPositive();
+    chrome.run("history.back()");
+    assertThat(
+            chrome
+                .await("return document.querySelector('.ring .down .name').textContent")
+                .asString())
+        .isEqualTo(killed);
+  }
+
   /// Steps through a run by keyboard, and returns the stories that were shown.
   private static final String STEP_TO_THE_END_AND_BACK =
       """
@@ -312,7 +361,9 @@ class ConsoleBrowserTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', .figures, light, en",
+    "'', .ring .leader, light, en",
+    "'', .ring .leader, dark, zh",
+    "library, .figures, light, en",
     "run/raft/figure-8-overwritten?step=62, .what-if .messages, light, en",
     "run/raft/figure-8-overwritten?step=62, .what-if .messages, dark, zh",
     "course/1, .actor, light, en",
@@ -343,9 +394,19 @@ class ConsoleBrowserTest {
   /// With `-Dquorate.rewrite=true` it draws the picture in the README again.
   @Test
   @EnabledIfSystemProperty(named = "quorate.rewrite", matches = "true")
-  void the_readme_shows_the_player() throws IOException, InterruptedException {
+  void the_readme_shows_the_live_cluster() throws IOException, InterruptedException {
     choose("light", "en");
-    show("run/raft/figure-8-overwritten?step=82", ".what-if .messages");
+    show("", ".ring");
+    chrome.runAsync(
+        """
+        const { playback } = await import("quorate/views/live");
+        const actions = [[2000, "request"], [2400, "request"], [2800, "request"], [3500, "crash 1"], [6500, "cut 3 4"], [6600, "request"], [7300, "request"]];
+        playback.begin("raft");
+        playback.run = { engine: "raft", seed: 1, actions: actions.map(([at, action]) => ({ at, do: action })) };
+        playback.set({ now: 7345, until: 7345, paused: true });
+        """);
+    chrome.await(
+        "return document.querySelector('.live-news .proposed') && document.getAnimations().length === 0");
     Files.write(ROOT.resolve("docs/console.webp"), chrome.picture());
   }
 

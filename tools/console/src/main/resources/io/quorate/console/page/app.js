@@ -9,6 +9,7 @@ import { t } from "quorate/words";
 
 /** A view is a module whose `View` is a component with the properties `path` and `query` of the address. */
 const views = {
+  live: () => import("quorate/views/live"),
   library: () => import("quorate/views/library"),
   run: () => import("quorate/views/run"),
   course: () => import("quorate/views/course"),
@@ -18,7 +19,7 @@ const views = {
   keys: () => import("quorate/views/keys"),
 };
 
-const NAVIGATION = ["library", "crashes", "check", "cluster", "keys"];
+const NAVIGATION = ["live", "library", "crashes", "check", "cluster", "keys"];
 const THEMES = ["system", "light", "dark"];
 
 /** What an exported file shows: `{view, text}`. The console's own page has none. */
@@ -95,7 +96,7 @@ function Shown({ name, route }) {
     }
   }, [load]);
   if (!load) {
-    return html`<${Empty} title=${t("state.unknown")}><a href="#/">${t("state.home")}</a><//>`;
+    return html`<${Empty} title=${t("state.unknown")}><a href=${address("library")}>${t("state.home")}</a><//>`;
   }
   if (state.error) {
     return html`<${Failure} error=${state.error} retry=${() => location.reload()} />`;

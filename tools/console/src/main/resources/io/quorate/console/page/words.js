@@ -4,6 +4,7 @@ import { language } from "quorate/settings";
 
 export const words = {
   "nav.main": ["Main", "主导航"],
+  "nav.live": ["Live", "实时演示"],
   "nav.library": ["Library", "场景库"],
   "nav.crashes": ["Crash map", "崩溃图"],
   "nav.check": ["Check", "检查"],

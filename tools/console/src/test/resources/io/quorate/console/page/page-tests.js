@@ -16,6 +16,7 @@ const { cellAt, gridOf } = await import("quorate/run/crashgrid");
 const { lateMessages, scenarioWith } = await import("quorate/run/orders");
 const { address, parseRoute } = await import("quorate/route");
 const { words } = await import("quorate/words");
+await import("quorate/live/words");
 const { phrase } = await import("quorate/run/phrases");
 const { changeAt, placeOfLesson } = await import("quorate/views/course");
 const { get } = await import("quorate/server");
@@ -108,7 +109,7 @@ const tests = {
     equal(route.query.getAll("if").map(parseChange), changes);
   },
   "an address that is broken is one of no view, not an error": () => {
-    equal([parseRoute("#/%zz").view, parseRoute("").view], ["%zz", "library"]);
+    equal([parseRoute("#/%zz").view, parseRoute("").view], ["%zz", "live"]);
   },
   "terms that follow each other have different colours": () => {
     for (let term = 1; term < 30; term++) {

@@ -62,7 +62,7 @@ function Lesson({ lesson, number, all }) {
       ${number > 1 && html`<a class="button" href=${address("course", String(number - 1))}>${t("course.previous")}</a>`}
       ${number < all
         ? html`<a class="button" href=${address("course", String(number + 1))}>${t("course.next")}</a>`
-        : html`<a class="button" href="#/">${t("course.end")}</a>`}
+        : html`<a class="button" href="#/library">${t("course.end")}</a>`}
     </footer>
   </article>`;
 }

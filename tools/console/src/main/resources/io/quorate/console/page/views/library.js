@@ -1,4 +1,4 @@
-// The start page: all scenarios by mechanism, those of figures with a picture of their run.
+// The library: all scenarios by mechanism, those of figures with a picture of their run.
 
 import { html, useMemo, useRef, useState } from "preact";
 import { useKeys } from "quorate/keyboard";
