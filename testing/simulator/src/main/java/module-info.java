@@ -22,6 +22,8 @@ module io.quorate.simulator {
       io.quorate.simulate;
   exports io.quorate.simulator.invariant to
       io.quorate.serversimulator;
+  exports io.quorate.simulator.playground to
+      io.quorate.console;
   exports io.quorate.simulator.probe to
       io.quorate.serversimulator,
       io.quorate.simulate;

@@ -65,6 +65,17 @@ public final class Library {
     return LibraryEntry.read(Library.class, "/META-INF/scenarios/course.json");
   }
 
+  /// The topics of the survey in its order, as JSON. Each names its scenarios by their ids or
+  /// mechanisms.
+  public static String index() {
+    return LibraryEntry.read(Library.class, "/META-INF/scenarios/index.json");
+  }
+
+  /// The texts of the histories of clients, which the checker takes.
+  public static List<String> histories() {
+    return entries().stream().filter(LibraryEntry::isHistory).map(LibraryEntry::text).toList();
+  }
+
   static List<LibraryEntry> entries() {
     return List.copyOf(INSTANCE.entries.values());
   }

@@ -26,6 +26,7 @@ record LibraryEntry(
     JsonObject title,
     Optional<JsonObject> story) {
   private static final String HISTORY = "history";
+  private static final String PLAYGROUND = "play";
 
   private String folder() {
     return id.substring(0, id.indexOf('/'));
@@ -46,9 +47,19 @@ record LibraryEntry(
     return folder().equals(HISTORY);
   }
 
+  /// Whether it is a playground, which has a page of its own instead of a text.
+  boolean isPlayground() {
+    return folder().equals(PLAYGROUND);
+  }
+
+  boolean hasRun() {
+    return !isHistory() && !isPlayground();
+  }
+
   Source source() {
-    if (isHistory()) {
-      throw new IllegalArgumentException("'%s' is a history and cannot be played".formatted(id));
+    if (!hasRun()) {
+      throw new IllegalArgumentException(
+          "'%s' is a %s and cannot be played".formatted(id, isHistory() ? HISTORY : "playground"));
     }
     return new Source(
         Optional.of(id), kind(), engine(), text(), Optional.empty(), Optional.empty());
@@ -82,12 +93,12 @@ record LibraryEntry(
             .with("section", section)
             .with("mechanism", mechanism)
             .with("figure", figure);
-    if (isHistory()) {
-      json.with("kind", HISTORY);
+    if (!hasRun()) {
+      json.with("kind", folder());
     } else {
       json.with("kind", kind().word()).with("engine", engine().map(Engine::word));
     }
-    String text = text();
+    String text = isPlayground() ? "" : text();
     return json.with("title", title)
         .with("story", story.orElseGet(() -> firstChapter(text)))
         .with("text", isHistory() ? text : "");

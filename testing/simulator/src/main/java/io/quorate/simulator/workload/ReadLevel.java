@@ -1,8 +1,11 @@
 package io.quorate.simulator.workload;
 
+import io.quorate.checker.History;
+import io.quorate.checker.Limit;
 import io.quorate.checker.Model;
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
+import io.quorate.checker.Verdict;
 import io.quorate.checker.order.Linearizable;
 import io.quorate.checker.order.Sequential;
 import io.quorate.checker.session.SessionGuarantee;
@@ -67,6 +70,11 @@ public enum ReadLevel {
 
   Model model() {
     return model;
+  }
+
+  /// Whether the checker finds that a history violates this level.
+  public boolean isViolatedBy(History history) {
+    return model.check(history, Limit.ordinary()) instanceof Verdict.Violated;
   }
 
   /// Checks the history of the clients that read at this level.

@@ -34,10 +34,7 @@ class LibraryTest {
     }
     assertThat(files)
         .containsExactlyInAnyOrderElementsOf(
-            Library.entries().stream()
-                .filter(entry -> !entry.isHistory())
-                .map(LibraryEntry::id)
-                .toList());
+            Library.entries().stream().filter(LibraryEntry::hasRun).map(LibraryEntry::id).toList());
   }
 
   static List<LibraryEntry> figures() {
@@ -75,6 +72,12 @@ class LibraryTest {
       }
     }
     return outcomes;
+  }
+
+  @Test
+  void the_titles_and_stories_have_the_terms_of_the_survey() {
+    String terms = "CAP BASE FLP 2PC 3PC 脑裂 三态 因果 读己之所写 会话 单调 最终一致 复制状态机 日志压缩 成员变更 共同一致";
+    assertThat(Library.json()).contains(terms.split(" "));
   }
 
   @Test
