@@ -57,11 +57,7 @@ final class Console implements AutoCloseable {
     this.timeout = timeout;
     this.members = members;
     this.allowsWrites = allowsWrites;
-    this.routes =
-        Route.byPath(
-            List.of(
-                JsonRoutes.get("/api/console", _ -> info()),
-                Route.upload("/api/check", HISTORY_MAX, Console::check).asCalculation()));
+    this.routes = Route.byPath(List.of(JsonRoutes.get("/api/console", _ -> info()), checkRoute()));
     this.server = start(port);
   }
 
@@ -90,6 +86,10 @@ final class Console implements AutoCloseable {
   private Info info() {
     return new Info(
         Quorate.version(), members.stream().map(Endpoint::toString).toList(), allowsWrites);
+  }
+
+  static Route checkRoute() {
+    return Route.upload("/api/check", HISTORY_MAX, Console::check).asCalculation();
   }
 
   private static Answer check(Request request) throws IOException {

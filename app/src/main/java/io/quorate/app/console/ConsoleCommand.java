@@ -4,8 +4,13 @@ import io.quorate.cli.ConnectionFlags;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.TimeoutFlag;
+import io.quorate.console.SiteExport;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
@@ -28,11 +33,12 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Exit codes: 1 the port cannot be used; 64 invalid command line.",
+      "Exit codes: 1 the port cannot be used, or the export has failed; 64 invalid command line.",
       "",
       "Examples:",
       "  quorate console",
       "  quorate console --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
+      "  quorate console --export site",
       "",
       "From another machine, through SSH:",
       "  ssh -L 8379:127.0.0.1:8379 HOST quorate console --no-open"
@@ -69,11 +75,23 @@ public final class ConsoleCommand extends Subcommand {
 
   @Mixin private OutputFlags output = new OutputFlags();
 
+  @Option(
+      names = "--export",
+      paramLabel = "DIR",
+      description =
+          "Write the course, the playgrounds and the recorded runs as static pages into this new"
+              + " or empty directory, and exit.")
+  private @Nullable Path export;
+
   @ArgGroup(exclusive = false, heading = "%nConnection:%n")
   private ConnectionFlags connection = new ConnectionFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (export != null) {
+      return export(export);
+    }
+
     if (port != null && (port < 0 || port > PORT_MAX)) {
       throw usageError("--port %d is not between 0 and %d".formatted(port, PORT_MAX));
     }
@@ -90,6 +108,29 @@ public final class ConsoleCommand extends Subcommand {
       err().println("quorate console: port %s: %s".formatted(port, e.getMessage()));
       return FAILED;
     }
+  }
+
+  private int export(Path folder) throws InterruptedException {
+    if (port != null || allowsWrites) {
+      throw usageError("--export starts no server, so it takes neither --port nor --allow-writes");
+    }
+    try {
+      SiteExport.write(folder, Console.checkRoute());
+    } catch (IOException e) {
+      err().println("quorate console: cannot export to %s: %s".formatted(folder, reason(e)));
+      return FAILED;
+    }
+    out().printf("Exported the pages to %s. Serve that directory with any web server.%n", folder);
+    return 0;
+  }
+
+  private static String reason(IOException failure) {
+    return switch (failure) {
+      case DirectoryNotEmptyException _ -> "the directory is not empty; name a new or empty one";
+      case NotDirectoryException _ -> "it is not a directory";
+      case AccessDeniedException _ -> "permission denied";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   private void greet(Console console) {

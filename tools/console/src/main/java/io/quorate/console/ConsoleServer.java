@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,9 @@ public final class ConsoleServer implements AutoCloseable {
   private final HttpServer server;
   private final Guard guard = new Guard();
   private final Turns turns = new Turns(Runtime.getRuntime().availableProcessors());
-  private final Map<String, Route> recordings = Route.byPath(RecordingRoutes.all());
+  private final Map<String, Route> recordings =
+      Route.byPath(
+          Stream.concat(RecordingRoutes.all().stream(), IdeaRoutes.all().stream()).toList());
   private final Function<String, Optional<Route>> routes;
 
   /// A path that leads to [#address] once; afterwards empty.

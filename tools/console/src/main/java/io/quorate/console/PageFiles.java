@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -35,7 +37,7 @@ final class PageFiles {
   /// Spaces around the punctuation of style sheets.
   private static final Pattern SPACES_OF_STYLES = Pattern.compile("(?<=[{};:,]) | (?=[{}])");
 
-  private static final String INDEX = "index.html";
+  static final String INDEX = "index.html";
 
   /// Preact with its templates. The version is in the path.
   private static final String PREACT =
@@ -64,14 +66,18 @@ final class PageFiles {
                 LinkedHashMap::new));
   }
 
+  /// All files of the page.
+  static List<String> names() {
+    List<String> names = new ArrayList<>(List.of(INDEX));
+    names.addAll(modules().values());
+    LINK.matcher(index()).results().forEach(link -> names.add(link.group(2)));
+    return names;
+  }
+
   /// @param path as in an address, such as `/style.css`
   static Optional<Answer> find(String path) {
     String name = path.equals("/") ? INDEX : path.substring(1);
-    boolean isKnown =
-        name.equals(INDEX)
-            || modules().containsValue(name)
-            || LINK.matcher(index()).results().anyMatch(link -> link.group(2).equals(name));
-    return isKnown
+    return names().contains(name)
         ? Optional.of(new Answer(200, type(name), Bytes.wrap(read(name))))
         : Optional.empty();
   }

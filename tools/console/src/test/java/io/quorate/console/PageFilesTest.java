@@ -48,11 +48,11 @@ class PageFilesTest {
   }
 
   @Test
-  void all_files_together_have_at_most_225_kB() throws Exception {
+  void all_files_together_have_at_most_340_kB() throws Exception {
     int size = PageFiles.read("preact.js").length;
     for (String file : files()) {
       size += PageFiles.read(file).length;
     }
-    assertThat(size).isLessThan(225_000);
+    assertThat(size).isLessThan(340_000);
   }
 }

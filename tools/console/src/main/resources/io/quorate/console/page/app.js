@@ -5,6 +5,7 @@ import { explainedKeys, useKeys } from "quorate/keyboard";
 import { Button, Dialog, Empty, Failure, Loading } from "quorate/parts";
 import { address, useRoute } from "quorate/route";
 import { choose, language, singleKeys, theme, useSettings } from "quorate/settings";
+import { NeedsServer, ServerNotice, isSite } from "quorate/site";
 import { t } from "quorate/words";
 
 /** A view is a module whose `View` is a component with the properties `path` and `query` of the address. */
@@ -13,6 +14,8 @@ const views = {
   library: () => import("quorate/views/library"),
   run: () => import("quorate/views/run"),
   course: () => import("quorate/views/course"),
+  play: () => import("quorate/views/play"),
+  ideas: () => import("quorate/views/ideas"),
   crashes: () => import("quorate/views/crashes"),
   check: () => import("quorate/views/check"),
   cluster: () => import("quorate/views/cluster"),
@@ -21,6 +24,9 @@ const views = {
 
 const NAVIGATION = ["live", "library", "crashes", "check", "cluster", "keys"];
 const THEMES = ["system", "light", "dark"];
+
+/** The views that an exported site has answers for. */
+const RECORDED = ["library", "run", "course", "play", "ideas", "crashes", "check"];
 
 /** What an exported file shows: `{view, text}`. The console's own page has none. */
 const exported = (() => {
@@ -38,11 +44,12 @@ export function App() {
     <a class="skip" href="#main" onClick=${skip}>${t("nav.skip")}</a>
     <header class="bar">
       <${Brand} />
-      ${!exported && html`<${Navigation} current=${["run", "course"].includes(name) ? "library" : name} />`}
+      ${!exported && html`<${Navigation} current=${["run", "course", "play", "ideas"].includes(name) ? "library" : name} />`}
       <${Settings} onHelp=${() => setHelp(true)} />
     </header>
     <main id="main" tabindex="-1"><${Shown} key=${name} name=${name} route=${route} /></main>
     <div id="live" class="unseen" aria-live="polite"></div>
+    ${isSite && html`<${ServerNotice} />`}
     ${help && html`<${Help} onClose=${() => setHelp(false)} />`}
   `;
 }
@@ -97,6 +104,9 @@ function Shown({ name, route }) {
   }, [load]);
   if (!load) {
     return html`<${Empty} title=${t("state.unknown")}><a href=${address("library")}>${t("state.home")}</a><//>`;
+  }
+  if (isSite && !RECORDED.includes(name)) {
+    return html`<${NeedsServer} />`;
   }
   if (state.error) {
     return html`<${Failure} error=${state.error} retry=${() => location.reload()} />`;

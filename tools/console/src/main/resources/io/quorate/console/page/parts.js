@@ -46,6 +46,9 @@ export function Empty({ title, children }) {
 
 /** An error, with its reason and a way out. */
 export function Failure({ error, retry }) {
+  if (error.needsServer) {
+    return html`<div class="failure calm" role="alert"><strong>${t("site.title")}</strong><p>${error.message}</p></div>`;
+  }
   return html`<div class="failure" role="alert">
     <strong>${t("state.failed")}</strong>
     <p>${error.message}</p>

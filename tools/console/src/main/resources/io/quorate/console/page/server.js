@@ -1,6 +1,7 @@
 // Requests to the console's server, which is the only host that the page talks to.
 
 import { useEffect, useRef, useState } from "preact";
+import { isSite, recorded } from "quorate/site";
 import { t } from "quorate/words";
 
 const KEY = "quorate.key";
@@ -37,6 +38,9 @@ class Refused extends Error {
  * @throws {Refused}
  */
 export async function send(path, { body, signal } = {}) {
+  if (isSite) {
+    return recorded(path, body, signal);
+  }
   const json = body !== undefined && Object.getPrototypeOf(body) === Object.prototype;
   const request = { headers: { "Quorate-Key": key }, signal };
   if (body !== undefined) {

@@ -1,5 +1,6 @@
 // All words of the page, English and Chinese beside each other. `{name}` stands for a value.
 
+import { playWords } from "quorate/play/words";
 import { language } from "quorate/settings";
 
 export const words = {
@@ -40,12 +41,13 @@ export const words = {
   "age.hours": ["{n} h ago", "{n} 小时前"],
   "age.days": ["{n} d ago", "{n} 天前"],
 
+  ...playWords,
   "library.title": ["Run a protocol, step by step", "逐步运行一个协议"],
   "library.about": [
     "Each run executes Quorate's production code in virtual time. Go forth and back, and change what happens.",
     "每次运行都在虚拟时间中执行 Quorate 的生产代码。可以前进、后退，也可以改变发生的事情。",
   ],
-  "library.find": ["Find a scenario", "查找场景"],
+  "library.find": ["Find an idea or a scenario", "查找概念或场景"],
   "library.none": ["No scenario has “{text}”", "没有包含 “{text}” 的场景"],
   "library.all": ["Show all", "显示全部"],
 
