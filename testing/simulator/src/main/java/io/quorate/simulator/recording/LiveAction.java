@@ -42,7 +42,7 @@ record LiveAction(long at, Kind kind, List<NodeId> servers) {
     List<String> words = List.of(text.split(" ", -1));
     List<String> names = words.subList(1, words.size());
     List<NodeId> servers =
-        LiveCluster.SERVERS.stream().filter(server -> names.contains(server.toString())).toList();
+        LiveWorld.SERVERS.stream().filter(server -> names.contains(server.toString())).toList();
     return Stream.of(Kind.values())
         .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(words.getFirst()))
         .filter(kind -> kind.servers == names.size() && kind.servers == servers.size())

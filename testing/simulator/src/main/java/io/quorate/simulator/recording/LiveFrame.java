@@ -16,9 +16,9 @@ final class LiveFrame {
 
   private LiveFrame() {}
 
-  static JsonObject of(LiveCluster cluster) {
+  static JsonObject of(LiveWorld cluster) {
     long last =
-        LiveCluster.SERVERS.stream()
+        LiveWorld.SERVERS.stream()
             .flatMap(server -> cluster.state(server).log().stream())
             .mapToLong(LogEntry::index)
             .max()
@@ -29,7 +29,7 @@ final class LiveFrame {
         .with("leader", cluster.leader().map(NodeId::toString))
         .with("firstIndex", first)
         .withList(
-            "servers", LiveCluster.SERVERS.stream().map(id -> server(cluster, id, first)).toList())
+            "servers", LiveWorld.SERVERS.stream().map(id -> server(cluster, id, first)).toList())
         .withList(
             "cuts",
             cluster.network().cuts().stream().map(link -> link.low() + " " + link.high()).toList())
@@ -37,7 +37,7 @@ final class LiveFrame {
         .withList("news", cluster.news().stream().map(LiveFrame::item).toList());
   }
 
-  private static JsonObject server(LiveCluster cluster, NodeId id, long firstIndex) {
+  private static JsonObject server(LiveWorld cluster, NodeId id, long firstIndex) {
     NodeState state = cluster.state(id);
     return new JsonObject()
         .with("id", id.toString())
@@ -48,7 +48,7 @@ final class LiveFrame {
             "timer",
             cluster
                 .electionTimer(id)
-                .map(timer -> List.of(LiveCluster.millis(timer.since()), cluster.deadline(timer))))
+                .map(timer -> List.of(LiveWorld.millis(timer.since()), cluster.deadline(timer))))
         .withList(
             "log",
             state.log().stream()

@@ -25,7 +25,7 @@ public final class LiveRun {
 
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-  private final LiveCluster cluster;
+  private final LiveWorld cluster;
   private final List<LiveAction> actions;
   private final long from;
   private final long until;
@@ -42,7 +42,7 @@ public final class LiveRun {
     }
     Engine[] engines = {Engine.RAFT, Engine.MULTI_PAXOS, Engine.ZAB};
     cluster =
-        new LiveCluster(
+        new LiveWorld(
             Source.word(Source.text(node, "engine"), engines, Engine::word), number(node, "seed"));
     actions = actions(node.path("actions"));
     from = Math.min(number(node, "from"), MILLIS_MOST);

@@ -222,7 +222,7 @@ class LiveRunTest {
     assertThat(run.steps())
         .hasSize(scenario.get("steps").asInt())
         .noneMatch(each -> each.step().kind() == Step.Kind.IDLE);
-    assertThat(LiveCluster.millis(run.steps().getLast().step().at()))
+    assertThat(LiveWorld.millis(run.steps().getLast().step().at()))
         .isEqualTo(answer.get("until").asLong());
     String changed = WhatIf.add(run, run.steps().size() - 1, "crash 1", OptionalLong.empty());
     assertThat(ScenarioRun.of(changed, engine.protocol()).steps()).hasSize(run.steps().size() + 1);
@@ -243,7 +243,7 @@ class LiveRunTest {
   @Test
   void a_run_in_which_all_servers_are_down_ends_after_an_hour() {
     Page page = new Page(Engine.RAFT, 1);
-    LiveCluster.SERVERS.forEach(server -> page.act("crash " + server));
+    LiveWorld.SERVERS.forEach(server -> page.act("crash " + server));
     JsonNode answer = page.answer(Long.MAX_VALUE, Long.MAX_VALUE);
     assertThat(answer.has("ends")).isTrue();
     assertThat(answer.get("until").asLong()).isEqualTo(LiveRun.MILLIS_MOST);

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 ///
 /// All that happens is a command of a [Conversation], so the run up to any moment is a scenario. A
 /// run is full, and stands still, before that scenario would be too long to be played.
-final class LiveCluster {
+final class LiveWorld {
   static final List<NodeId> SERVERS = LongStream.rangeClosed(1, 5).mapToObj(NodeId::new).toList();
 
   /// The rest of a scenario's length is left for changes in the player.
@@ -54,7 +54,7 @@ final class LiveCluster {
   /// A message that ends or a timer that runs out.
   private record Due(long at, Runnable event) {}
 
-  LiveCluster(Engine engine, long seed) {
+  LiveWorld(Engine engine, long seed) {
     this.seed = seed;
     this.conversation = new Conversation(engine.protocol());
     conversation.comment("Five servers start with empty logs.", "五台服务器启动，日志均为空。");
