@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -39,7 +40,7 @@ public final class OutputFlags {
           command.commandLine(),
           "--write-out '%s' is invalid: expected %s".formatted(form, String.join(", ", words)));
     }
-    return json ? OutputForm.JSON : OutputForm.values()[words.indexOf(form)];
+    return json ? OutputForm.JSON : OutputForm.valueOf(form.toUpperCase(Locale.ROOT));
   }
 
   /// Prints a result in the chosen form.
