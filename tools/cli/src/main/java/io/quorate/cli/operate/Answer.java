@@ -1,7 +1,6 @@
 package io.quorate.cli.operate;
 
 import com.google.protobuf.Message;
-import io.quorate.cli.OutputForm;
 import io.quorate.client.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
