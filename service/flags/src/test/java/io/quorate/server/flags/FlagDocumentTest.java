@@ -33,7 +33,7 @@ class FlagDocumentTest {
 
         The server knows all flags of etcd 3.4 to 3.6 and their environment variables, such as
         `ETCD_DATA_DIR` for `--data-dir`. A flag overrides its variable. Alternatively, a
-        [file](operations.md#configuration-file) contains all settings.
+        [file](configuration.md#configuration-file) contains all settings.
 
         - **works**: the flag has the same effect as in etcd.
         - **no effect**: the server ignores the flag, and logs a warning if the value differs from the default.
