@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /// Creates the directory of a founder of a new embedded cluster from [backups][GroupBackup].
 ///
 /// The log of each group continues after the index of its backup, and its clock after that time.
-/// The [Lineage.Generation] is derived from the backups and the founders, so nodes that differ in
-/// either refuse each other.
+/// The generation is derived from the backups and the founders, so nodes that differ in either
+/// refuse each other.
 public final class GroupRestore {
   private static final long MIXER = 0x9e3779b97f4a7c15L;
 
