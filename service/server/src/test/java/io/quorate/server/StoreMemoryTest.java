@@ -145,12 +145,10 @@ class StoreMemoryTest {
   @Test
   void a_full_store_frees_deleted_keys_although_a_write_came_before_the_compaction() {
     replaceServer(TestServer.TIGHT.withStoreBytesMax(4 << 20));
-    int written = 0;
-    while (true) {
-      PutRequest next = put(written++ + "k".repeat(50_000));
-      if (catchThrowable(() -> kv("default").put(next)) != null) {
-        break;
-      }
+    // No put is refused: at the limit it would wait for a snapshot.
+    for (int i = 0; server.metric("quorate_keys_bytes") < (4 << 20) - 200_000; i++) {
+      assertThat(i).as("puts until the memory is full").isLessThan(2000);
+      var _ = kv("default").put(put(i + "k".repeat(50_000)));
     }
     ByteString all = ByteString.copyFrom(new byte[1]);
     var first = DeleteRangeRequest.newBuilder().setKey(TestServer.bytes("1")).setRangeEnd(all);
