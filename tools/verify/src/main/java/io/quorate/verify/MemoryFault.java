@@ -1,17 +1,20 @@
 package io.quorate.verify;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.AlarmMember;
 import io.quorate.api.etcd.AlarmRequest;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseLeasesRequest;
+import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.TxnRequest;
 import io.quorate.bytes.Bytes;
-import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
-import io.quorate.client.KeyRange;
 import io.quorate.client.KeyspaceSettings;
-import io.quorate.client.Op;
 import io.quorate.client.Outcome;
-import io.quorate.client.Txn;
+import io.quorate.client.ReadLevel;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.workloads.Happening;
@@ -20,13 +23,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Keys fill the memory of all servers. Then the remedy of the manual must work: delete, compact,
 /// disarm.
 final class MemoryFault {
   private static final String KEYSPACE = "verify-memory";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /// Only keys with a lease stay in memory.
+  private static final long LEASE = 1;
+
   private static final int KEY_BYTES = 4000;
   private static final int KEYS_PER_TXN = 100;
 
@@ -64,18 +70,26 @@ final class MemoryFault {
 
   /// Whether the servers refuse more.
   private static boolean fill(EtcdClient keyspace) {
+    if (!hasLease(keyspace)) {
+      var _ =
+          keyspace.call(
+              LeaseGrpc.getLeaseGrantMethod(),
+              LeaseGrantRequest.newBuilder()
+                  .setID(LEASE)
+                  .setTTL(Duration.ofHours(1).toSeconds())
+                  .build());
+    }
     while (true) {
-      Op[] puts =
-          Stream.generate(
-                  () -> {
-                    byte[] key = new byte[KEY_BYTES];
-                    ThreadLocalRandom.current().nextBytes(key);
-                    key[0] = 'k';
-                    return Op.put(Bytes.wrap(key), Bytes.EMPTY);
-                  })
-              .limit(KEYS_PER_TXN)
-              .toArray(Op[]::new);
-      Outcome<?> outcome = keyspace.txn(Txn.when().then(puts));
+      TxnRequest.Builder puts = TxnRequest.newBuilder();
+      for (int i = 0; i < KEYS_PER_TXN; i++) {
+        byte[] key = new byte[KEY_BYTES];
+        ThreadLocalRandom.current().nextBytes(key);
+        puts.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(ByteString.copyFrom(key))
+            .setLease(LEASE);
+      }
+      Outcome<?> outcome = keyspace.txn(puts.build());
       if (!(outcome instanceof Outcome.Done<?>)) {
         return outcome instanceof Outcome.Failed<?>(var failure)
             && failure.message().contains("space exceeded");
@@ -83,10 +97,22 @@ final class MemoryFault {
     }
   }
 
+  private static boolean hasLease(EtcdClient keyspace) {
+    return keyspace
+            .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+            .getLeasesCount()
+        > 0;
+  }
+
   private static boolean empty(EtcdClient keyspace) {
-    return keyspace.delete(KeyRange.prefix(Bytes.utf8("k")))
-            instanceof Outcome.Done<Deleted>(var deleted)
-        && !(keyspace.compactPhysically(deleted.revision()) instanceof Outcome.Unknown<?>);
+    if (hasLease(keyspace)) {
+      var _ =
+          keyspace.call(
+              LeaseGrpc.getLeaseRevokeMethod(),
+              LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+    }
+    long revision = keyspace.get(Bytes.utf8("k"), ReadLevel.LINEARIZABLE).revision();
+    return !(keyspace.compactPhysically(revision) instanceof Outcome.Unknown<?>);
   }
 
   /// Whether there was no alarm left.
