@@ -104,7 +104,7 @@ class ZooKeeperLogTest {
       while (line != null && !line.startsWith("/a exceeds a soft limit of its quota")) {
         line = lines.poll(1, TimeUnit.MINUTES);
       }
-      assertThat(line).contains("it has 2 nodes");
+      assertThat(line).contains("it has 2 znodes");
     }
   }
 
