@@ -55,7 +55,10 @@ class ProjectsProcessTest {
     String bom = Files.readString(ROOT.resolve("libraries/bom/target/flattened-pom.xml"));
     assertThat(
             Pattern.compile("<groupId>(.*)</groupId>")
-                .matcher(bom)
+                .matcher(
+                    bom.substring(
+                        bom.indexOf("<dependencyManagement>"),
+                        bom.indexOf("</dependencyManagement>")))
                 .results()
                 .map(group -> group.group(1)))
         .hasSizeGreaterThan(20)

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a command prints about a response of the cluster, for each [OutputForm].
+/// What a command prints about a response of the cluster, for each form of output.
 ///
 /// @param response for programs
 /// @param heading the names of the columns; empty if each row is a sentence
