@@ -77,24 +77,21 @@ final class EtcdImport {
   private void runIfDue() throws IOException {
     Path log = options.logFolder();
     String origin = "etcd's directory member, stamp " + EtcdDirectory.stamp(options.dataFolder());
-    boolean isImported =
-        RestoredFrom.read(options.dataFolder())
-            .filter(from -> from.file().equals(origin))
-            .isPresent();
-    if (NewNode.isUnfinished(log)) {
+
+    if (NewNode.isUnfinished(log) || !ServerNode.hasData(options)) {
       run(origin);
-    } else if (ServerNode.hasData(options)) {
-      if (!isImported) {
-        throw new FlagException(
-            "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second and %s to import etcd's"
-                .formatted(member, log, RestoredFrom.FILE));
-      }
-      LOG.warn(
-          "{} has the state of the import, and etcd would serve it without the later writes; move it away when you no longer need it",
-          member);
-    } else {
-      run(origin);
+      return;
     }
+    if (RestoredFrom.read(options.dataFolder())
+        .filter(from -> from.file().equals(origin))
+        .isEmpty()) {
+      throw new FlagException(
+          "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second and %s to import etcd's"
+              .formatted(member, log, RestoredFrom.FILE));
+    }
+    LOG.warn(
+        "{} has the state of the import, and etcd would serve it without the later writes; move it away when you no longer need it",
+        member);
   }
 
   private void run(String origin) throws IOException {

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -34,9 +35,7 @@ public final class ConsoleServer implements AutoCloseable {
   private final HttpServer server;
   private final Guard guard = new Guard();
   private final Turns turns = new Turns(Runtime.getRuntime().availableProcessors());
-  private final Map<String, Route> recordings =
-      Route.byPath(
-          Stream.concat(RecordingRoutes.all().stream(), IdeaRoutes.all().stream()).toList());
+  private final Map<String, Route> recordings = Route.byPath(ownRoutes());
   private final Function<String, Optional<Route>> routes;
 
   /// A path that leads to [#address] once; afterwards empty.
@@ -173,5 +172,10 @@ public final class ConsoleServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+  }
+
+  /// The routes that need no cluster.
+  static List<Route> ownRoutes() {
+    return Stream.concat(RecordingRoutes.all().stream(), IdeaRoutes.all().stream()).toList();
   }
 }

@@ -81,8 +81,7 @@ public final class SiteExport {
   }
 
   private static List<Call> calls(Route check) {
-    List<Route> all =
-        Stream.concat(RecordingRoutes.all().stream(), IdeaRoutes.all().stream()).toList();
+    List<Route> all = ConsoleServer.ownRoutes();
     Map<String, Route> routes = Route.byPath(all);
     Route run = Objects.requireNonNull(routes.get("/api/run"));
     Route playground = Objects.requireNonNull(routes.get("/api/playground"));

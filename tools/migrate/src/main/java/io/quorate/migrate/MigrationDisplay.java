@@ -15,7 +15,6 @@ final class MigrationDisplay implements MigrationListener {
   private final PrintWriter lines;
   private final StatusLine line;
   private long lastNanos = System.nanoTime() - BETWEEN_LINES.toNanos();
-  private boolean wasEqual;
   private @Nullable MigrationProgress previous;
   private @Nullable MigrationProgress shown;
 
@@ -31,8 +30,8 @@ final class MigrationDisplay implements MigrationListener {
     boolean equal = progress.isEqual();
     // An operator who has stopped the writers waits for the line with the last revision.
     boolean hasSettled = equal && progress.equals(previous) && !progress.equals(shown);
+    boolean wasEqual = previous != null && previous.isEqual();
     boolean news = equal != wasEqual || hasSettled;
-    wasEqual = equal;
     previous = progress;
     Duration pause = line.isTerminal() ? BETWEEN_UPDATES : BETWEEN_LINES;
     if (!news && System.nanoTime() - lastNanos < pause.toNanos()) {

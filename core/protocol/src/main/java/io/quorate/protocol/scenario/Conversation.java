@@ -44,7 +44,7 @@ public final class Conversation {
 
   /// The timers that run now, by server.
   public List<RunningTimer> timers() {
-    return director.timers();
+    return director.world().timers();
   }
 
   /// The commands and comments so far, without effects.

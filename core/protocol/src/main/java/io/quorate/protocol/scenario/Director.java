@@ -40,10 +40,6 @@ final class Director {
     return world;
   }
 
-  List<RunningTimer> timers() {
-    return world.timers();
-  }
-
   Agreement agreement() {
     return world.agreement();
   }

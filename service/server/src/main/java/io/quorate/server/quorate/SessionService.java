@@ -141,10 +141,8 @@ public final class SessionService {
       return;
     }
     // The server cannot know whether an earlier attempt was executed: a client whose first attempt
-    // had
-    // an unknown outcome still does not know it if the keyspace is full now. It learns that by
-    // ending
-    // the command.
+    // had an unknown outcome still does not know it if the keyspace is full now. It learns that by
+    // ending the command.
     keyspace
         .size()
         .admit(

@@ -19,7 +19,6 @@ import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvGroup;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -193,8 +192,7 @@ final class Play implements AutoCloseable {
   }
 
   private static long value(KvResponse.Range answer) {
-    return Long.parseLong(
-        new String(answer.kvs().getFirst().value().toArray(), StandardCharsets.UTF_8));
+    return Long.parseLong(answer.kvs().getFirst().value().toUtf8());
   }
 
   @Override

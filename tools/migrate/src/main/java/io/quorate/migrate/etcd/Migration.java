@@ -363,8 +363,7 @@ public final class Migration implements AutoCloseable {
       copyUsersAndLeases();
     }
     // Under constant writes the copy is never quite up to date. Comparing before they stop keeps
-    // the
-    // pause of the switch short.
+    // the pause of the switch short.
     if (!verified && source.revision() - applied <= NEARLY_EQUAL_REVISIONS) {
       verified = verify();
     }
