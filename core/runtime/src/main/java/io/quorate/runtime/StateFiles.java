@@ -63,6 +63,13 @@ public interface StateFiles {
   /// is a leader. To be called on the node's thread.
   default void requestSnapshot() {}
 
+  /// Whether a snapshot still has the last [view][StateMachine#view]. When it ends,
+  /// [StateMachine#runMaintenance] is called soon. To be called on the node's thread.
+  @API(status = API.Status.INTERNAL)
+  default boolean isTakingSnapshot() {
+    return false;
+  }
+
   /// Asks the other members for parts of the state, one after the other, until nothing is missing.
   /// If none can help, it tries again at a low rate. To be called on the node's thread, and again
   /// when something else is missing. The next call replaces the last one.

@@ -81,6 +81,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   /// Whether keys are being read for a compaction.
   private boolean isReadingKeys;
 
+  /// What [#unsavedMemory] was at the last view.
+  private long memoryOfView;
+
   // Read by any thread.
   private volatile boolean hasPrepared;
   private volatile long bytesInUse;
@@ -172,6 +175,27 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   /// See [KvStore#bytesInUse]. From any thread.
   public long bytesInUse() {
     return bytesInUse;
+  }
+
+  /// As [KvStore#memoryInUse], together with what only a snapshot under way still holds. To be
+  /// called on the node's thread.
+  public long memoryInUse() {
+    return store.memoryInUse() + heldBySnapshot();
+  }
+
+  /// The part of [#memoryInUse] that is free after the next snapshots.
+  public long memoryUntilSnapshot() {
+    return store.memoryUntilSnapshot() + heldBySnapshot();
+  }
+
+  /// A snapshot keeps the keys and changes that it has to write, also if a compaction has dropped
+  /// them since, or they have reached their files.
+  private long heldBySnapshot() {
+    return files.isTakingSnapshot() ? Math.max(0, memoryOfView - unsavedMemory()) : 0;
+  }
+
+  private long unsavedMemory() {
+    return store.memoryUntilSnapshot() + log.unwrittenBytes();
   }
 
   /// The length of the changes that are only in memory. To be called on the node's thread, between
@@ -341,6 +365,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public View view() {
+    memoryOfView = unsavedMemory();
     return new StateView(store, log);
   }
 

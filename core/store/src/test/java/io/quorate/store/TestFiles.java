@@ -25,6 +25,7 @@ final class TestFiles implements StateFiles {
   final List<String> damage = new ArrayList<>();
 
   int requestedSnapshots;
+  boolean isTakingSnapshot;
   boolean isUnusable;
 
   /// What the store wants from other members.
@@ -85,6 +86,11 @@ final class TestFiles implements StateFiles {
   @Override
   public void requestSnapshot() {
     requestedSnapshots++;
+  }
+
+  @Override
+  public boolean isTakingSnapshot() {
+    return isTakingSnapshot;
   }
 
   @Override

@@ -22,7 +22,7 @@ final class GroupStateFiles implements StateFiles {
   private final Node node;
   private final SnapshotFiles files;
   private final StateParts parts;
-  private final Runnable requestSnapshot;
+  private final Snapshots snapshots;
 
   /// The damaged places, as exceptions describe them.
   private final Set<String> found = ConcurrentHashMap.newKeySet();
@@ -35,12 +35,12 @@ final class GroupStateFiles implements StateFiles {
       Node node,
       SnapshotFiles files,
       StateParts parts,
-      Runnable requestSnapshot) {
+      Snapshots snapshots) {
     this.replica = replica;
     this.node = node;
     this.files = files;
     this.parts = parts;
-    this.requestSnapshot = requestSnapshot;
+    this.snapshots = snapshots;
   }
 
   @Override
@@ -116,7 +116,12 @@ final class GroupStateFiles implements StateFiles {
 
   @Override
   public void requestSnapshot() {
-    requestSnapshot.run();
+    snapshots.request();
+  }
+
+  @Override
+  public boolean isTakingSnapshot() {
+    return snapshots.isTaking();
   }
 
   @Override

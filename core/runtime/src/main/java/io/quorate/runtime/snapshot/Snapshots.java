@@ -111,7 +111,7 @@ public final class Snapshots implements SnapshotFetch.Client {
     this.options = node.options.snapshots();
     this.files = new SnapshotFiles(replica.group, node, newest, () -> taking || fetch.isPresent());
     this.parts = new StateParts(replica, node, this);
-    this.stateFiles = new GroupStateFiles(replica, node, files, parts, this::request);
+    this.stateFiles = new GroupStateFiles(replica, node, files, parts, this);
     this.sender = new SnapshotSender(replica, node, this, files, stateFiles);
   }
 
@@ -322,7 +322,7 @@ public final class Snapshots implements SnapshotFetch.Client {
         && replica.engine.status().baseIndex() == 0;
   }
 
-  private void request() {
+  void request() {
     requests++;
     want();
   }
@@ -452,6 +452,7 @@ public final class Snapshots implements SnapshotFetch.Client {
     isToRepeat = metRequests < requests;
     replaceAt = node.now() + REPLACE_AGAIN_NANOS;
     files.makeRoom();
+    replica.requestStep(); // the state machine has memory again
   }
 
   /// @param met as for [#keeps]

@@ -77,7 +77,7 @@ final class LocalKeys implements KvStateMachine.Listener {
     if (now.getAsLong() - applyingSince > SLOW_APPLY_NANOS) {
       counts.slowApply();
     }
-    reportMemory(keys.store());
+    reportMemory(keys);
     changes.publish(keys.store().changes());
     listener.onApplied(keys.store(), result);
   }
@@ -86,7 +86,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
     longReads.removeOver(keys.store());
     reportUnwritten(keys);
-    reportMemory(keys.store());
+    reportMemory(keys);
     if (hasOutcomes) {
       changes.publish(keys.store().changes()); // watchers may have waited for a value
     } else {
@@ -102,7 +102,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   @Override
   public void onLoaded(KvStateMachine keys) {
     longReads.clear();
-    reportMemory(keys.store());
+    reportMemory(keys);
     changes.publish(keys.store().changes());
     listener.onLoaded(keys.store());
   }
@@ -130,14 +130,15 @@ final class LocalKeys implements KvStateMachine.Listener {
   }
 
   /// Reports how much memory the keys take, and ends long reads if they hold too much.
-  private void reportMemory(KvStore store) {
-    reportChanged(store.memoryUntilSnapshot());
-    reportMemory(store.memoryInUse(), store.memoryOfViews());
+  private void reportMemory(KvStateMachine keys) {
+    KvStore store = keys.store();
+    reportChanged(keys.memoryUntilSnapshot());
+    reportMemory(keys.memoryInUse(), store.memoryOfViews());
     if (reportedViewBytes > 0) {
       long bytesMax = memory.readBytesMax(store.readers().memory());
       if (store.readers().memory() > bytesMax) {
         longReads.limit(store, bytesMax);
-        reportMemory(store.memoryInUse(), store.memoryOfViews());
+        reportMemory(keys.memoryInUse(), store.memoryOfViews());
       }
     }
   }
