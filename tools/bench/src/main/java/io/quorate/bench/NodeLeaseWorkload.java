@@ -13,11 +13,14 @@ final class NodeLeaseWorkload {
 
   /// Updates per second. The last one is that of 130,000 nodes.
   private static final List<Integer> RATES =
-      List.of(1000, 1500, 2200, 3200, 4600, 6500, 9200, 13_000);
+      List.of(300, 450, 700, 1000, 1500, 2200, 3200, 4600, 6500, 9200, 13_000);
 
   private static final int SECONDS = 10;
 
-  /// After so many rates in a row with a longer latency, higher ones are not tried.
+  /// The latency at this rate is reported.
+  private static final int REPORTED_RATE = 1000;
+
+  /// After so many rates in a row with a longer latency, none above the reported one is tried.
   private static final int MISSES_MAX = 2;
 
   private NodeLeaseWorkload() {}
@@ -34,8 +37,10 @@ final class NodeLeaseWorkload {
       cluster.awaitIdleDisks();
       sample.put(Metric.promptUpdatesPerSecond, 0.0);
       int misses = 0;
-      for (int i = 0; i < RATES.size() && misses < MISSES_MAX; i++) {
-        int rate = RATES.get(i);
+      for (int rate : RATES) {
+        if (misses >= MISSES_MAX && rate > REPORTED_RATE) {
+          break;
+        }
         CompletableFuture<Void> compaction =
             CompletableFuture.runAsync(
                 load::compact, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
@@ -43,11 +48,12 @@ final class NodeLeaseWorkload {
         compaction.join();
         failed += result.failed();
         double p99 = result.latencies().millis(0.99);
-        sample.putIfAbsent(Metric.promptP99Millis, p99);
+        if (rate == REPORTED_RATE) {
+          sample.put(Metric.promptP99Millis, p99);
+        }
         if (p99 < P99_MILLIS_MAX && result.failed() == 0) {
           misses = 0;
           sample.put(Metric.promptUpdatesPerSecond, (double) rate);
-
         } else {
           misses++;
         }
