@@ -81,8 +81,9 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   /// Whether keys are being read for a compaction.
   private boolean isReadingKeys;
 
-  /// What [#unsavedMemory] was at the last view.
-  private long memoryOfView;
+  // What unsavedMemory() was at the last view, and the least that it has been since.
+  private long unsavedAtView;
+  private long leastUnsaved;
 
   // Read by any thread.
   private volatile boolean hasPrepared;
@@ -177,21 +178,17 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     return bytesInUse;
   }
 
-  /// As [KvStore#memoryInUse], together with what only a snapshot under way still holds. To be
-  /// called on the node's thread.
-  public long memoryInUse() {
-    return store.memoryInUse() + heldBySnapshot();
+  /// What a snapshot under way holds in addition to [KvStore#memoryInUse]: the changes that it has
+  /// to write, and that have since been compacted or reached their files. To be called on the
+  /// node's thread.
+  public long heldBySnapshot() {
+    return files.isTakingSnapshot() ? unsavedAtView - leastUnsaved : 0;
   }
 
-  /// The part of [#memoryInUse] that is free after the next snapshots.
-  public long memoryUntilSnapshot() {
-    return store.memoryUntilSnapshot() + heldBySnapshot();
-  }
-
-  /// A snapshot keeps the keys and changes that it has to write, also if a compaction has dropped
-  /// them since, or they have reached their files.
-  private long heldBySnapshot() {
-    return files.isTakingSnapshot() ? Math.max(0, memoryOfView - unsavedMemory()) : 0;
+  private void noteUnsaved() {
+    if (files.isTakingSnapshot()) {
+      leastUnsaved = Math.min(leastUnsaved, unsavedMemory());
+    }
   }
 
   private long unsavedMemory() {
@@ -270,6 +267,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   private KvResult complete(long index, Bytes command, KvResult result) {
     store.complete();
     publish();
+    noteUnsaved();
     listener.onApplied(this, index, command, result);
     return result;
   }
@@ -310,6 +308,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     boolean isMore = store.continueCompaction();
     readKeysToCompact();
     publish();
+    noteUnsaved();
     int outcomes = log.damageOutcomes();
     boolean hasOutcomes = outcomes != damageOutcomes;
     damageOutcomes = outcomes;
@@ -365,7 +364,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public View view() {
-    memoryOfView = unsavedMemory();
+    unsavedAtView = unsavedMemory();
+    leastUnsaved = unsavedAtView;
     return new StateView(store, log);
   }
 

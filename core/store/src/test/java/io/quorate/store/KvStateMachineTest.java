@@ -42,14 +42,11 @@ class KvStateMachineTest {
   }
 
   @Test
-  void memory_that_a_snapshot_holds_is_in_use_until_it_has_ended() throws IOException {
+  void a_snapshot_holds_compacted_keys_beside_new_ones_until_it_has_ended() throws IOException {
     TestFiles files = new TestFiles(new MemoryDisk());
     KvStateMachine keys = new KvStateMachine();
     keys.useFiles(files);
-    for (int i = 0; i < 100; i++) {
-      Bytes key = Bytes.utf8(i + "k".repeat(50_000));
-      keys.apply(1 + i, KvCodec.encode(new Command.Put(key, Bytes.EMPTY)));
-    }
+    putLongKeys(keys, 1);
     keys.apply(
         101, KvCodec.encode(new Command.DeleteRange(Bytes.utf8("0"), Bytes.utf8("a"), false)));
     keys.apply(102, KvCodec.encode(new Command.Put(Bytes.utf8("a"), Bytes.EMPTY)));
@@ -59,9 +56,19 @@ class KvStateMachineTest {
     keys.apply(103, KvCodec.encode(new Command.Compact(keys.store().revision(), false)));
     while (keys.runMaintenance() || files.proceed()) {}
 
-    assertThat(keys.memoryInUse()).isGreaterThan(14_000_000);
-    assertThat(keys.memoryUntilSnapshot()).isGreaterThan(14_000_000);
+    assertThat(keys.store().memoryInUse()).isLessThan(1_000_000);
+    assertThat(keys.heldBySnapshot()).isGreaterThan(14_000_000);
+
+    putLongKeys(keys, 104);
+    assertThat(keys.heldBySnapshot()).isGreaterThan(14_000_000);
     files.isTakingSnapshot = false;
-    assertThat(keys.memoryInUse()).isLessThan(1_000_000);
+    assertThat(keys.heldBySnapshot()).isZero();
+  }
+
+  private static void putLongKeys(KvStateMachine keys, long firstIndex) {
+    for (int i = 0; i < 100; i++) {
+      Bytes key = Bytes.utf8(i + "k".repeat(50_000));
+      keys.apply(firstIndex + i, KvCodec.encode(new Command.Put(key, Bytes.EMPTY)));
+    }
   }
 }

@@ -132,13 +132,15 @@ final class LocalKeys implements KvStateMachine.Listener {
   /// Reports how much memory the keys take, and ends long reads if they hold too much.
   private void reportMemory(KvStateMachine keys) {
     KvStore store = keys.store();
-    reportChanged(keys.memoryUntilSnapshot());
-    reportMemory(keys.memoryInUse(), store.memoryOfViews());
+    // Little is not counted: it would make writes fail instead of wait.
+    long held = memory.isWorthWaitingFor(keys.heldBySnapshot()) ? keys.heldBySnapshot() : 0;
+    reportChanged(store.memoryUntilSnapshot() + held);
+    reportMemory(store.memoryInUse() + held, store.memoryOfViews());
     if (reportedViewBytes > 0) {
       long bytesMax = memory.readBytesMax(store.readers().memory());
       if (store.readers().memory() > bytesMax) {
         longReads.limit(store, bytesMax);
-        reportMemory(keys.memoryInUse(), store.memoryOfViews());
+        reportMemory(store.memoryInUse() + held, store.memoryOfViews());
       }
     }
   }

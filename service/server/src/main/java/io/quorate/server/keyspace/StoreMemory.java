@@ -113,11 +113,15 @@ public final class StoreMemory {
   }
 
   /// Whether only changed keys prevent this growth, so that there is room after the next snapshots.
-  /// A small rest does not count, because it is not worth a snapshot.
   boolean awaitsSnapshot(long growth) {
     return !allows(growth)
-        && changed.get() > limit.bytes() / 8
+        && isWorthWaitingFor(changed.get())
         && limit.allows(growth, inUse.get() - changed.get());
+  }
+
+  /// Whether writes wait for a snapshot that frees so much. A small rest is not worth one.
+  boolean isWorthWaitingFor(long bytes) {
+    return bytes > limit.bytes() / 8;
   }
 
   boolean allows(long growth) {
