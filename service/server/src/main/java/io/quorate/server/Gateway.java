@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -92,7 +93,7 @@ public final class Gateway implements AutoCloseable {
       try {
         Socket client = listening.accept();
         if (free.tryAcquire()) {
-          threads.execute(() -> serve(client));
+          startServing(client);
         } else {
           client.close();
           log.warn("clients", "limit", "refused a connection: too many are open");
@@ -102,6 +103,14 @@ public final class Gateway implements AutoCloseable {
           log.warn("clients", "accept", "cannot accept a connection: " + Reason.first(e));
         }
       }
+    }
+  }
+
+  private void startServing(Socket client) {
+    try {
+      threads.execute(() -> serve(client));
+    } catch (RejectedExecutionException _) {
+      close(client); // the gateway was closed while it accepted this connection
     }
   }
 
