@@ -132,8 +132,7 @@ final class KvService {
         reading,
         (result, repeat) -> {
           switch (result) {
-            case KvResponse.Range response
-                when takesParts && ResponseSize.exceeds(response, WHOLE_BYTES_MAX) ->
+            case KvResponse.Range response when isSentInParts(response, isStream, reply) ->
                 answerTo(
                         request,
                         response,
@@ -336,6 +335,13 @@ final class KvService {
                       keyspace.requests().answered(options, command, response);
                       answers.written(response, reply, () -> answer.apply(response));
                     }));
+  }
+
+  /// A whole answer waits for its memory. Parts do not, so too many at once close connections.
+  private boolean isSentInParts(KvResponse.Range response, boolean isStream, OpenCall reply) {
+    return takesParts
+        && ResponseSize.exceeds(response, WHOLE_BYTES_MAX)
+        && (isStream || RangeInParts.savesMemory(response) || !answers.canBuild(response, reply));
   }
 
   /// Reads on a worker thread. If the answer needs more memory than is free, the result is dropped

@@ -11,6 +11,7 @@ import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
+import io.quorate.kv.ResponseSize;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.ResponseMapper;
@@ -64,6 +65,11 @@ final class RangeInParts implements LongAnswer {
     this.count = result.kvs().size();
     this.length = length;
     read.keep(result);
+  }
+
+  /// Whether the parts need much less memory than the whole answer. Not so for many small keys.
+  static boolean savesMemory(KvResponse.Range result) {
+    return ResponseSize.exceeds(result, 4L * ELEMENT_BYTES * result.kvs().size());
   }
 
   /// @param read ends with the answer

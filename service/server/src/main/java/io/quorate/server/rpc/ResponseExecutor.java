@@ -74,6 +74,11 @@ public final class ResponseExecutor {
     }
   }
 
+  /// Whether an answer is small enough to be built at once.
+  public boolean canBuild(KvResponse response, OpenCall reply) {
+    return bytes(response, reply) <= limits.builtBytesMax();
+  }
+
   /// Repeats a long read when there is memory for its answer.
   public void repeat(Runnable read, long bytes, OpenCall reply) {
     reply.answerBy(
