@@ -83,7 +83,8 @@
     <!-- The toolchain finds it. -->
     <quorate.javadoc>javadoc</quorate.javadoc>
     <!-- The tags of tests that do not run. The profiles for -Dquorate.effort change them (CONTRIBUTING.md). -->
-    <quorate.test.excluded>system | slow | campaign</quorate.test.excluded>
+    <quorate.test.excluded>system | slow | campaign | nightly</quorate.test.excluded>
+    <quorate.test.tasks>rewrite</quorate.test.tasks>
     <!-- Modules whose tests mostly wait, or share nothing, run several classes at a time. -->
     <quorate.test.parallel>false</quorate.test.parallel>
     <quorate.test.classes>4</quorate.test.classes>
@@ -469,7 +470,7 @@
             <useModulePath>false</useModulePath>
             <argLine>${quorate.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>${quorate.test.excluded}</excludedGroups>
+            <excludedGroups>${quorate.test.excluded} | ${quorate.test.tasks}</excludedGroups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
               <quorate.wal.segmentBytes>${quorate.test.segment}</quorate.wal.segmentBytes>
@@ -491,7 +492,7 @@
             <useModulePath>false</useModulePath>
             <argLine>${quorate.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>${quorate.test.excluded}</excludedGroups>
+            <excludedGroups>${quorate.test.excluded} | ${quorate.test.tasks}</excludedGroups>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
               <junit.jupiter.execution.parallel.enabled>${quorate.test.parallel}</junit.jupiter.execution.parallel.enabled>
@@ -911,7 +912,7 @@
         </property>
       </activation>
       <properties>
-        <quorate.test.excluded>campaign</quorate.test.excluded>
+        <quorate.test.excluded>campaign | nightly</quorate.test.excluded>
       </properties>
     </profile>
     <profile>
@@ -923,8 +924,31 @@
         </property>
       </activation>
       <properties>
+        <quorate.test.excluded>nightly</quorate.test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>effort-nightly</id>
+      <activation>
+        <property>
+          <name>quorate.effort</name>
+          <value>nightly</value>
+        </property>
+      </activation>
+      <properties>
         <quorate.test.excluded>none</quorate.test.excluded>
-        <quorate.test.jvm>${quorate.test.optimising}</quorate.test.jvm>
+      </properties>
+    </profile>
+    <profile>
+      <id>rewrite</id>
+      <activation>
+        <property>
+          <name>quorate.rewrite</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <quorate.test.tasks>none</quorate.test.tasks>
       </properties>
     </profile>
     <!-- The campaign keeps the reports of all modules in one folder, to know what has passed. -->

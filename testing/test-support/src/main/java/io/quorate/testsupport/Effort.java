@@ -3,15 +3,17 @@ package io.quorate.testsupport;
 import java.util.List;
 import java.util.Locale;
 
-/// How much a build tests: `-Dquorate.effort=quick`, `ci` or `full`. With `-Dquorate.seed=S`, a
-/// random test runs only that seed.
+/// How much a build tests: `-Dquorate.effort=quick`, `ci`, `full` or `nightly`. With
+/// `-Dquorate.seed=S`, a random test runs only that seed.
 public enum Effort {
   /// `mvn verify`: the tests within the JVM with few seeds, and one with processes.
   QUICK,
   /// `.ci/run`: also each [SystemTest] and [SlowTest], and more seeds.
   CI,
-  /// `.ci/campaign`: also each [CampaignTest], and all seeds.
-  FULL;
+  /// `.ci/campaign`: also each [CampaignTest], and fresh [Seeds].
+  FULL,
+  /// `.ci/campaign --nightly`: also each [NightlyTest].
+  NIGHTLY;
 
   private static final String SEED = "quorate.seed";
 
@@ -26,11 +28,22 @@ public enum Effort {
         return effort;
       }
     }
-    throw new IllegalArgumentException("-Dquorate.effort=" + given + ": use quick, ci or full");
+    throw new IllegalArgumentException(
+        "-Dquorate.effort=" + given + ": use quick, ci, full or nightly");
   }
 
+  /// Whether this is a campaign, nightly or not.
   public static boolean isFull() {
-    return current() == FULL;
+    return current() == FULL || current() == NIGHTLY;
+  }
+
+  /// The multiple of its usual time for which the campaign runs seeds: `-Dquorate.time=N`.
+  public static int timeFactor() {
+    return Integer.parseInt(System.getProperty("quorate.time", "1"));
+  }
+
+  static boolean isSeedGiven() {
+    return System.getProperty(SEED) != null;
   }
 
   /// How many commands, histories or faults a test makes.
@@ -43,7 +56,7 @@ public enum Effort {
     return switch (current()) {
       case QUICK -> quick;
       case CI -> inCi;
-      case FULL -> inCampaign;
+      case FULL, NIGHTLY -> inCampaign;
     };
   }
 

@@ -56,7 +56,7 @@ public final class DefectSearch {
     return switch (Effort.current()) {
       case QUICK -> sample.get(0).equals(name);
       case CI -> sample.contains(name);
-      case FULL -> true;
+      case FULL, NIGHTLY -> true;
     };
   }
 
