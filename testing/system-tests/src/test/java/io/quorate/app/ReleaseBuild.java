@@ -1,58 +1,143 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.ListedRelease;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/// An earlier revision of this repository, built in a folder of its own.
-final class ReleaseBuild implements AutoCloseable {
-  private final Path checkout;
+/// A release of `surface/releases.txt`, built by its own launcher, with AOT caches.
+///
+/// The first use builds it, which takes a minute or two, and keeps it in
+/// `${XDG_CACHE_HOME:-~/.cache}/quorate/releases/COMMIT`. That folder gets its name when the build
+/// is complete, so an interrupted build is never used. A file lock makes other processes wait.
+public final class ReleaseBuild {
+  private static final String LAUNCHER = "quorate-as-built";
 
-  private ReleaseBuild(Path checkout) {
-    this.checkout = checkout;
+  /// The launcher of a checkout builds if a source seems newer, as it may in a copy of the cache.
+  private static final String LAUNCHER_SCRIPT =
+      """
+      #!/bin/sh
+      QUORATE_BUILD=no exec "${0%/*}/quorate" "$@"
+      """;
+
+  private final Path folder;
+
+  private ReleaseBuild(Path folder) {
+    this.folder = folder;
   }
 
-  /// Checks a revision out and builds it with Maven, which takes a minute or two.
-  ///
-  /// @param revision as Git understands it
-  /// @param folder for the checkout; does not exist yet
-  static ReleaseBuild of(String revision, Path folder) throws IOException {
-    ReleaseBuild build = new ReleaseBuild(folder);
-    var _ = run(Checkout.ROOT, "git", "worktree", "add", "--detach", folder.toString(), revision);
+  /// The release before the present work.
+  public static ReleaseBuild previous() throws IOException {
+    return of(ListedRelease.previous().number());
+  }
+
+  /// @param number such as `0.3`
+  public static ReleaseBuild of(String number) throws IOException {
+    String given = System.getenv("XDG_CACHE_HOME");
+    Path caches =
+        given == null || given.isEmpty()
+            ? Path.of(System.getProperty("user.home"), ".cache")
+            : Path.of(given).toAbsolutePath();
+    return of(ListedRelease.of(number), Checkout.ROOT, caches.resolve("quorate/releases"));
+  }
+
+  /// Synchronized because a file lock does not make the threads of one process wait.
+  static synchronized ReleaseBuild of(ListedRelease release, Path repository, Path cache)
+      throws IOException {
+    Path folder = Files.createDirectories(cache).resolve(release.commit());
+    try (FileChannel file =
+            FileChannel.open(cache.resolve(release.commit() + ".lock"), CREATE, WRITE);
+        var _ = file.lock()) {
+      if (Files.notExists(folder)) {
+        build(release, repository, folder);
+      }
+      // Renews the AOT caches if the JDK has changed.
+      run(folder, "env", "QUORATE_BUILD=record", "./quorate", "--help");
+    }
+    return new ReleaseBuild(folder);
+  }
+
+  /// The command `quorate` of this release. It never builds.
+  public Path launcher() {
+    return folder.resolve(LAUNCHER);
+  }
+
+  /// The command that starts a server of this release.
+  public List<String> serverCommand() {
+    return List.of(launcher().toString(), "server");
+  }
+
+  private static void build(ListedRelease release, Path repository, Path folder)
+      throws IOException {
+    requireCommit(release, repository);
+    String prefix = release.commit() + ".building";
+    try (DirectoryStream<Path> left = Files.newDirectoryStream(folder.getParent(), prefix + "*")) {
+      left.forEach(LocalCluster::delete);
+    }
+    // A new name, because the Maven of an interrupted build may still write to its folder.
+    Path building = Files.createTempDirectory(folder.getParent(), prefix);
+    Path archive = building.resolve("sources.tar");
+    run(repository, "git", "archive", "--output=" + archive, release.commit());
+    run(building, "tar", "-xmf", archive.toString());
+    Files.delete(archive);
+    run(building, "env", "QUORATE_BUILD=yes", "./quorate", "--help");
+    Path launcher = Files.writeString(building.resolve(LAUNCHER), LAUNCHER_SCRIPT);
+    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.move(building, folder, ATOMIC_MOVE);
+  }
+
+  private static void requireCommit(ListedRelease release, Path repository) throws IOException {
     try {
-      var _ =
-          run(folder, "mvn", "-q", "-B", "-pl", "app", "-am", "-Dmaven.test.skip=true", "package");
-    } catch (IOException | AssertionError e) {
-      build.close();
+      run(repository, "git", "cat-file", "-e", release.commit() + "^{commit}");
+    } catch (InterruptedIOException e) {
       throw e;
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot build release %s: %s lacks commit %s; in a shallow clone, run git fetch --unshallow"
+              .formatted(release.number(), repository, release.commit()),
+          e);
     }
-    return build;
   }
 
-  /// What starts a server of that revision.
-  List<String> serverCommand() {
-    return List.of(checkout.resolve("quorate").toString(), "server");
-  }
-
-  @Override
-  public void close() throws IOException {
-    var _ = run(Checkout.ROOT, "git", "worktree", "remove", "--force", checkout.toString());
-  }
-
-  private static String run(Path folder, String... command) throws IOException {
-    Process process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+  private static void run(Path folder, String... command) throws IOException {
+    Path output = Files.createTempFile("quorate-release", ".log");
     try {
-      assertThat(process.waitFor()).as(String.join(" ", command) + "\n" + output).isZero();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
+      Process process =
+          new ProcessBuilder(command)
+              .directory(folder.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      if (awaitExit(process) != 0) {
+        throw new IOException(
+            "%s failed in %s:%n%s"
+                .formatted(String.join(" ", command), folder, Files.readString(output)));
+      }
+    } finally {
+      Files.delete(output);
     }
-    return output;
+  }
+
+  private static int awaitExit(Process process) throws InterruptedIOException {
+    try {
+      return process.waitFor();
+    } catch (InterruptedException _) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the build of a release was interrupted");
+    }
   }
 }

@@ -21,6 +21,7 @@ import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.ListedRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -58,20 +58,13 @@ class UpgradeProcessTest {
   @Parameter private String release;
 
   static List<String> releases() throws IOException {
-    return Files.readAllLines(Checkout.ROOT.resolve("surface/releases.txt")).stream()
-        .filter(line -> !line.startsWith("#"))
-        .toList();
+    return ListedRelease.all().stream().map(ListedRelease::number).toList();
   }
 
   @BeforeParameterizedClassInvocation
   static void build(String release) throws IOException {
     folder = Files.createDirectory(folders.resolve(release));
-    earlier = ReleaseBuild.of(release, folder.resolve("checkout"));
-  }
-
-  @AfterParameterizedClassInvocation
-  static void delete() throws IOException {
-    earlier.close();
+    earlier = ReleaseBuild.of(release);
   }
 
   @ParameterizedTest
