@@ -1,6 +1,8 @@
 /// What the tests of all modules share: tiers, effort, and the programs that they need.
 @org.jspecify.annotations.NullMarked
 module io.quorate.testsupport {
+  requires transitive java.instrument;
+  requires java.management;
   requires static transitive org.jspecify;
   requires transitive org.junit.jupiter.api;
 

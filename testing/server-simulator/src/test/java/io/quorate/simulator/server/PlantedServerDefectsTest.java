@@ -1,7 +1,7 @@
 package io.quorate.simulator.server;
 
 import io.quorate.testsupport.SlowTest;
-import io.quorate.testsupport.defect.DefectSearch;
+import io.quorate.testsupport.defect.DefectTests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,7 +19,6 @@ class PlantedServerDefectsTest {
   @SlowTest
   @TestFactory
   Stream<DynamicTest> the_simulator_finds_the_defect() {
-    return DefectSearch.tests(
-        defect -> defect.settings().get("servers") > 0, SAMPLE, ServerDefectRun.class, folder);
+    return DefectTests.of(new ServerDefectRun(), SAMPLE, folder);
   }
 }

@@ -7,14 +7,14 @@ import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.server.lease.RandomLeases;
 import io.quorate.simulator.workload.Workload;
-import io.quorate.testsupport.defect.DefectSettings;
+import io.quorate.testsupport.defect.DefectSimulation;
+import io.quorate.testsupport.defect.PlantedDefect;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongFunction;
 
 /// Simulates whole servers to find a planted defect.
-public final class ServerDefectRun implements LongFunction<String> {
+public final class ServerDefectRun implements DefectSimulation {
   /// By the setting `servers`. With another number, only leases are simulated.
   private static final Map<Integer, Workload.Kind> WORKLOADS =
       Map.ofEntries(
@@ -31,21 +31,22 @@ public final class ServerDefectRun implements LongFunction<String> {
           Map.entry(12, Workload.Kind.ZOOKEEPER),
           Map.entry(13, Workload.Kind.VERIFY));
 
-  private final Optional<Workload.Kind> workload;
-
-  /// @param faults have no effect: servers meet all kinds
-  public ServerDefectRun(List<String> faults, String settings) {
-    this.workload = Optional.ofNullable(WORKLOADS.get(DefectSettings.of(settings).get("servers")));
-  }
+  public ServerDefectRun() {}
 
   static SimulationResult run(Workload.Kind workload, long seed) {
     return Simulation.run(Swarm.of(EngineName.RAFT).withWorkload(workload).scenario(seed));
   }
 
   @Override
-  public String apply(long seed) {
-    return workload
-        .map(kind -> run(kind, seed).failure().map(Failure::kind).orElse(""))
-        .orElseGet(() -> RandomLeases.brokenRule(seed));
+  public List<String> variants(PlantedDefect defect) {
+    return defect.settings().get("servers") > 0 ? List.of(PLAIN) : List.of();
+  }
+
+  @Override
+  public LongFunction<String> runs(PlantedDefect defect, String variant) {
+    Workload.Kind kind = WORKLOADS.get(defect.settings().get("servers"));
+    return kind == null
+        ? RandomLeases::brokenRule
+        : seed -> run(kind, seed).failure().map(Failure::kind).orElse("");
   }
 }

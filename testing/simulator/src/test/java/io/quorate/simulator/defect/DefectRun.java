@@ -16,45 +16,37 @@ import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.defect.DefectSettings;
+import io.quorate.testsupport.defect.DefectSimulation;
+import io.quorate.testsupport.defect.PlantedDefect;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
-/// Runs the simulation of a seed and returns the name of the rule that was broken, or of the
-/// exception that was thrown; an empty text if there was none.
-///
-/// This class runs inside a copy of the product. Only types of the JDK cross that boundary, since
-/// all other classes exist twice.
-public final class DefectRun implements LongFunction<String> {
+/// The simulations for the planted defects that need no whole servers.
+public final class DefectRun implements DefectSimulation {
   private static final int CLIENTS = 8;
   private static final long DURATION_MILLIS = 10_000;
 
-  private final LongFunction<String> simulation;
+  public DefectRun() {}
 
-  /// @param faults the names of fault kinds, or nothing for all default kinds
-  /// @param settings see [DefectSettings]
-  public DefectRun(List<String> faults, String settings) {
-    DefectSettings numbers = DefectSettings.of(settings);
-    if (numbers.is("e3pc")) {
-      this.simulation = DefectRun::transaction;
-    } else if (numbers.is("zab")) {
-      this.simulation = DefectRun::broadcast;
-    } else if (numbers.is("lost")) {
-      this.simulation = seed -> LostValues.run(seed).failure().map(Failure::kind).orElse("");
-    } else {
-      this.simulation = cluster(swarm(faults, numbers));
-    }
+  @Override
+  public List<String> variants(PlantedDefect defect) {
+    return defect.settings().get("servers") == 0 ? List.of(PLAIN) : List.of();
   }
 
   @Override
-  public String apply(long seed) {
-    try {
-      return simulation.apply(seed);
-    } catch (RuntimeException | Error e) {
-      return e.getClass().getSimpleName();
+  public LongFunction<String> runs(PlantedDefect defect, String variant) {
+    DefectSettings numbers = defect.settings();
+    if (numbers.is("e3pc")) {
+      return DefectRun::transaction;
+    } else if (numbers.is("zab")) {
+      return DefectRun::broadcast;
+    } else if (numbers.is("lost")) {
+      return seed -> LostValues.run(seed).failure().map(Failure::kind).orElse("");
     }
+    return cluster(swarm(defect.faults(), numbers));
   }
 
   private static LongFunction<String> cluster(Swarm swarm) {

@@ -3,7 +3,7 @@ package io.quorate.simulator.defect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testsupport.Checkout;
-import io.quorate.testsupport.defect.DefectSearch;
+import io.quorate.testsupport.defect.DefectTests;
 import io.quorate.testsupport.defect.PlantedDefect;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and a simulation of that copy must break a rule.
 ///
 /// A quick build runs some, CI a sample, and the campaign all of them. `docs/planted-defects.md`
-/// has the commands that run single defects, and that search for new seeds.
+/// has the commands that run single defects.
 class PlantedDefectsTest {
   /// One for each area: elections, votes on disk, log replication, disk faults, reads, leases,
   /// members, sessions, transactions of one group, Multi-Paxos, atomic commit, Zab.
@@ -41,16 +41,15 @@ class PlantedDefectsTest {
   private static final Path PAGE = Checkout.ROOT.resolve("docs/planted-defects.md");
   private static final String TABLE_HEAD =
       """
-      | defect | rule | under | seeds to find it | found by |
-      | --- | --- | --- | --- | --- |
+      | defect | rule | under | found by |
+      | --- | --- | --- | --- |
       """;
 
   @TempDir private Path folder;
 
   @TestFactory
   Stream<DynamicTest> the_simulator_finds_the_defect() {
-    return DefectSearch.tests(
-        defect -> defect.settings().get("servers") == 0, SAMPLE, DefectRun.class, folder);
+    return DefectTests.of(new DefectRun(), SAMPLE, folder);
   }
 
   @Test

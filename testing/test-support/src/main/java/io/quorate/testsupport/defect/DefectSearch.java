@@ -1,107 +1,100 @@
 package io.quorate.testsupport.defect;
 
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.LongFunction;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
-/// Requires that a simulation finds a planted defect. The recorded seed is only tried first: any
-/// change of the code may shift random choices, and then other seeds are tried.
+/// Requires that a simulation finds a planted defect by its rule within [#CPU_LIMIT], and that the
+/// same seed passes without the defect. The campaign tries fresh seeds. Other builds start at seed
+/// 1, so that their results repeat.
 ///
-/// The property `quorate.rewrite` records the seed that has found it. `quorate.defects.only` names
-/// the defects to look for.
-public final class DefectSearch {
-  private static final List<String> ONLY =
-      Stream.of(System.getProperty("quorate.defects.only", "").split(",", -1))
-          .filter(name -> !name.isEmpty())
-          .toList();
+/// `-Dquorate.defects.searches=N` goes on until N seeds have found the defect, to measure the mean.
+final class DefectSearch {
+  private static final Duration CPU_LIMIT = Duration.ofSeconds(20);
+  private static final int SEARCHES = Integer.getInteger("quorate.defects.searches", 1);
 
-  private static final boolean REWRITE = Boolean.getBoolean("quorate.rewrite");
-  private static final int NEXT_SEEDS = 5;
+  private final PlantedDefect defect;
+  private final String variant;
+  private final long firstSeed = Seeds.areFresh() ? Seeds.fresh() : Effort.firstSeed(1);
+  private final Map<String, Integer> otherRules = new TreeMap<>();
+  private long seeds;
+  private Duration cpu = Duration.ZERO;
 
-  private DefectSearch() {}
+  DefectSearch(PlantedDefect defect, String variant) {
+    this.defect = defect;
+    this.variant = variant;
+  }
 
-  /// A test for each of these defects. A quick build runs the first one of a sample, CI the sample,
-  /// and the campaign all.
+  String name() {
+    return variant.isEmpty() ? defect.name() : defect.name() + " (" + variant + ")";
+  }
+
+  /// Returns a line with the seeds and the CPU time that the search has needed.
   ///
-  /// @param simulation has a public constructor for the names of the faults and the text of the
-  ///   settings. It returns the name of the rule that a seed breaks, or an empty text
   /// @param folder for compiled classes
-  public static Stream<DynamicTest> tests(
-      Predicate<PlantedDefect> which,
-      List<String> sample,
-      Class<? extends LongFunction<String>> simulation,
-      Path folder) {
-    List<PlantedDefect> defects = PlantedDefect.all().stream().filter(which).toList();
-    if (!defects.stream().map(PlantedDefect::name).toList().containsAll(sample)) {
-      throw new AssertionError("not all of these defects exist: " + sample);
-    }
-    return defects.stream()
-        .filter(defect -> isSelected(defect.name(), sample))
-        .map(defect ->
-            DynamicTest.dynamicTest(defect.name(), () -> find(defect, simulation, folder)));
-  }
-
-  private static boolean isSelected(String name, List<String> sample) {
-    if (!ONLY.isEmpty()) {
-      return ONLY.contains(name);
-    }
-    return switch (Effort.current()) {
-      case QUICK -> sample.get(0).equals(name);
-      case CI -> sample.contains(name);
-      case FULL, NIGHTLY -> true;
-    };
-  }
-
-  private static void find(
-      PlantedDefect defect, Class<? extends LongFunction<String>> simulation, Path folder)
-      throws IOException, ReflectiveOperationException {
-    Path classes = Files.createDirectories(folder.resolve(defect.name()));
-    try (PatchedProduct product = new PatchedProduct(defect, simulation, classes)) {
-      if (product.brokenRule(defect.seed()).equals(Optional.of(defect.caughtBy()))) {
-        return;
+  String runOn(WorkerJvm worker, Path folder) throws IOException {
+    Path classes = DefectCompiler.compile(defect, folder);
+    long found = 0;
+    try {
+      worker.plant(defect, variant, classes);
+      for (int i = 0; i < SEARCHES; i++) {
+        found = nextSeedThatFindsIt(worker);
       }
-      PlantedDefect found = search(defect, product);
-      String withoutDefect = PatchedProduct.instance(simulation, defect).apply(found.seed());
-      if (!withoutDefect.isEmpty()) {
-        throw new AssertionError(
-            "seed %d breaks %s without the defect, too".formatted(found.seed(), withoutDefect));
-      }
-      if (REWRITE) {
-        found.write();
+    } catch (IOException e) {
+      worker.close();
+      throw new AssertionError(e.getMessage() + "; " + replay(firstSeed + seeds), e);
+    } finally {
+      if (worker.isAlive()) {
+        worker.removeDefect();
       }
     }
+    String withoutDefect = worker.run(found).brokenRule();
+    if (!withoutDefect.isEmpty()) {
+      throw new AssertionError(
+          "seed %d breaks %s without the defect; %s"
+              .formatted(found, withoutDefect, replay(found)));
+    }
+    return String.format(
+        Locale.ROOT,
+        "%-52s %7.1f seeds %6.2f s of CPU  %s%s",
+        name(),
+        (double) seeds / SEARCHES,
+        cpu.toMillis() / 1000.0 / SEARCHES,
+        defect.caughtBy(),
+        otherRules.isEmpty() ? "" : ", also " + otherRules);
   }
 
-  /// The first seed that breaks the recorded rule. If results are recorded, another rule will do,
-  /// unless one of the next seeds breaks that one.
-  private static PlantedDefect search(PlantedDefect defect, PatchedProduct product) {
-    List<PlantedDefect> others = new ArrayList<>();
-    for (long seed = 1; seed <= defect.seedsMax(); seed++) {
-      Optional<String> rule = product.brokenRule(seed);
-      if (rule.isPresent()) {
-        PlantedDefect found = defect.found(seed, rule.get());
-        if (rule.get().equals(defect.caughtBy())) {
-          return found;
-        }
-        others.add(found);
+  private long nextSeedThatFindsIt(WorkerJvm worker) throws IOException {
+    Duration limit = cpu.plus(CPU_LIMIT);
+    while (cpu.compareTo(limit) < 0) {
+      long seed = firstSeed + seeds;
+      WorkerJvm.Run run = worker.run(seed);
+      seeds++;
+      cpu = cpu.plus(run.cpu());
+      if (run.brokenRule().equals(defect.caughtBy())) {
+        return seed;
       }
-      if (REWRITE && !others.isEmpty() && seed >= others.get(0).seed() + NEXT_SEEDS) {
-        return others.get(0);
+      if (!run.brokenRule().isEmpty()) {
+        otherRules.merge(run.brokenRule(), 1, Integer::sum);
       }
     }
     throw new AssertionError(
-        "none of %d seeds breaks %s; others break %s"
+        "%s: no seed breaks %s within %d s of CPU; %d seeds were run, and these rules were broken: %s; %s"
             .formatted(
-                defect.seedsMax(),
+                name(),
                 defect.caughtBy(),
-                others.stream().map(PlantedDefect::caughtBy).distinct().toList()));
+                CPU_LIMIT.toSeconds(),
+                seeds,
+                otherRules,
+                replay(firstSeed)));
+  }
+
+  private String replay(long seed) {
+    return "replay with -Dquorate.defects.only=%s -Dquorate.seed=%d".formatted(defect.name(), seed);
   }
 }

@@ -16,17 +16,17 @@ import java.util.stream.Stream;
 /// source: the file, from the root of the project
 /// faults: the kinds of fault that reveal it, or all
 /// world: the settings that differ from the default (DefectSettings)
-/// seed: one that has found it, which is tried first
-/// caught by: the rule that is broken, or the exception that is thrown
-/// seeds: the most that a search has needed
+/// caught by: the rule of the simulator that has to find it
 /// ---- instead of
 /// the lines of the source, which must be there exactly once
 /// ---- stands
 /// the lines with the defect
 /// ```
 ///
+/// The defect is planted by redefining loaded classes. It can therefore change only the bodies of
+/// methods, and must keep their lambdas and what these capture.
+///
 /// @param faults nothing for all default kinds
-/// @param seeds a number, or "more than" one
 public record PlantedDefect(
     String name,
     String title,
@@ -34,9 +34,7 @@ public record PlantedDefect(
     Path source,
     List<String> faults,
     DefectSettings settings,
-    long seed,
     String caughtBy,
-    String seeds,
     String instead,
     String stands) {
   private static final Path ROOT = Checkout.ROOT;
@@ -53,6 +51,11 @@ public record PlantedDefect(
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /// @throws AssertionError if there is no such defect
+  public static PlantedDefect named(String name) {
+    return read(FOLDER.resolve(name + ".txt"));
   }
 
   private static PlantedDefect read(Path file) {
@@ -72,9 +75,7 @@ public record PlantedDefect(
         ROOT.resolve(fact("source", head)),
         faults(fact("faults", head)),
         DefectSettings.of(fact("world", head)),
-        Long.parseLong(fact("seed", head)),
         fact("caught by", head),
-        fact("seeds", head),
         text.substring(instead + INSTEAD.length(), stands),
         text.substring(stands + STANDS.length()));
   }
@@ -90,8 +91,7 @@ public record PlantedDefect(
   /// The row of this defect in the table of the documentation.
   public String row() {
     String under = settings.changed().isEmpty() ? faultNames() : faultNames() + "; " + settings;
-    return "| %s (`%s`) | %s | %s | %s | `%s` |\n"
-        .formatted(title, name, rule, under, seeds, caughtBy);
+    return "| %s (`%s`) | %s | %s | `%s` |\n".formatted(title, name, rule, under, caughtBy);
   }
 
   private static String fact(String name, List<String> head) {
@@ -100,41 +100,6 @@ public record PlantedDefect(
         .findFirst()
         .map(line -> line.substring(name.length() + 2))
         .orElseThrow(() -> new AssertionError("no %s in %s".formatted(name, head)));
-  }
-
-  /// How many seeds a search may try: many more than it took.
-  int seedsMax() {
-    return 200 + 20 * seedCount();
-  }
-
-  private int seedCount() {
-    return Integer.parseInt(seeds.replace("more than ", ""));
-  }
-
-  /// A copy with the results of a search from seed 1 on.
-  PlantedDefect found(long byTheSeed, String by) {
-    String afterSeeds = byTheSeed > seedCount() ? String.valueOf(byTheSeed) : seeds;
-    return new PlantedDefect(
-        name, title, rule, source, faults, settings, byTheSeed, by, afterSeeds, instead, stands);
-  }
-
-  void write() throws IOException {
-    String text =
-        "%s\nrule: %s\nsource: %s\nfaults: %s\nworld: %s\nseed: %d\ncaught by: %s\nseeds: %s\n"
-                .formatted(
-                    title,
-                    rule,
-                    ROOT.relativize(source),
-                    faultNames(),
-                    settings,
-                    seed,
-                    caughtBy,
-                    seeds)
-            + INSTEAD
-            + instead
-            + STANDS
-            + stands;
-    Files.writeString(FOLDER.resolve(name + ".txt"), text);
   }
 
   /// The source file with the defect.

@@ -1,2 +1,2 @@
-/// Bugs that tests compile into a copy of the product, and that a simulation has to find.
+/// Bugs that tests plant into the product in a child JVM, and that a simulation has to find.
 package io.quorate.testsupport.defect;
