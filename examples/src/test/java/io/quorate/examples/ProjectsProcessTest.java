@@ -2,8 +2,8 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.NightlyTest;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -68,7 +68,7 @@ class ProjectsProcessTest {
 
   /// Needs Gradle in `PATH`; conda-forge has it.
   @Test
-  @CampaignTest
+  @NightlyTest
   void a_release_is_reproducible_and_has_all_that_the_projects_need() throws Exception {
     String version = "0.0.0-test";
     Path clone = folder.resolve("clone");

@@ -10,7 +10,7 @@ import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
 import io.quorate.runtime.StateMachine;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.MemoryDisk;
@@ -114,13 +114,13 @@ class PagedKeysTest {
   }
 
   @Test
-  void random_commands_have_the_same_results_whenever_keys_are_written_and_evicted()
-      throws IOException {
-    long first = Effort.firstSeed(1);
-    for (long seed = first; seed < first + Effort.seeds(1, 4, 100); seed++) {
-      fill(1500);
-      runRandomly(new SplittableRandom(seed));
-    }
+  void random_commands_have_the_same_results_whenever_keys_are_written_and_evicted() {
+    Seeds.of(1, 4, 6)
+        .forEach(seed -> {
+          PagedKeysTest ofSeed = new PagedKeysTest(); // seeds run at the same time
+          ofSeed.fill(1500);
+          ofSeed.runRandomly(new SplittableRandom(seed));
+        });
   }
 
   private void runRandomly(SplittableRandom random) throws IOException {

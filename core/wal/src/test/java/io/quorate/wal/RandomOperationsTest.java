@@ -3,7 +3,7 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.FaultPlan.Fault;
@@ -23,19 +23,14 @@ class RandomOperationsTest {
 
   @Test
   void no_fault_loses_or_adds_a_record() {
-    int first = Math.toIntExact(Effort.firstSeed(1));
-    int count = Effort.seeds(50, 200, 20_000);
-    for (int seed = first; seed < first + count; seed++) {
-      World world = new World(new SplittableRandom(seed));
-      try {
-        for (int i = 0; i < OPERATIONS; i++) {
-          world.step();
-        }
-        world.end();
-      } catch (RuntimeException | Error e) {
-        throw new AssertionError("-Dquorate.seed=" + seed, e);
-      }
-    }
+    Seeds.of(50, 200, 8)
+        .forEach(seed -> {
+          World world = new World(new SplittableRandom(seed));
+          for (int i = 0; i < OPERATIONS; i++) {
+            world.step();
+          }
+          world.end();
+        });
   }
 
   private static final class World {

@@ -5,42 +5,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.SlowTest;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Production nodes under all default faults.
 class ClusterUnderFaultsTest {
-  private static final int SHORT = 10;
-  private static final int SEEDS = Effort.seeds(2, SHORT, 300);
+  private static final Seeds SEEDS = Seeds.of(10, 10, 30);
   private static final long FIRST = Effort.firstSeed(1);
 
+  /// The campaign also requires each probe: a situation that never occurs has not been tested.
+  @SlowTest
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void invariants_hold_under_faults_and_the_cluster_recovers(EngineName engine) {
-    Map<String, Long> counter = new TreeMap<>();
-    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      SimulationResult run = Simulation.run(Swarm.of(engine).scenario(seed));
-      assertThat(run.failure()).as(() -> last(run)).isEmpty();
-      run.outcomes().forEach((what, count) -> counter.merge(what, count, Long::sum));
-      run.reached().forEach((what, count) -> counter.merge(what.word(), count, Long::sum));
-    }
-    if (SEEDS > SHORT) {
-      counter.forEach((what, count) -> System.out.printf("%9d  %s%n", count, what));
+    Totals totals = new Totals();
+    SEEDS.forEachUntil(
+        () -> totals.neverReached().isEmpty(),
+        seed -> {
+          SimulationResult run = Simulation.run(Swarm.of(engine).scenario(seed));
+          assertThat(run.failure()).as(() -> last(run)).isEmpty();
+          totals.add(run);
+        });
+    if (Seeds.areFresh()) {
+      System.out.printf("%d runs with %s reached %s%n", totals.runs(), engine, totals.reached());
+      assertThat(totals.neverReached()).as("probes that were never reached").isEmpty();
     }
   }
 
   @Test
   void the_same_seed_gives_the_same_trace() {
     Scenario scenario = Swarm.of(EngineName.RAFT).scenario(FIRST);
-    assertThat(Simulation.run(scenario).hash()).isEqualTo(Simulation.run(scenario).hash());
-    assertThat(Simulation.run(scenario).hash())
-        .isNotEqualTo(Simulation.run(scenario.withSeed(FIRST + 1)).hash());
+    SimulationResult run = Simulation.run(scenario);
+    assertThat(run.failure()).as(() -> last(run)).isEmpty();
+    assertThat(run.hash()).isEqualTo(Simulation.run(scenario).hash());
+    assertThat(run.hash()).isNotEqualTo(Simulation.run(scenario.withSeed(FIRST + 1)).hash());
   }
 
+  @SlowTest
   @Test
   void a_complete_trace_does_not_change_the_run() {
     Scenario scenario = Swarm.of(EngineName.RAFT).scenario(FIRST);

@@ -9,16 +9,15 @@ import io.quorate.simulator.fault.Fault;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.world.Settings;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Reads by lease.
 class LeasesTest {
-  private static final int SEEDS = Effort.amount(4, 100);
+  private static final Seeds SEEDS = Seeds.of(4, 4, 6);
 
   /// The maximum drift that leases allow for.
   private static final int DRIFT = 200;
@@ -53,11 +52,10 @@ class LeasesTest {
 
   @Test
   void lease_reads_are_linearizable_within_the_allowed_clock_drift() {
-    LongStream.rangeClosed(1, SEEDS)
-        .forEach(seed -> {
-          SimulationResult run = Simulation.run(with(seed));
-          assertThat(run.failure()).as("seed %d", seed).isEmpty();
-        });
+    SEEDS.forEach(seed -> {
+      SimulationResult run = Simulation.run(with(seed));
+      assertThat(run.failure()).isEmpty();
+    });
   }
 
   /// Clocks have no drift or the maximum.

@@ -6,16 +6,15 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.multipaxos.Quorums;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.world.Settings;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Groups that quiesce and wake up repeatedly under faults.
 class QuiescenceTest {
-  private static final int SEEDS = Effort.amount(2, 4, 100);
+  private static final Seeds SEEDS = Seeds.of(2, 4, 4);
 
   @ParameterizedTest
   @EnumSource(EngineName.class)
@@ -45,10 +44,9 @@ class QuiescenceTest {
                 FaultKind.DRIFT,
                 FaultKind.LOSSY_NETWORK),
             Optional.of(0));
-    LongStream.rangeClosed(1, SEEDS)
-        .forEach(seed -> {
-          SimulationResult run = Simulation.run(worlds.scenario(seed));
-          assertThat(run.failure()).as("seed %d", seed).isEmpty();
-        });
+    SEEDS.forEach(seed -> {
+      SimulationResult run = Simulation.run(worlds.scenario(seed));
+      assertThat(run.failure()).isEmpty();
+    });
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Three real servers keep their promises to clients while all faults of `quorate verify` happen.
 @SystemTest
 class VerifyProcessTest {
-  private static final String DURATION = Effort.isFull() ? "90s" : "20s";
+  private static final String DURATION = Effort.amount(20, 45) * Effort.timeFactor() + "s";
 
   @TempDir private Path folder;
 
@@ -35,10 +35,14 @@ class VerifyProcessTest {
               "--faults=kill,pause,restart,partition,bridge,one-way,slow,older-volume,two",
               "--workloads=registers,sets,appends,locks,leases,watches"));
     }
+    List<String> faultLists =
+        Effort.current() == Effort.NIGHTLY
+            ? List.of("partition,bridge,one-way,slow", "all")
+            : List.of("all");
     return Stream.of(EngineName.values())
         .map(engine -> "--engine=" + engine.word())
         .flatMap(engine ->
-            Stream.of("partition,bridge,one-way,slow", "all")
+            faultLists.stream()
                 .map(faults -> Arguments.of(engine, "--faults=" + faults, "--workloads=all")));
   }
 

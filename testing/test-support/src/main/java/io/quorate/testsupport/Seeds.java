@@ -108,7 +108,7 @@ public record Seeds(int quick, int inCi, Duration inCampaign) {
   private static void runOne(long seed, Run run) {
     try {
       run.with(seed);
-    } catch (Exception | AssertionError e) {
+    } catch (Exception | Error e) {
       throw new AssertionError("fails with -Dquorate.seed=%d: %s".formatted(seed, e), e);
     }
   }

@@ -9,6 +9,7 @@ import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.World;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,6 +47,7 @@ class SimulateCommandTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
+  @SlowTest
   @Test
   void the_report_summarizes_all_seeds() {
     assertThat(run("--seeds", "1..4", "--threads", "2", "--duration", "1s")).isZero();
@@ -64,6 +66,7 @@ class SimulateCommandTest {
         .hasLineCount(1);
   }
 
+  @SlowTest
   @Test
   void a_trace_file_repeats_the_run_and_a_page_plays_it() throws IOException {
     String file = folder.resolve("a.trace").toString();
@@ -76,17 +79,20 @@ class SimulateCommandTest {
         .contains("{\"format\":\"quorate-recording-1\",\"hash\":\"" + hash);
   }
 
+  @SlowTest
   @Test
   void a_run_fails_if_required_probes_are_not_reached() {
     assertThat(run("--seed", "5", "--duration", "1s", "--require-probes")).isEqualTo(1);
   }
 
+  @SlowTest
   @Test
   void no_seed_starts_after_the_time_limit() {
     assertThat(run("--seeds", "1..1000000", "--duration", "1s", "--time-limit", "500ms")).isZero();
     assertThat(out.toString()).doesNotStartWith("1,000,000 runs");
   }
 
+  @SlowTest
   @Test
   void a_failing_run_is_reduced_drawn_and_written_to_a_trace_file() throws IOException {
     Path file = folder.resolve("failed.trace");
@@ -113,6 +119,7 @@ class SimulateCommandTest {
             "The run does not fail. The failure in the file is NobodyDies: node ");
   }
 
+  @SlowTest
   @Test
   void a_json_report_contains_the_seed_of_any_exception() {
     String file = folder.resolve("failed.trace").toString();
@@ -126,6 +133,7 @@ class SimulateCommandTest {
         .hasLineCount(1);
   }
 
+  @SlowTest
   @Test
   void the_report_is_printed_if_the_trace_file_cannot_be_written() {
     String file = folder.resolve("nowhere/a.trace").toString();
@@ -137,6 +145,7 @@ class SimulateCommandTest {
         .doesNotContain("To repeat this run: ");
   }
 
+  @SlowTest
   @Test
   void verify_reports_a_seed_that_is_not_deterministic() {
     AtomicInteger runs = new AtomicInteger();

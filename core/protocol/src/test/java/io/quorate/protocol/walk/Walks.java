@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,14 +13,15 @@ import java.util.function.Supplier;
 /// Many random walks.
 public final class Walks {
   private static final int SHORT = 50;
-  private static final int WALKS = Effort.seeds(15, SHORT, 2_000);
+  private static final Seeds SEEDS = Seeds.of(15, SHORT, 3);
   private static final long FIRST = Effort.firstSeed(1);
   private static final int STEPS = 3000;
 
   /// Enough walks to find a rule that is deliberately wrong.
   private static final int WRONG_WITHIN = 200;
 
-  private int leaderships;
+  private long walks;
+  private long leaderships;
   private long committed;
   private long reads;
   private long installed;
@@ -33,28 +35,9 @@ public final class Walks {
 
   /// Runs all walks, with new rules for each.
   public static Walks go(Supplier<Rules> protocol) {
-    Walks walks = new Walks();
-    for (long seed = FIRST; seed < FIRST + WALKS; seed++) {
-      try {
-        walks.go(seed, protocol.get());
-      } catch (Throwable e) {
-        throw new AssertionError("again with -Dquorate.seed=%d".formatted(seed), e);
-      }
-    }
-    if (WALKS > SHORT) {
-      System.out.printf(
-          "%d walks, %d leaderships, %d committed, %d reads, %d snapshots installed, %d rebuilt,"
-              + " %d changes, %d of them joint%n",
-          WALKS,
-          walks.leaderships,
-          walks.committed,
-          walks.reads,
-          walks.installed,
-          walks.rebuilt,
-          walks.changes,
-          walks.joint);
-    }
-    return walks;
+    Walks all = new Walks();
+    all.walks = SEEDS.forEach(seed -> all.go(seed, protocol.get()));
+    return all;
   }
 
   /// Runs walks until an invariant is broken. The protocol under test is deliberately wrong.
@@ -82,6 +65,10 @@ public final class Walks {
     assertThat(walk.isSettled())
         .as("all agree after three seconds without faults:%n%s", walk)
         .isTrue();
+    count(walk, rules);
+  }
+
+  private synchronized void count(RandomWalk walk, Rules rules) {
     leaderships += rules.leaderships();
     committed += walk.decisions().committed();
     reads += walk.decisions().confirmedReads();
@@ -97,42 +84,42 @@ public final class Walks {
   /// Checks that the walks contained the events that they are meant to test, if there were enough
   /// of them.
   public Walks haveSeenMuch() {
-    if (WALKS >= SHORT) {
-      assertThat(leaderships).as("leaderships").isGreaterThan(2 * WALKS);
-      assertThat(committed).as("committed entries").isGreaterThan(10L * WALKS);
-      assertThat(reads).as("confirmed reads").isGreaterThan(WALKS);
-      assertThat(installed).as("snapshots installed").isGreaterThan(WALKS / 2);
-      assertThat(changes).as("changes of members").isGreaterThan(WALKS);
+    if (walks >= SHORT) {
+      assertThat(leaderships).as("leaderships").isGreaterThan(2 * walks);
+      assertThat(committed).as("committed entries").isGreaterThan(10L * walks);
+      assertThat(reads).as("confirmed reads").isGreaterThan(walks);
+      assertThat(installed).as("snapshots installed").isGreaterThan(walks / 2);
+      assertThat(changes).as("changes of members").isGreaterThan(walks);
     }
     return this;
   }
 
   public void haveReadByLease() {
-    if (WALKS >= SHORT) {
-      assertThat(readsByLease).as("reads by lease").isGreaterThan(WALKS);
-      assertThat(leaderships).as("leaderships").isGreaterThan(WALKS);
+    if (walks >= SHORT) {
+      assertThat(readsByLease).as("reads by lease").isGreaterThan(walks);
+      assertThat(leaderships).as("leaderships").isGreaterThan(walks);
     }
   }
 
   public void haveRebuilt() {
-    if (WALKS >= SHORT) {
+    if (walks >= SHORT) {
       assertThat(rebuilt)
           .as("servers that have come back without their disk")
-          .isGreaterThan(WALKS / 5);
-      assertThat(leaderships).as("leaderships").isGreaterThan(WALKS);
+          .isGreaterThan(walks / 5);
+      assertThat(leaderships).as("leaderships").isGreaterThan(walks);
     }
   }
 
   public void haveBeenQuiescent() {
-    if (WALKS >= SHORT) {
-      assertThat(quiescences).as("servers that became quiescent").isGreaterThan(5L * WALKS);
-      assertThat(leaderships).as("leaderships").isGreaterThan(WALKS);
+    if (walks >= SHORT) {
+      assertThat(quiescences).as("servers that became quiescent").isGreaterThan(5L * walks);
+      assertThat(leaderships).as("leaderships").isGreaterThan(walks);
     }
   }
 
   public void haveSeenJointConfigurations() {
-    if (WALKS >= SHORT) {
-      assertThat(joint).as("joint configurations").isGreaterThan(WALKS / 5);
+    if (walks >= SHORT) {
+      assertThat(joint).as("joint configurations").isGreaterThan(walks / 5);
     }
   }
 }

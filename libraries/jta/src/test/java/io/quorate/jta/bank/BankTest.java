@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 @SystemTest
 final class BankTest {
-  private static final int FAULTS = 60;
+  private static final int FAULTS = 20 * Effort.timeFactor();
 
   private static final int CLIENTS = 8;
   private static final int TRANSFERS = 10;

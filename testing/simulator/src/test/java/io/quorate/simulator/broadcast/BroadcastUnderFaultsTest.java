@@ -8,15 +8,16 @@ import io.quorate.protocol.multipaxos.MultiPaxosProtocol;
 import io.quorate.protocol.raft.RaftProtocol;
 import io.quorate.protocol.scenario.Protocol;
 import io.quorate.protocol.zab.ZabProtocol;
-import io.quorate.testsupport.Effort;
-import java.util.EnumSet;
+import io.quorate.testsupport.Seeds;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// The guarantees in docs/zab.md.
 class BroadcastUnderFaultsTest {
-  private static final long SEEDS = Effort.amount(60, 3_000);
+  private static final Seeds SEEDS = Seeds.of(60, 60, 3);
 
   /// Several messages, each with one value, are under way at the same time.
   private static final List<String> ONE_VALUE_A_MESSAGE = List.of("maxMessageBytes=1");
@@ -44,15 +45,16 @@ class BroadcastUnderFaultsTest {
   }
 
   private static Set<BroadcastRule> brokenBy(Protocol protocol, List<String> options) {
-    Set<BroadcastRule> broken = EnumSet.noneOf(BroadcastRule.class);
-    long primaries = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      BroadcastResult result = BroadcastSimulation.run(protocol, options, seed);
-      assertThat(result.converged()).as("all deliver the same in the end, seed %d", seed).isTrue();
-      broken.addAll(result.broken());
-      primaries += result.primaries();
-    }
-    assertThat(primaries).as("primaries").isGreaterThan(2 * SEEDS);
+    Set<BroadcastRule> broken = new ConcurrentSkipListSet<>();
+    AtomicLong primaries = new AtomicLong();
+    long runs =
+        SEEDS.forEach(seed -> {
+          BroadcastResult result = BroadcastSimulation.run(protocol, options, seed);
+          assertThat(result.converged()).as("all deliver the same in the end").isTrue();
+          broken.addAll(result.broken());
+          primaries.addAndGet(result.primaries());
+        });
+    assertThat(primaries.get()).as("primaries").isGreaterThan(2 * runs);
     return broken;
   }
 }

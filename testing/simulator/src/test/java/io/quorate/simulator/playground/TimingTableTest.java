@@ -8,6 +8,7 @@ import io.quorate.simulator.timing.Availability;
 import io.quorate.simulator.timing.ElectionTimeoutExperiment;
 import io.quorate.simulator.timing.FaultLoad;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.RewriteTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -78,7 +78,7 @@ class TimingTableTest {
 
   /// Takes a minute or two. It runs with `-Dquorate.rewrite=true`.
   @Test
-  @EnabledIfSystemProperty(named = "quorate.rewrite", matches = "true")
+  @RewriteTask
   void the_table_is_measured_again() throws IOException {
     StringJoiner table = new StringJoiner(",\n", "[\n", "\n]\n");
     for (int broadcast : BROADCASTS) {

@@ -10,6 +10,7 @@ import io.quorate.simulator.recording.Recording;
 import io.quorate.simulator.recording.Source;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.RewriteTask;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,6 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -393,7 +393,7 @@ class ConsoleBrowserTest {
 
   /// With `-Dquorate.rewrite=true` it draws the picture in the README again.
   @Test
-  @EnabledIfSystemProperty(named = "quorate.rewrite", matches = "true")
+  @RewriteTask
   void the_readme_shows_the_live_cluster() throws IOException, InterruptedException {
     choose("light", "en");
     show("", ".ring");
