@@ -65,10 +65,14 @@ final class TransactionNodes implements Application, AutoCloseable {
   private final Set<NodeId> dropped = new LinkedHashSet<>();
   private final Set<String> full = new LinkedHashSet<>();
 
-  /// Starts the nodes, and waits until each group has a leader.
   TransactionNodes(long seed, int nodes, TransactionOptions options) {
+    this(seed, nodes, options, EngineName.RAFT);
+  }
+
+  /// Starts the nodes, and waits until each group has a leader.
+  TransactionNodes(long seed, int nodes, TransactionOptions options, EngineName engine) {
     this.options = options;
-    this.world = new World(seed, nodes, SETTINGS, false, this);
+    this.world = new World(seed, nodes, SETTINGS.withEngine(engine), false, this);
     world.start();
     awaitLeaders();
   }
@@ -82,7 +86,7 @@ final class TransactionNodes implements Application, AutoCloseable {
 
   @Override
   public List<Observer> observers(EngineName engine) {
-    return Invariants.all(SETTINGS);
+    return Invariants.all(SETTINGS.withEngine(engine));
   }
 
   @Override

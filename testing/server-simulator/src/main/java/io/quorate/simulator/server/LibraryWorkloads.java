@@ -10,9 +10,15 @@ import io.quorate.workloads.Workloads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
-/// Runs workloads that also run on real servers, with the same checks.
+/// Runs workloads that also run on real servers, with the same checks. Faults may leave a workload
+/// without responses in one run, so the run counts them, and tests add up the counts.
 final class LibraryWorkloads extends JavaClient {
+  /// Those whose promises hold.
+  static final List<WorkloadKind> ALL =
+      Stream.concat(WorkloadKind.USUAL.stream(), Stream.of(WorkloadKind.COMPACTIONS)).toList();
+
   private static final Rule PROMISES = new Rule("WorkloadsKeepTheirPromises");
 
   /// A simulation is about faults, and few requests meet them.

@@ -161,8 +161,7 @@ final class ServerWorld extends SimulatedCluster {
 
   /// Some of them have a watcher at each server, so the members do not change.
   private KeyspaceClient someOfLibrary() {
-    List<WorkloadKind> kinds = new ArrayList<>(WorkloadKind.USUAL);
-    kinds.add(WorkloadKind.COMPACTIONS);
+    List<WorkloadKind> kinds = new ArrayList<>(LibraryWorkloads.ALL);
     Collections.shuffle(kinds, world.newRandom("workloads"));
     return new LibraryWorkloads(
         this,

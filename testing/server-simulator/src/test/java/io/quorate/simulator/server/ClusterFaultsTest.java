@@ -8,8 +8,9 @@ import io.quorate.client.EtcdException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
+import io.quorate.protocol.EngineName;
 import io.quorate.simulator.world.Settings;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import io.quorate.workloads.Cluster;
 import io.quorate.workloads.ClusterFaults;
 import io.quorate.workloads.Happening;
@@ -18,9 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// The faults of `quorate verify`, in virtual time.
 class ClusterFaultsTest {
@@ -31,15 +31,15 @@ class ClusterFaultsTest {
   /// Longer than an election.
   private static final Duration FAULT = Duration.ofSeconds(3);
 
-  static LongStream seeds() {
-    long first = Effort.firstSeed(1);
-    return LongStream.range(first, first + Effort.seeds(2, 40));
+  @ParameterizedTest
+  @EnumSource
+  void every_node_has_the_confirmed_writes_and_serves_after_each_fault(EngineName engine) {
+    Seeds.of(1, 2, 5).forEach(seed -> run(engine, seed));
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void every_node_has_the_confirmed_writes_and_serves_after_each_fault(long seed) {
-    try (SimulatedCluster cluster = new SimulatedCluster(seed, 3, Settings.ORDINARY)) {
+  private static void run(EngineName engine, long seed) {
+    try (SimulatedCluster cluster =
+        new SimulatedCluster(seed, 3, Settings.ORDINARY.withEngine(engine))) {
       cluster.found();
       CompletableFuture<Void> over = new CompletableFuture<>();
 

@@ -66,6 +66,7 @@ class MemberChangeTest {
   }
 
   /// The leader has not heard from server 1 since it leads.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_slow_voter_counts_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
@@ -76,6 +77,7 @@ class MemberChangeTest {
     }
   }
 
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_slow_learner_is_promoted_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
@@ -90,6 +92,7 @@ class MemberChangeTest {
     }
   }
 
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_member_that_is_needed_for_a_quorum_is_not_removed(long seed) {
@@ -106,6 +109,7 @@ class MemberChangeTest {
   }
 
   /// A question to each leader takes a second then.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_member_is_added_to_many_keyspaces_at_once_on_a_slow_network(long seed) {
@@ -129,6 +133,7 @@ class MemberChangeTest {
 
   /// A server that rebuilds its disk is connected, but takes part in no group. If it counted, the
   /// groups would wait for it, and it for them.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_member_that_is_needed_for_a_disk_rebuild_is_not_removed(long seed) {
@@ -150,6 +155,7 @@ class MemberChangeTest {
 
   /// An operator shuts the removed server down as soon as the removal is answered. The last one
   /// must know durably by then that it is alone.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void the_last_member_starts_alone_after_the_answer_to_a_removal(long seed) {
@@ -172,6 +178,7 @@ class MemberChangeTest {
 
   /// Server 3 leads the cluster, and does not learn that the other groups have removed it. Server 1
   /// fails at the same time.
+  @SlowTest
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void a_removed_server_hands_the_cluster_over_to_a_member_that_is_alive(long seed) {

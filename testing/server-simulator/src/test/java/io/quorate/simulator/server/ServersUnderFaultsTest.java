@@ -2,113 +2,99 @@ package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.protocol.EngineName;
+import io.quorate.simulator.Scenario;
+import io.quorate.simulator.Simulation;
 import io.quorate.simulator.SimulationResult;
+import io.quorate.simulator.Swarm;
+import io.quorate.simulator.fault.ProcessFault;
+import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.testsupport.Effort;
-import java.util.stream.LongStream;
+import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.SlowTest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Keyspaces, transactions, sessions and changes of members under faults.
+/// The workloads of whole servers under faults. `docs/testing.md` says what each of them checks.
 class ServersUnderFaultsTest {
-  private static final long FIRST = Effort.firstSeed(1);
-  private static final long SEEDS = Effort.seeds(1, 2, 40);
+  private static final List<Workload.Kind> WORKLOADS = Workload.Kind.ofServers();
+  private static final List<EngineName> ENGINES = List.of(EngineName.values());
 
-  static LongStream seeds() {
-    return LongStream.range(FIRST, FIRST + SEEDS);
+  /// So many consecutive seeds run each workload on each engine.
+  private static final int ROUND = WORKLOADS.size() * ENGINES.size();
+
+  static Scenario scenario(Workload.Kind workload, EngineName engine, long seed) {
+    return Swarm.of(engine).withWorkload(workload).scenario(seed).withEngine(engine);
   }
 
+  @Test
+  void transactions_are_strictly_serializable_and_servers_recover() {
+    ServerTotals totals = new ServerTotals();
+
+    totals.add(run(scenario(Workload.Kind.TRANSACTIONS, EngineName.RAFT, Effort.firstSeed(1))));
+
+    assertThat(totals.withoutResponses()).isEmpty();
+  }
+
+  @SlowTest
+  @Test
+  void each_workload_gets_responses_and_keeps_its_rules_on_each_engine() {
+    ServerTotals totals = new ServerTotals();
+
+    long runs =
+        Seeds.of(ROUND, ROUND, 80)
+            .forEachUntil(
+                () -> totals.neverReached().isEmpty(),
+                seed -> {
+                  int turn = Math.floorMod(seed, ROUND);
+                  Workload.Kind workload = WORKLOADS.get(turn / ENGINES.size());
+                  totals.add(run(scenario(workload, ENGINES.get(turn % ENGINES.size()), seed)));
+                });
+
+    assertThat(Seeds.areFresh() ? totals.neverReached() : totals.withoutResponses())
+        .as("missing after %d runs", runs)
+        .isEmpty();
+  }
+
+  @Test
+  void a_run_without_responses_breaks_no_rule_but_does_not_count() {
+    Scenario usual = scenario(Workload.Kind.TRANSFERS, EngineName.RAFT, 1);
+    ScheduledFault blackout =
+        new ScheduledFault(0, usual.durationMillis() * 2000, new ProcessFault.Blackout());
+    ServerTotals totals = new ServerTotals();
+
+    totals.add(run(usual.withFaults(List.of(blackout))));
+
+    assertThat(totals.withoutResponses())
+        .containsExactly("TRANSFERS on RAFT: transfers: answers", "transfers: answers");
+    assertThat(totals.neverReached()).contains("queues: answers", "wiped", "leader-deposed");
+  }
+
+  /// The threads of clients are real ones, and the campaign runs several seeds at the same time.
+  @SlowTest
   @ParameterizedTest
-  @MethodSource("seeds")
-  void transactions_are_strictly_serializable_and_servers_recover(long seed) {
-    run(Workload.Kind.TRANSACTIONS, seed);
-  }
+  @EnumSource(names = {"WATCHES", "VERIFY", "ZOOKEEPER"})
+  void a_run_is_deterministic_beside_another_one(Workload.Kind workload) {
+    Scenario scenario = scenario(workload, EngineName.RAFT, Effort.firstSeed(1));
 
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void watchers_see_all_changes_and_no_lease_ends_early(long seed) {
-    run(Workload.Kind.WATCHES, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void a_lock_has_one_holder_until_it_is_released(long seed) {
-    run(Workload.Kind.LOCKS, seed);
-  }
-
-  static LongStream fewerSeeds() {
-    return seeds().limit((SEEDS + 1) / 2);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void no_transaction_fails_on_values_of_different_moments(long seed) {
-    run(Workload.Kind.TRANSFERS, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void values_that_are_damaged_on_some_members_are_not_lost(long seed) {
-    run(Workload.Kind.FILES, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void watches_end_with_their_keyspace(long seed) {
-    run(Workload.Kind.KEYSPACES, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void old_clients_of_a_wiped_cluster_get_no_wrong_answers(long seed) {
-    run(Workload.Kind.WIPED, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void old_clients_of_a_restored_cluster_get_no_wrong_answers(long seed) {
-    run(Workload.Kind.RESTORED, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void requests_end_in_time_though_everything_is_slow(long seed) {
-    run(Workload.Kind.DELAYS, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void sessions_nodes_and_watches_of_ZooKeepers_clients_keep_their_promises(long seed) {
-    run(Workload.Kind.ZOOKEEPER, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("fewerSeeds")
-  void reads_satisfy_their_consistency_level(long seed) {
-    run(Workload.Kind.LEVELS, seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void the_workloads_of_real_servers_keep_their_promises(long seed) {
-    run(Workload.Kind.VERIFY, seed);
-  }
-
-  /// The threads of clients are real ones.
-  @ParameterizedTest
-  @EnumSource(names = {"WATCHES", "VERIFY"})
-  void a_run_with_the_Java_client_is_deterministic(Workload.Kind workload) {
-    SimulationResult first = ServerDefectRun.run(workload, FIRST);
-    SimulationResult second = ServerDefectRun.run(workload, FIRST);
+    CompletableFuture<SimulationResult> other = CompletableFuture.supplyAsync(() -> run(scenario));
+    SimulationResult first = run(scenario);
+    SimulationResult second = other.join();
 
     assertThat(first.requests()).isPositive();
     assertThat(second.outcomes()).isEqualTo(first.outcomes());
     assertThat(second.events()).isEqualTo(first.events());
   }
 
-  private static void run(Workload.Kind workload, long seed) {
-    SimulationResult run = ServerDefectRun.run(workload, seed);
-    assertThat(run.failure()).as("%s, seed %d: %s", workload, seed, run.outcomes()).isEmpty();
+  private static SimulationResult run(Scenario scenario) {
+    SimulationResult run = Simulation.run(scenario);
+    assertThat(run.failure())
+        .as("%s on %s: %s", scenario.workload(), scenario.settings().engine(), run.outcomes())
+        .isEmpty();
+    return run;
   }
 }
