@@ -33,7 +33,7 @@ public final class DefectRun implements DefectSimulation {
 
   @Override
   public List<String> variants(PlantedDefect defect) {
-    return defect.settings().get("servers") == 0 ? List.of(PLAIN) : List.of();
+    return defect.settings().servers().isEmpty() ? List.of(PLAIN) : List.of();
   }
 
   @Override

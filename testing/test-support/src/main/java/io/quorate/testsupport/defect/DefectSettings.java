@@ -24,10 +24,11 @@ import java.util.TreeMap;
 /// | `sessions` | 1 for clients that read at all consistency levels | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster | 0 |
-/// | `servers` | 1 to 13 to simulate whole servers, with a test in `server-simulator` (docs/planted-defects.md) | 0 |
+/// | `servers` | a workload of whole servers, or `leases`, for a test in `server-simulator` | none |
 ///
-/// @param changed the settings that are not at their default
-public record DefectSettings(Map<String, Integer> changed) {
+/// @param changed the numbers that are not at their default
+/// @param servers the value of that setting, or an empty text
+public record DefectSettings(Map<String, Integer> changed, String servers) {
   private static final Map<String, Integer> DEFAULTS =
       Map.ofEntries(
           Map.entry("default", 0),
@@ -46,10 +47,10 @@ public record DefectSettings(Map<String, Integer> changed) {
           Map.entry("quiesces", 0),
           Map.entry("sessions", 0),
           Map.entry("tree", 0),
-          Map.entry("zab", 0),
-          Map.entry("servers", 0));
+          Map.entry("zab", 0));
 
   private static final String NONE = "usual";
+  private static final String SERVERS = "servers ";
 
   public DefectSettings {
     changed = new TreeMap<>(changed);
@@ -62,12 +63,15 @@ public record DefectSettings(Map<String, Integer> changed) {
 
   /// Reads what [#toString] returns.
   public static DefectSettings of(String text) {
+    if (text.startsWith(SERVERS)) {
+      return new DefectSettings(Map.of(), text.substring(SERVERS.length()));
+    }
     Map<String, Integer> changed = new TreeMap<>();
     for (String each : text.equals(NONE) ? List.<String>of() : List.of(text.split(", "))) {
       String[] parts = each.split(" ", 2);
       changed.put(parts[0], Integer.parseInt(parts[1]));
     }
-    return new DefectSettings(changed);
+    return new DefectSettings(changed, "");
   }
 
   public int get(String name) {
@@ -78,8 +82,16 @@ public record DefectSettings(Map<String, Integer> changed) {
     return get(name) == 1;
   }
 
+  /// Whether no setting differs from its default.
+  public boolean areUsual() {
+    return changed.isEmpty() && servers.isEmpty();
+  }
+
   @Override
   public String toString() {
+    if (!servers.isEmpty()) {
+      return SERVERS + servers;
+    }
     return changed.isEmpty()
         ? NONE
         : String.join(

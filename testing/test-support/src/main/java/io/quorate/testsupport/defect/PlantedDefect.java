@@ -90,7 +90,7 @@ public record PlantedDefect(
 
   /// The row of this defect in the table of the documentation.
   public String row() {
-    String under = settings.changed().isEmpty() ? faultNames() : faultNames() + "; " + settings;
+    String under = settings.areUsual() ? faultNames() : faultNames() + "; " + settings;
     return "| %s (`%s`) | %s | %s | `%s` |\n".formatted(title, name, rule, under, caughtBy);
   }
 

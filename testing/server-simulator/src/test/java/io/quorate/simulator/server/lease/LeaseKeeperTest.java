@@ -3,9 +3,10 @@ package io.quorate.simulator.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
-import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,7 +14,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// How leases end on simulated members.
 class LeaseKeeperTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final int SEEDS = Effort.amount(10, 50, 1_000);
 
   @Test
   void a_lease_ends_soon_after_its_time() {
@@ -286,12 +286,17 @@ class LeaseKeeperTest {
   @ParameterizedTest
   @EnumSource
   void no_lease_ends_early_or_lives_for_ever(EngineName engine) {
-    int ended = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
-      LeaseWorld world = new RandomLeases(seed, engine).run();
-      assertThat(world.brokenRule()).as("seed %d:\n%s", seed, world).isEmpty();
-      ended += world.ended.size();
-    }
-    assertThat(ended).isGreaterThan(5 * SEEDS);
+    LongAdder ended = new LongAdder();
+    LongAdder renewed = new LongAdder();
+    long runs =
+        Seeds.of(10, 50, 5)
+            .forEach(seed -> {
+              LeaseWorld world = new RandomLeases(seed, engine).run();
+              assertThat(world.brokenRule()).as("%s", world).isEmpty();
+              ended.add(world.ended.size());
+              renewed.add(world.renewals);
+            });
+    assertThat(ended.sum()).as("leases that have ended").isGreaterThan(5 * runs);
+    assertThat(renewed.sum()).as("confirmed renewals").isGreaterThan(5 * runs);
   }
 }

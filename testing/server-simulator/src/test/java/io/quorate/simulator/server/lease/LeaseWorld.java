@@ -36,6 +36,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /// A group whose members keep leases, on a simulated network. The world knows until when each
@@ -43,6 +44,7 @@ import java.util.stream.LongStream;
 final class LeaseWorld {
   private static final long MILLI = 1_000_000;
   private static final int FOUNDERS = 3;
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(5);
 
   private static final EngineOptions OPTIONS =
       EngineOptions.DEFAULT.withTimeouts(Duration.ofMillis(500), Duration.ofMillis(150));
@@ -73,6 +75,12 @@ final class LeaseWorld {
   /// How many renewals nobody has answered in time.
   int givenUp;
 
+  /// How many renewals were confirmed.
+  int renewals;
+
+  /// Gets the id of a lease whose expiry is proposed seconds late.
+  LongConsumer onLateExpiry = _ -> {};
+
   /// Whether messages about leases are lost, while those of the log arrive.
   boolean losesNotices;
 
@@ -91,6 +99,9 @@ final class LeaseWorld {
   private boolean isAnyDenied;
 
   private boolean isAnyRevived;
+
+  /// Whether a renewal got no response although all faults had ended.
+  private boolean isStuck;
 
   /// Until when clients may rely on a lease, and when it has ended, by its id.
   final Map<Long, Long> promised = new HashMap<>();
@@ -118,7 +129,7 @@ final class LeaseWorld {
   }
 
   final class Member implements LeaseReplica {
-    private final int index;
+    final int index;
     private final MemoryDisk disk;
     private Engine replica;
     private KvStore store = new KvStore();
@@ -327,6 +338,10 @@ final class LeaseWorld {
           new Input.Propose(List.of(new Content.Command(request, KvCodec.encode(command))));
       boolean isDelayed = random.nextDouble() < delay;
       later(random.nextInt(isDelayed ? 3000 : 5), () -> propose(proposal));
+      if (isDelayed && command instanceof Command.ExpireLease(_, var number)) {
+        Optional.ofNullable(living.get(number))
+            .ifPresent(lease -> later(0, () -> onLateExpiry.accept(lease)));
+      }
       later(
           2000,
           () ->
@@ -474,6 +489,7 @@ final class LeaseWorld {
     note("all faults end");
     loss = 0;
     delay = 0;
+    losesNotices = false;
     members.forEach(member -> member.lost.clear());
   }
 
@@ -507,13 +523,14 @@ final class LeaseWorld {
     asked.keeper.ask(
         List.of(id),
         true,
-        Duration.ofSeconds(5).toNanos(),
+        RENEWAL_TIMEOUT.toNanos(),
         answer ->
             answer.ifPresentOrElse(
                 leases -> {
                   note("%d, asked at %.3f s, answers %s", member, sent / 1e9, leases);
                   long ttl = leases.getFirst().ttl();
                   if (ttl > 0) {
+                    renewals++;
                     promise(id, sent, ttl);
                     isAnyRevived |= ended.getOrDefault(id, now) < sent;
                   } else {
@@ -521,6 +538,19 @@ final class LeaseWorld {
                   }
                 },
                 () -> givenUp++));
+  }
+
+  /// Requires that the leader responds to a renewal. To be called well after all faults have ended.
+  void requireRenewal(long id) {
+    isStuck = true;
+    leader()
+        .ifPresent(leader ->
+            leader.keeper.ask(
+                List.of(id),
+                true,
+                RENEWAL_TIMEOUT.toNanos(),
+                answer -> isStuck = answer.isEmpty()));
+    run(RENEWAL_TIMEOUT);
   }
 
   /// How much longer than promised a lease has lived; nothing if no client relies on it.
@@ -537,6 +567,9 @@ final class LeaseWorld {
     }
     if (isAnyDenied || promised.keySet().stream().anyMatch(lease -> late(lease).isNegative())) {
       return "LeasesNeverEndEarly";
+    }
+    if (isStuck) {
+      return "RenewalsAreAnswered";
     }
     return living.isEmpty() ? "" : "LeasesEnd";
   }
