@@ -12,12 +12,15 @@ import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -31,6 +34,8 @@ import org.apiguardian.api.API;
 final class JavaSurface {
   /// Those of the package `io.quorate.api` are generated, and listed as protocol buffers.
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.(?!api\\.)[\\w.]*\\w");
+
+  private static final int PUBLIC_OR_PROTECTED = Modifier.PUBLIC | Modifier.PROTECTED;
 
   private final Listing listing = new Listing();
 
@@ -109,6 +114,58 @@ final class JavaSurface {
       }
     }
     listing.addAll(thing, methods(type));
+    listing.addAll(thing, closedLists(type));
+  }
+
+  /// The lists that cannot grow without breaking the source code of users: the components that a
+  /// record pattern names, the cases of a switch without a default, and the methods that an
+  /// implementation must have. Each list is one line, so a longer list removes the released line.
+  static List<String> closedLists(Class<?> type) {
+    List<String> lists = new ArrayList<>();
+    if (type.isRecord()) {
+      lists.add(
+          Arrays.stream(type.getRecordComponents())
+              .map(RecordComponent::getName)
+              .collect(joining(", ", "all components: (", ")")));
+    } else if (type.isEnum()) {
+      lists.add(
+          sorted(
+              "all cases",
+              Arrays.stream(type.getFields()).filter(Field::isEnumConstant).map(Field::getName)));
+    } else if (type.isSealed()) {
+      // A switch needs a default anyway if users cannot name one of the cases.
+      if (Arrays.stream(type.getPermittedSubclasses()).allMatch(JavaSurface::isPublic)) {
+        lists.add(
+            sorted(
+                "all cases",
+                Arrays.stream(type.getPermittedSubclasses()).map(Class::getSimpleName)));
+      }
+    } else if (isOpenToImplement(type)) {
+      lists.add(sorted("all abstract methods", abstractMethods(type)));
+    }
+    return lists;
+  }
+
+  private static boolean isOpenToImplement(Class<?> type) {
+    return type.isInterface()
+        || (Modifier.isAbstract(type.getModifiers())
+            && Arrays.stream(type.getDeclaredConstructors())
+                .anyMatch(each -> (each.getModifiers() & PUBLIC_OR_PROTECTED) != 0));
+  }
+
+  /// The names of its own and inherited abstract methods, once for each overload.
+  private static Stream<String> abstractMethods(Class<?> type) {
+    Stream<Method> ofClasses =
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+            .flatMap(each -> Arrays.stream(each.getDeclaredMethods()))
+            .filter(method -> !Modifier.isPublic(method.getModifiers()));
+    return Stream.concat(Arrays.stream(type.getMethods()), ofClasses)
+        .filter(method -> Modifier.isAbstract(method.getModifiers()) && !isOfObject(method))
+        .map(Method::getName);
+  }
+
+  private static String sorted(String title, Stream<String> names) {
+    return names.sorted().collect(joining(", ", title + ": (", ")"));
   }
 
   /// Its own, and those that it has from types that are not public.

@@ -87,7 +87,8 @@ class SurfaceTest {
     assertThat(known.without(built))
         .as(
             "%s lists what the build no longer has. Users rely on it: restore it, deprecated if there"
-                + " is something better",
+                + " is something better. A line that begins with 'all' must not grow either, because that"
+                + " breaks record patterns, switches or implementations: add a new type or a default method",
             file)
         .isEmpty();
     if (Boolean.getBoolean("quorate.rewrite")) {
