@@ -68,6 +68,7 @@
     <module>app</module>
     <module>dist</module>
     <module>examples</module>
+    <module>testing/campaign</module>
     <module>testing/system-tests</module>
     <module>testing/architecture-tests</module>
   </modules>
@@ -951,7 +952,7 @@
         <quorate.test.tasks>none</quorate.test.tasks>
       </properties>
     </profile>
-    <!-- The campaign keeps the reports of all modules in one folder, to know what has passed. -->
+    <!-- The campaign collects the reports of each stage in one folder. -->
     <profile>
       <id>campaign</id>
       <activation>

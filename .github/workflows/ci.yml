@@ -23,17 +23,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The campaign has parts, because a job may run for six hours at most.
+        # A job may run for six hours at most, so each stage has its own. Together they have all test classes.
         command: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
             && '[".ci/run"]'
-            || '[".ci/campaign ^core/", ".ci/campaign ^testing/simulator/", ".ci/campaign ^testing/server-simulator/",
-              ".ci/campaign ^testing/system-tests/",
-              ".ci/campaign \"^(libraries|service|tools|app|dist|examples|testing/(testkit|architecture-tests))/\""]') }}
+            || '[".ci/campaign --nightly --time=10 tests", ".ci/campaign --nightly --time=10 seeds",
+              ".ci/campaign --nightly --time=10 defects", ".ci/campaign --nightly --time=10 processes",
+              ".ci/campaign --nightly --time=10 programs", ".ci/campaign --nightly --time=10 upgrade",
+              ".ci/campaign --nightly --time=10 speed"]') }}
     timeout-minutes: 350
     steps:
       - name: Install Git and Maven
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven procps
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git maven procps
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # upgrades build the releases
@@ -42,6 +43,14 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - name: Install micromamba, which installs Kubernetes, and Gradle
+        if: endsWith(matrix.command, 'programs')
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: campaign
+          create-args: -c conda-forge gradle
+      - if: endsWith(matrix.command, 'programs')
+        run: echo "$MAMBA_ROOT_PREFIX/envs/campaign/bin" >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4

@@ -47,6 +47,12 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-campaign</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- SurfaceTest loads the classes of the starter, whose supertypes are in these. Any version will do. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.NightlyTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dquorate.zookeeper.sessions=N` and `-Dquorate.zookeeper.watches=N` change the size; each
 /// session needs a file descriptor of the server and one of the test. One test has
 /// `-Dquorate.zookeeper.turns=N` times as many sessions, whose clients take turns.
-@CampaignTest
+@NightlyTest
 @Timeout(1200)
 class ZooKeeperScaleProcessTest {
   private static final int SESSIONS = Integer.getInteger("quorate.zookeeper.sessions", 10_000);
