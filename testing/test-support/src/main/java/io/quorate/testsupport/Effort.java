@@ -60,16 +60,6 @@ public enum Effort {
     };
   }
 
-  /// How many seeds a test tries, beginning with [#firstSeed].
-  public static int seeds(int usually, int inCampaign) {
-    return seeds(usually, usually, inCampaign);
-  }
-
-  /// As [#seeds(int, int)], with fewer for a quick build.
-  public static int seeds(int quick, int inCi, int inCampaign) {
-    return System.getProperty(SEED) == null ? amount(quick, inCi, inCampaign) : 1;
-  }
-
   /// The first of a test's cases in a quick build, and all of them otherwise.
   public static <T> List<T> cases(int quick, List<T> all) {
     return current() == QUICK ? all.subList(0, quick) : all;
