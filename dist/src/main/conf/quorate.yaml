@@ -179,6 +179,10 @@
 # instead of default.
 #listen-keyspace-urls: ''
 
+# Pins the cluster version, such as 0.4, so that every member can step back to that release.
+# Without a pin, the version rises when all members run a later release.
+#cluster-version: ''
+
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
 #quorate-lease-drift-percent: 0
 

@@ -6,6 +6,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
+import io.quorate.runtime.node.MemberVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,13 @@ public interface GroupHost {
 
   /// See [io.quorate.runtime.node.KnownPeers#areAtLeast].
   boolean areAtLeast(int version, Collection<NodeId> nodes);
+
+  /// Decides which [formats][Format] may be written. May be called by any thread.
+  ClusterVersion clusterVersion();
+
+  /// The releases of the members. May be called by any thread.
+  @SuppressWarnings("exports") // only our own modules can use it
+  List<MemberVersion> memberVersions();
 
   /// See [io.quorate.runtime.node.Node#coordinatorLog].
   CoordinatorLog coordinatorLog();

@@ -12,6 +12,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvents;
+import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.NodeHandle;
 import io.quorate.runtime.node.PeerConnections;
@@ -434,6 +435,30 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @Override
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
     return loop.call(() -> node.peers.areAtLeast(version, nodes));
+  }
+
+  /// Keeps the cluster from raising its version above this one, so that every member can step back
+  /// to that release. To be called before each [#start]: the pin is not stored. If this node joins
+  /// a cluster with a higher version, it stops ([#failure]).
+  ///
+  /// @throws IllegalArgumentException if this release does not support the version
+  /// @throws IllegalStateException if the version was raised above it, or this node is started
+  public void pinClusterVersion(ClusterVersion version) {
+    driver.onLoop(() -> node.upgrade.pin(version));
+  }
+
+  /// The cluster version, as far as this node knows. May be called by any thread.
+  @Override
+  public ClusterVersion clusterVersion() {
+    return node.upgrade.version();
+  }
+
+  /// The releases of the members. May be called by any thread.
+  @API(status = INTERNAL)
+  @SuppressWarnings("exports") // only our own modules can use it
+  @Override
+  public List<MemberVersion> memberVersions() {
+    return node.upgrade.members();
   }
 
   /// Listens for the other nodes, connects to them and begins.

@@ -116,6 +116,7 @@ final class NodeDriver {
   void start() {
     onLoop(() -> {
       peers.open();
+      node.upgrade.start();
       started = true;
       task.wakeUp();
     });

@@ -58,6 +58,12 @@ public interface StateFiles {
     return false;
   }
 
+  /// Decides which [formats][Format] files and snapshots may have. May be called by any thread.
+  @API(status = API.Status.INTERNAL)
+  default ClusterVersion clusterVersion() {
+    return ClusterVersion.INITIAL;
+  }
+
   /// The next snapshot should be taken soon: the newest one needs something that is damaged, and
   /// the state does not any more, or it lacks a change that a restarted node must know before there
   /// is a leader. To be called on the node's thread.

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -32,6 +33,7 @@ final class EmbeddedNodes implements AutoCloseable {
   private final NodeOptions options;
   private final Map<Integer, HostPort> addresses = new ConcurrentHashMap<>();
   private final Map<Integer, Running> running = new ConcurrentSkipListMap<>();
+  private final Map<Integer, ClusterVersion> pins = new ConcurrentHashMap<>();
 
   EmbeddedNodes(Path folder, long cluster) {
     this(folder, cluster, EngineName.RAFT);
@@ -60,6 +62,11 @@ final class EmbeddedNodes implements AutoCloseable {
         .withOptions(options);
   }
 
+  /// For the next start of the node only.
+  void pin(int number, ClusterVersion version) {
+    pins.put(number, version);
+  }
+
   void found(int... founders) {
     Arrays.stream(founders).forEach(each -> host(each, founders));
   }
@@ -79,6 +86,7 @@ final class EmbeddedNodes implements AutoCloseable {
       groups.put(group, joins ? node.join(group, new Notes()) : node.host(group, new Notes()));
     }
     running.put(self, new Running(node, groups));
+    Optional.ofNullable(pins.remove(self)).ifPresent(node::pinClusterVersion);
     node.start();
   }
 

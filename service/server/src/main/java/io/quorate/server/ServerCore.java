@@ -45,6 +45,7 @@ import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.ReadMetadata;
 import io.quorate.server.metadata.RequireLeader;
 import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
@@ -383,6 +384,12 @@ public final class ServerCore {
         keyspace.counts(),
         new ReplicaMetrics(keyspace, options.timing().electionTimeout()),
         new GroupMetrics(this::summary),
+        text ->
+            text.family(
+                    "quorate_cluster_version",
+                    Kind.GAUGE,
+                    "The release whose formats the cluster uses.")
+                .sample(1, "version", node.clusterVersion().toString()),
         keyspaces.metrics(),
         text ->
             text.gauge(

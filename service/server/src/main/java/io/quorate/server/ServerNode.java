@@ -7,6 +7,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.raft.ClockDrift;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeOptions;
@@ -54,6 +55,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk cannot be used; the message contains the reason
   static ServerNode open(ServerOptions options, ServerLimits bounds, Tls tls, boolean synced) {
+    Optional<ClusterVersion> pin = pin(options);
     Path log = options.logFolder();
     LocalMember localMember = localMember(options, tls, log);
     LOG.info(
@@ -83,6 +85,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
                 _ -> Optional.of(KvStateMachine.ofStoredKeyspace()))
             : LiveNode.openWithoutSyncs(settings);
     try {
+      pin.ifPresent(version -> pin(live, version));
       if (!localMember.founder()) {
         locateOthers(live, localMember, options, tls);
       }
@@ -93,10 +96,27 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     return new ServerNode(localMember, live, nodeOptions, log);
   }
 
+  private static Optional<ClusterVersion> pin(ServerOptions options) {
+    try {
+      return options.clusterVersion().map(text -> ClusterVersion.parse(text).requireSupported());
+    } catch (IllegalArgumentException e) {
+      throw new FlagException("--cluster-version: " + e.getMessage());
+    }
+  }
+
+  private static void pin(LiveNode live, ClusterVersion version) {
+    try {
+      live.pinClusterVersion(version);
+    } catch (IllegalStateException e) {
+      throw new FlagException("--cluster-version: " + e.getMessage());
+    }
+  }
+
   /// Changes the data directory as etcd's runbooks expect of a start.
   ///
   /// @throws FlagException if the server must not start with it
   static void prepare(ServerOptions options) {
+    var _ = pin(options); // a wrong flag must not change the directory
     requireNoOtherData(options);
     try {
       EtcdImport.runIfDue(options);

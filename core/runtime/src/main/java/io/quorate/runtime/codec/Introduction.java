@@ -3,6 +3,7 @@ package io.quorate.runtime.codec;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Lineage.Founders;
 import io.quorate.runtime.codec.Lineage.Generation;
 import java.util.Optional;
@@ -12,14 +13,24 @@ import java.util.Optional;
 /// @param generation empty if the sender has no data yet, and takes that of its peers
 /// @param hasHadLeader whether the group of the founders has had one, as far as the sender knows
 /// @param seen what the sender remembers of the receiver
+/// @param release that the sender runs; [ClusterVersion#INITIAL] also stands for earlier ones
+/// @param clusterVersion as far as the sender knows it
 public record Introduction(
     Optional<Generation> generation,
     Optional<Founders> founders,
     boolean hasHadLeader,
-    Optional<Seen> seen) {
+    Optional<Seen> seen,
+    ClusterVersion release,
+    ClusterVersion clusterVersion) {
   /// Stands for a release that sends none.
   private static final Introduction NONE =
-      new Introduction(Optional.of(Generation.FIRST), Optional.empty(), false, Optional.empty());
+      new Introduction(
+          Optional.of(Generation.FIRST),
+          Optional.empty(),
+          false,
+          Optional.empty(),
+          ClusterVersion.INITIAL,
+          ClusterVersion.INITIAL);
 
   /// The last mark of a disk.
   ///
@@ -42,6 +53,8 @@ public record Introduction(
     Founders.encode(out, founders);
     out.flag(hasHadLeader).flag(seen.isPresent());
     seen.ifPresent(last -> last.mark.encode(out.u32(last.disk)));
+    StoredVersion.encode(out, release);
+    StoredVersion.encode(out, clusterVersion);
     return out.toBytes();
   }
 
@@ -57,6 +70,13 @@ public record Introduction(
         in.flag() ? Optional.of(Generation.decode(in)) : Optional.empty(),
         Founders.decode(in),
         in.flag(),
-        in.flag() ? Optional.of(new Seen(in.u32(), Mark.decode(in))) : Optional.empty());
+        in.flag() ? Optional.of(new Seen(in.u32(), Mark.decode(in))) : Optional.empty(),
+        versionOrInitial(in),
+        versionOrInitial(in));
+  }
+
+  /// The introduction of release 0.4 ends before the versions.
+  private static ClusterVersion versionOrInitial(Decoder<MalformedException> in) {
+    return in.atEnd() ? ClusterVersion.INITIAL : StoredVersion.decodeVersion(in);
   }
 }

@@ -52,6 +52,9 @@ public sealed interface NodeRecord {
   /// Replaces the node's lineage.
   record OwnLineage(Lineage lineage) implements NodeRecord {}
 
+  /// The cluster version, and how far this node is with raising it.
+  record Version(StoredVersion version) implements NodeRecord {}
+
   /// The last marks of these nodes, which may include this one.
   record Marks(Map<NodeId, Mark> byNode) implements NodeRecord {}
 }

@@ -64,6 +64,7 @@ public final class PeerCodec {
   private static final int STATE_PART_REQUEST = 24;
   private static final int STATE_PART = 25;
   private static final int MARKS = 26;
+  private static final int VERSION_REPORT = 27;
 
   private final Encoder encoder = new Encoder();
 
@@ -86,6 +87,14 @@ public final class PeerCodec {
       case PeerMessage.NodeHeartbeat _ -> encoder.u8(ALIVE).u64(NO_GROUP);
       case PeerMessage.Version(var version, var wantsAnswer) ->
           encoder.u8(VERSION).u64(NO_GROUP).u8(version).flag(wantsAnswer);
+      case PeerMessage.VersionReport report -> {
+        encoder.u8(VERSION_REPORT).u64(NO_GROUP);
+        StoredVersion.encode(encoder, report.release());
+        StoredVersion.encode(encoder, report.allowed());
+        StoredVersion.encode(encoder, report.ready());
+        report.stored().encode(encoder);
+        encoder.flag(report.wantsAnswer());
+      }
       case PeerMessage.Incarnations(var byMember) -> {
         encoder.u8(INCARNATIONS).u64(NO_GROUP);
         add(byMember);
@@ -244,6 +253,15 @@ public final class PeerCodec {
             case VERSION -> {
               requireNoGroup(group);
               yield new PeerMessage.Version(in.u8(), in.flag());
+            }
+            case VERSION_REPORT -> {
+              requireNoGroup(group);
+              yield new PeerMessage.VersionReport(
+                  StoredVersion.decodeVersion(in),
+                  StoredVersion.decodeVersion(in),
+                  StoredVersion.decodeVersion(in),
+                  StoredVersion.decode(in),
+                  in.flag());
             }
             case INCARNATIONS -> {
               requireNoGroup(group);

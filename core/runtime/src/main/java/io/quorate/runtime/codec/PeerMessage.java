@@ -12,6 +12,7 @@ import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.paxos.PaxosMessage;
+import io.quorate.runtime.ClusterVersion;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ public sealed interface PeerMessage {
   /// Which messages this one may overtake on a slow link.
   default Lane lane() {
     return switch (this) {
-      case NodeHeartbeat _, Marks _ -> Lane.URGENT;
+      case NodeHeartbeat _, Marks _, VersionReport _ -> Lane.URGENT;
       case Protocol(_, var message) -> message.mayOvertake() ? Lane.URGENT : Lane.LONG;
       case Forward forward -> forward.mayOvertake() ? Lane.SHORT : Lane.LONG;
       case ForwardRefused _,
@@ -57,6 +58,7 @@ public sealed interface PeerMessage {
   default boolean isSentByMember() {
     return switch (this) {
       case Version _,
+          VersionReport _,
           DiskRebuildRequest _,
           DiskRebuildResponse _,
           RejoinRequest _,
@@ -112,10 +114,14 @@ public sealed interface PeerMessage {
   /// | 10 | no message: a server knows commands about trees of nodes |
   /// | 11 | no message: a server enforces quotas of nodes |
   /// | 12 | [Marks] |
+  /// | 13 | no message: snapshots may name the root of the keys in state files |
+  /// | 14 | [VersionReport] |
+  ///
+  /// [io.quorate.runtime.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {
-    public static final int CURRENT = 13;
+    public static final int CURRENT = 14;
 
     /// The first version with [RejoinRequest] and [Addresses].
     public static final int REJOIN = 2;
@@ -157,12 +163,31 @@ public sealed interface PeerMessage {
     /// The first version that can read snapshots which name the root of the keys in state files.
     public static final int PAGED_KEYS = 13;
 
+    /// The first version with [VersionReport].
+    public static final int CLUSTER_VERSION = 14;
+
     public Version {
       if (version < 0 || version > 255) {
         throw new IllegalArgumentException("the version must be from 0 to 255, not " + version);
       }
     }
   }
+
+  /// How far the sender is with raising the cluster version; see
+  /// [io.quorate.runtime.node.ClusterUpgrade]. Its encoding stays the same in every release.
+  ///
+  /// @param release that the sender runs
+  /// @param allowed the sender's pin, or else its release
+  /// @param ready the highest version that all members of the sender allow
+  /// @param stored what is durable at the sender
+  /// @param wantsAnswer whether the receiver should reply with its own report
+  record VersionReport(
+      ClusterVersion release,
+      ClusterVersion allowed,
+      ClusterVersion ready,
+      StoredVersion stored,
+      boolean wantsAnswer)
+      implements PeerMessage {}
 
   /// The incarnations by which the sender knows the members. A node that has not met a member yet
   /// can thus also detect that the member came back without its disk.

@@ -24,6 +24,10 @@ import java.util.function.Function;
 
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
+  /// The version of the set of record types: 1 are those of release 0.4, and 2 adds
+  /// [#CLUSTER_VERSION]. It is not stored. See [io.quorate.runtime.Format#LOG_RECORDS].
+  static final int VERSION = 2;
+
   /// The group's log begins after this snapshot: the empty one of a new group, or one installed
   /// from another member.
   static final int RAFT_BASE = 1;
@@ -45,6 +49,9 @@ public final class RecordCodec {
 
   /// How far the logs of this node and its peers have come.
   static final int MARKS = 8;
+
+  /// The cluster version. Its encoding stays the same in every release.
+  static final int CLUSTER_VERSION = 9;
 
   /// A group of registers was created with these acceptors.
   static final int REGISTERS_CREATED = 16;
@@ -195,6 +202,15 @@ public final class RecordCodec {
     return new LogRecord(LINEAGE, NO_GROUP, encoder.toParcel());
   }
 
+  /// Returns no record for the initial version, so that release 0.4 can open the log.
+  public List<LogRecord> encode(StoredVersion version) {
+    if (version.equals(StoredVersion.INITIAL)) {
+      return List.of();
+    }
+    version.encode(encoder);
+    return List.of(new LogRecord(CLUSTER_VERSION, NO_GROUP, encoder.toParcel()));
+  }
+
   public LogRecord encodeMarks(Map<NodeId, Mark> marks) {
     Mark.encode(encoder, marks);
     return new LogRecord(MARKS, NO_GROUP, encoder.toParcel());
@@ -256,6 +272,7 @@ public final class RecordCodec {
       case PAXOS_BEGUN -> new NodeRecord.MultiPaxos(group, MultiPaxosCodec.decodeBegun(in));
       case GROUP_DROPPED -> new NodeRecord.GroupDropped(group);
       case LINEAGE -> new NodeRecord.OwnLineage(Lineage.decode(in));
+      case CLUSTER_VERSION -> new NodeRecord.Version(StoredVersion.decode(in));
       case MARKS -> new NodeRecord.Marks(Mark.decodeAll(in));
       case PEER_INCARNATION -> new NodeRecord.PeerIncarnation(new NodeId(in.u64()), in.u64());
       case PEER_ADDRESSES ->
@@ -264,7 +281,9 @@ public final class RecordCodec {
           new NodeRecord.TransactionCommitted(decodeTransaction(in), decodeNodes(in));
       case TRANSACTION_ENDED -> new NodeRecord.TransactionEnded(decodeTransaction(in));
       case COMMITS_COMPLETE -> new NodeRecord.CommitsComplete(in.u64());
-      default -> throw new MalformedException("unknown record type " + type);
+      default ->
+          throw new MalformedException(
+              "unknown record type %d; a later release may have written it".formatted(type));
     };
   }
 

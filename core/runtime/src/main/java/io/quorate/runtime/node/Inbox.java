@@ -74,8 +74,10 @@ public final class Inbox {
       }
       case PeerMessage.Version version -> {
         node.versions.received(from, version);
+        node.upgrade.askAgain(from);
         node.marks.announce(from);
       }
+      case PeerMessage.VersionReport report -> node.upgrade.received(from, report);
       case PeerMessage.Marks(var byMember) -> node.marks.received(from, byMember);
       case PeerMessage.Incarnations(var byMember) ->
           node.peers.incarnationsReceived(from, byMember);

@@ -3,6 +3,7 @@ package io.quorate.runtime.node;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.Lineage.Founders;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 /// | is of an earlier or unrelated generation | refuses it |
 /// | is a known member at its address, and of a later generation | stops for good |
 /// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader first |
+/// | is too old for the cluster version, or has one for which this node is too old | refuses it |
 /// | remembers a mark that this disk lacks | stops, and rebuilds its disk at the next start |
 ///
 /// Owned by the node's thread.
@@ -31,8 +33,8 @@ public final class Introductions {
   /// That of this node's disk; empty before [#begin].
   private Optional<Long> incarnation = Optional.empty();
 
-  /// Whether an earlier release has written this log, and some member may still run it. The node
-  /// stores nothing new then, so that it can return to that release.
+  /// Whether a release before 0.4 has written this log, and some member may still run it. The node
+  /// stores no lineage and no marks then.
   private boolean isDeferred;
 
   private long startMillis;
@@ -61,11 +63,7 @@ public final class Introductions {
 
   /// To be called whenever the node runs.
   void run() {
-    if (isDeferred
-        && node.peers.members().stream()
-            .allMatch(member ->
-                member.equals(node.self)
-                    || node.versions.of(member) >= PeerMessage.Version.MARKS)) {
+    if (isDeferred && node.peers.areAtLeast(PeerMessage.Version.MARKS, node.peers.members())) {
       isDeferred = false;
       node.ports.snapshots().sealFiles(true);
       recordStart();
@@ -121,7 +119,9 @@ public final class Introductions {
         node.recovery
             .incarnation(peer)
             .filter(_ -> lineage.standing() == Standing.GOOD)
-            .flatMap(disk -> node.marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))));
+            .flatMap(disk -> node.marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))),
+        ClusterVersion.LATEST,
+        node.upgrade.version());
   }
 
   /// Whether this node waits to be added, and belongs to no generation yet.
@@ -142,7 +142,8 @@ public final class Introductions {
     return said.generation()
         .flatMap(generation -> objectionToGeneration(generation, isKnown))
         .or(() -> objectionToFounders(peer, said))
-        .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)));
+        .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)))
+        .or(() -> ClusterUpgrade.objection(node.upgrade.version(), said));
   }
 
   /// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for

@@ -2,7 +2,9 @@ package io.quorate.runtime.node;
 
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.Format;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.replica.Replica;
@@ -103,11 +105,15 @@ public final class KnownPeers {
     }
   }
 
-  /// Whether each of these nodes is known to run a release with this [PeerMessage.Version]. The
-  /// version of a node is not known before it has connected since this one was started.
+  /// Whether what came with this [PeerMessage.Version] may be used with these nodes. The cluster
+  /// version decides. The initial one admits releases before 0.4, so there each node must have
+  /// named its version since this one was started.
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
-    return nodes.stream()
-        .allMatch(each -> each.equals(node.self) || node.versions.of(each) >= version);
+    ClusterVersion cluster = node.upgrade.version();
+    return version <= Format.PEER_MESSAGES.newestAt(cluster)
+        && (ClusterVersion.INITIAL.isBefore(cluster)
+            || nodes.stream()
+                .allMatch(each -> each.equals(node.self) || node.versions.of(each) >= version));
   }
 
   /// Whether this node has met a peer before, in this life or an earlier one.

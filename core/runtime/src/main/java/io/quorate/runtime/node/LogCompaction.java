@@ -170,6 +170,7 @@ public final class LogCompaction {
     }
     node.registers.recordAgain();
     node.introductions.recordAgain();
+    node.upgrade.recordAgain();
 
     recovery.dropped().forEach(group -> node.writes.add(node.codec.encodeDropped(group)));
     recovery

@@ -85,6 +85,7 @@ public final class Node {
   public final KnownPeers peers;
   public final Introductions introductions;
   final Marks marks;
+  public final ClusterUpgrade upgrade;
   public final PeerVersions versions;
   public final LeaderPlacement placement;
   public final Outbox outbox;
@@ -119,7 +120,8 @@ public final class Node {
         new RequestQueue(options.requestsMax(), options.requestBytesMax(), ports.wakeUp());
     this.writes = new Writes(log, options.requestBytesMax());
     this.disk = new DiskState(log, writes, options.engineOptions().electionTimeout(), events);
-    this.versions = new PeerVersions(ports.network());
+    this.upgrade = new ClusterUpgrade(this);
+    this.versions = new PeerVersions(ports.network(), upgrade::version);
     this.placement = new LeaderPlacement(this);
     this.peers = new KnownPeers(this);
     this.marks = new Marks(this);
@@ -348,6 +350,7 @@ public final class Node {
       throw cause;
     }
     writes.complete();
+    long upgradeDeadline = upgrade.run(now);
     introductions.run();
     requests.enter(now);
     heartbeats.run(now);
@@ -374,7 +377,7 @@ public final class Node {
       }
     }
     registers.run(now);
-    deadline = Math.min(deadline, registers.nextDeadline());
+    deadline = Math.min(deadline, Math.min(registers.nextDeadline(), upgradeDeadline));
     if (compaction.run(now)) {
       ports.wakeUp().run();
     }
@@ -419,6 +422,7 @@ public final class Node {
   /// Frames can be sent to a peer, which was not so before.
   public void connected(NodeId peer) {
     versions.connected(peer);
+    upgrade.askAgain(peer);
     peers.connected(peer);
     replicas
         .all()
@@ -430,6 +434,7 @@ public final class Node {
 
   /// A connection to or from a peer is lost, and with it an unknown part of what was sent.
   public void disconnected(NodeId peer) {
+    upgrade.askAgain(peer);
     replicas.all().forEach(replica -> replica.input(new Input.Disconnected(peer)));
   }
 

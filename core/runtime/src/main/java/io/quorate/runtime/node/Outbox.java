@@ -46,12 +46,16 @@ public final class Outbox {
   private final class UnlessOverloaded implements Ports.Network {
     @Override
     public boolean send(NodeId to, Parcel frame) {
-      return !node.writes.isOverloaded() && node.ports.network().send(to, frame);
+      return maySend(to) && node.ports.network().send(to, frame);
     }
 
     @Override
     public boolean send(NodeId to, Parcel frame, Lane lane) {
-      return !node.writes.isOverloaded() && node.ports.network().send(to, frame, lane);
+      return maySend(to) && node.ports.network().send(to, frame, lane);
+    }
+
+    private boolean maySend(NodeId to) {
+      return !node.writes.isOverloaded() && !node.upgrade.excludes(to);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.net.PeerListener;
 import io.quorate.net.PeerNetwork;
 import io.quorate.net.PeerOptions;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.PeerCheck;
 import io.quorate.runtime.codec.Introduction;
@@ -46,6 +47,11 @@ public final class PeerConnections implements PeerListener, Admission {
 
   private Set<NodeId> membersSeen = Set.of();
   private PeerCheck newPeers = (_, _, verdict) -> verdict.accept(Optional.empty());
+
+  /// The cluster version in the introduction that was checked last. The network asks for the
+  /// admission of that peer in the same turn of the loop.
+  private ClusterVersion introduced = ClusterVersion.INITIAL;
+
   private boolean closed;
 
   /// @param incarnation of the node's disk
@@ -82,6 +88,7 @@ public final class PeerConnections implements PeerListener, Admission {
     NodeId peer = new NodeId(identity.node());
     try {
       Introduction said = Introduction.decode(introduction);
+      introduced = said.clusterVersion();
       return identity.cluster() == settings.cluster()
           ? node.introductions.objection(peer, identity.incarnation(), said, isDialed)
           : node.introductions.objectionToFounders(peer, said);
@@ -92,6 +99,12 @@ public final class PeerConnections implements PeerListener, Admission {
 
   @Override
   public void admit(NodeIdentity identity, Consumer<Optional<String>> verdict) {
+    ClusterVersion version = introduced;
+    // A node that is refused must not raise the version: it may be of another cluster.
+    meet(identity, refusal -> verdict.accept(refusal.or(() -> node.upgrade.follow(version))));
+  }
+
+  private void meet(NodeIdentity identity, Consumer<Optional<String>> verdict) {
     NodeId peer = new NodeId(identity.node());
     if (node.peers.hasMet(peer)) {
       node.peers.meet(peer, identity.incarnation(), verdict);

@@ -1,12 +1,17 @@
 package io.quorate.runtime.node;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.Format;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// The version of the peer messages that each peer understands. It lets members of different
 /// releases work together while a cluster is upgraded.
@@ -14,24 +19,42 @@ import java.util.Set;
 /// Nodes exchange [PeerMessage.Version] when they connect. Until a peer has answered it counts as
 /// version 0. The release of version 0 does not know this message and never answers. A message or
 /// field that came with a later version is sent to a peer only if [#of] says that the peer
-/// understands it.
+/// understands it, which it does only when the cluster version allows that version, too.
 ///
 /// Owned by the node's thread.
 public final class PeerVersions {
   private final Ports.Network network;
+  private final Supplier<ClusterVersion> cluster;
   private final Map<NodeId, Integer> versions = new HashMap<>();
 
   /// Peers to which this node's version could not be sent, for example because their queue was
   /// full.
   private final Set<NodeId> untold = new HashSet<>();
 
-  public PeerVersions(Ports.Network network) {
+  public PeerVersions(Ports.Network network, Supplier<ClusterVersion> cluster) {
     this.network = network;
+    this.cluster = cluster;
   }
 
-  /// The version that this peer understands as far as is known, at most this node's own.
+  /// The version that this peer understands as far as is known, at most that of the cluster
+  /// version.
   public int of(NodeId peer) {
-    return versions.getOrDefault(peer, 0);
+    return Math.min(versions.getOrDefault(peer, 0), Format.PEER_MESSAGES.newestAt(cluster.get()));
+  }
+
+  /// Whether this peer takes part in raising the cluster version.
+  boolean negotiates(NodeId peer) {
+    return versions.getOrDefault(peer, 0) >= PeerMessage.Version.CLUSTER_VERSION;
+  }
+
+  /// The release that this peer runs at least, if it has named its version.
+  Optional<ClusterVersion> release(NodeId peer) {
+    return Optional.ofNullable(versions.get(peer)).map(Format.PEER_MESSAGES::releaseOf);
+  }
+
+  /// The peers that have named their versions, in no order.
+  Set<NodeId> peers() {
+    return Collections.unmodifiableSet(versions.keySet());
   }
 
   /// Whether this peer is known to understand only versions before this one. The release of version
@@ -47,7 +70,7 @@ public final class PeerVersions {
   }
 
   public void received(NodeId from, PeerMessage.Version message) {
-    versions.put(from, Math.min(message.version(), PeerMessage.Version.CURRENT));
+    versions.put(from, message.version());
     if (message.wantsAnswer()) {
       send(from, false);
     }

@@ -13,7 +13,9 @@ import io.quorate.runtime.register.RegisterReplica;
 import io.quorate.runtime.register.RegisterStates;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The groups of write-once registers for which a node is an acceptor.
 ///
@@ -35,6 +37,13 @@ final class RegisterGroups {
   /// Whether there are none, neither hosted nor in the log.
   boolean isEmpty() {
     return replicas.isEmpty() && recovery.registers().isEmpty();
+  }
+
+  /// Of all hosted groups.
+  Set<NodeId> acceptors() {
+    Set<NodeId> all = new TreeSet<>();
+    replicas.values().forEach(replica -> all.addAll(replica.states().acceptors().members()));
+    return all;
   }
 
   RegisterReplica host(long group, Configuration founders, RegisterLimits limits) {

@@ -142,8 +142,8 @@ public final class DiskRebuild {
     this.background = background;
     this.wakeUp = wakeUp;
     this.number = number;
-    this.versions = new PeerVersions(network);
     this.peers = new RebuildPeers(self, damage, peers, salvaged);
+    this.versions = new PeerVersions(network, this.peers::clusterVersion);
     this.groups = new RebuildGroups(damage, salvaged, options.engine().name());
     this.states = new StoredStates(store, stateMachines);
     this.intact =

@@ -62,7 +62,7 @@ final class IntactSnapshots {
 
   /// @param version of the peer. An earlier release may be unable to read the snapshot
   void requested(NodeId from, int version, SnapshotRequest request) {
-    if (!rebuilding.contains(from) || version < PeerMessage.Version.CURRENT || !has(request)) {
+    if (!rebuilding.contains(from) || version < PeerMessage.Version.PAGED_KEYS || !has(request)) {
       network.accept(from, request.refusal());
     } else if (readingFor.add(from)) {
       background.run(

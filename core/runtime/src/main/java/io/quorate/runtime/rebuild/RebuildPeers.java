@@ -3,6 +3,7 @@ package io.quorate.runtime.rebuild;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.Lineage.Generation;
@@ -11,6 +12,8 @@ import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage.DiskRebuildResponse;
 import io.quorate.runtime.codec.PeerMessage.ReplicaSummary;
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.codec.StoredVersion;
+import io.quorate.runtime.node.ClusterUpgrade;
 import io.quorate.runtime.node.Introductions;
 import io.quorate.runtime.node.KnownPeers;
 import io.quorate.runtime.node.PeerConnections;
@@ -47,6 +50,12 @@ final class RebuildPeers {
   private final Map<NodeId, Open> open = new TreeMap<>();
   private Lineage lineage;
 
+  /// What is left of it on the disk, and what peers have reached.
+  private StoredVersion version;
+
+  /// The cluster version in the introduction that was checked last, just before [#meet].
+  private ClusterVersion introduced = ClusterVersion.INITIAL;
+
   /// The latest start of this node that a peer remembers.
   private long lastStart;
 
@@ -55,6 +64,7 @@ final class RebuildPeers {
     this.self = self;
     this.damage = damage;
     this.lineage = salvaged.lineage();
+    this.version = salvaged.version();
     this.addresses = new TreeMap<>(salvaged.addresses());
     this.incarnations = new TreeMap<>(salvaged.incarnations());
     this.nodes.addAll(given);
@@ -86,9 +96,15 @@ final class RebuildPeers {
   /// @return why it must be refused, if it has another disk than before
   Optional<String> meet(NodeId peer, long incarnation) {
     incarnations.putIfAbsent(peer, incarnation);
-    return hasIncarnation(peer, incarnation)
-        ? Optional.empty()
-        : Optional.of(KnownPeers.diskWasReplaced(peer));
+    if (!hasIncarnation(peer, incarnation)) {
+      return Optional.of(KnownPeers.diskWasReplaced(peer));
+    }
+    version = version.max(StoredVersion.of(introduced));
+    return Optional.empty();
+  }
+
+  ClusterVersion clusterVersion() {
+    return version.reached();
   }
 
   /// The record with the generation may be lost, so the first one counts as unknown.
@@ -97,10 +113,13 @@ final class RebuildPeers {
         Optional.of(lineage.generation()).filter(own -> !own.equals(Generation.FIRST)),
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        ClusterVersion.LATEST,
+        version.reached());
   }
 
-  /// Why a peer must not help: it is from before the last recovery of the quorum.
+  /// Why a peer must not help: it is from before the last recovery of the quorum, or its release
+  /// does not fit the cluster version.
   Optional<String> objection(Introduction said) {
     Generation own = lineage.generation();
     Generation other = said.generation().orElse(own);
@@ -111,7 +130,8 @@ final class RebuildPeers {
     }
     said.markOf(damage.identity().incarnation())
         .ifPresent(mark -> lastStart = Math.max(lastStart, mark.start()));
-    return Optional.empty();
+    introduced = said.clusterVersion();
+    return ClusterUpgrade.objection(version.reached(), said);
   }
 
   private boolean hasIncarnation(NodeId peer, long incarnation) {
@@ -218,6 +238,7 @@ final class RebuildPeers {
     records.add(
         codec.encode(
             new Lineage(lineage.generation(), lineage.founders(), List.of(), Standing.GOOD)));
+    records.addAll(codec.encode(version));
     records.add(codec.encodeMarks(Map.of(self, new Mark(lastStart + 1, 0, 0))));
     incarnations.forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
     addresses.forEach((peer, where) -> records.add(codec.encodeAddresses(peer, where)));

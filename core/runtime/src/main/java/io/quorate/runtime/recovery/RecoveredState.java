@@ -13,6 +13,7 @@ import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
+import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.register.RegisterStates;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.snapshot.Snapshot;
@@ -57,6 +58,7 @@ public final class RecoveredState {
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private final Map<NodeId, Mark> marks = new TreeMap<>();
   private Lineage lineage = Lineage.FIRST;
+  private StoredVersion version = StoredVersion.INITIAL;
 
   /// Nothing: this is the node's first start.
   public RecoveredState() {}
@@ -174,6 +176,7 @@ public final class RecoveredState {
           registersOf(group).add(name, write);
       case NodeRecord.PeerIncarnation(var peer, var incarnation) -> incarnation(peer, incarnation);
       case NodeRecord.OwnLineage(var stored) -> lineage = stored;
+      case NodeRecord.Version(var stored) -> version = stored.requireReadable();
       case NodeRecord.Marks(var byNode) -> marks.putAll(byNode);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses(peer, where);
       case NodeRecord.TransactionCommitted(var transaction, var participants) ->
@@ -270,6 +273,11 @@ public final class RecoveredState {
   /// As it was when the node started.
   public Lineage lineage() {
     return lineage;
+  }
+
+  /// As it was when the node started.
+  public StoredVersion version() {
+    return version;
   }
 
   /// The last marks of this node and its peers when the node started.

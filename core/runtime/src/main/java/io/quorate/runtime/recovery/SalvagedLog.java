@@ -108,6 +108,7 @@ final class SalvagedLog {
         .incarnations()
         .forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
     records.add(codec.encode(metadata.lineage()));
+    records.addAll(codec.encode(metadata.version()));
     metadata.addresses().forEach((peer, each) -> records.add(codec.encodeAddresses(peer, each)));
     records.addAll(metadata.coordinator().encode(codec));
     groups.forEach((group, found) -> {
@@ -139,6 +140,7 @@ final class SalvagedLog {
       case NodeRecord.MultiPaxos _, NodeRecord.RegistersCreated _, NodeRecord.Register _ ->
           needsAll = true;
       case NodeRecord.OwnLineage _,
+          NodeRecord.Version _,
           NodeRecord.Marks _,
           NodeRecord.PeerIncarnation _,
           NodeRecord.PeerAddresses _,

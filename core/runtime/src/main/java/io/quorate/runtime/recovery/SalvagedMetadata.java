@@ -5,6 +5,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.wal.Disk;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
@@ -25,6 +26,7 @@ public final class SalvagedMetadata {
 
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private Lineage lineage = Lineage.FIRST;
+  private StoredVersion version = StoredVersion.INITIAL;
 
   private SalvagedMetadata() {}
 
@@ -52,6 +54,11 @@ public final class SalvagedMetadata {
     return lineage;
   }
 
+  /// The last one that can be read.
+  public StoredVersion version() {
+    return version;
+  }
+
   /// The commits of the node's coordinator, or some of them.
   public CoordinatorRecords coordinator() {
     return coordinator;
@@ -73,6 +80,7 @@ public final class SalvagedMetadata {
           incarnations.put(peer, incarnation);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses.put(peer, where);
       case NodeRecord.OwnLineage(var stored) -> lineage = stored;
+      case NodeRecord.Version(var stored) -> version = stored.requireReadable();
       case NodeRecord.GroupDropped(var group) -> dropped.add(group);
       case NodeRecord.RaftBase(var group, _) -> groups.add(group);
       case NodeRecord.RaftHardState(var group, _) -> groups.add(group);

@@ -1,5 +1,6 @@
 package io.quorate.runtime.snapshot;
 
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.replica.Replica;
@@ -48,6 +49,11 @@ final class GroupStateFiles implements StateFiles {
     StateFile file = node.ports.snapshots().createFile(replica.group);
     files.use(file);
     return file;
+  }
+
+  @Override
+  public ClusterVersion clusterVersion() {
+    return node.upgrade.version();
   }
 
   @Override

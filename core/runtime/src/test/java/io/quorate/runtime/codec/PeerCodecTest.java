@@ -26,6 +26,7 @@ import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.EntryId;
 import io.quorate.protocol.raft.RaftMessage;
 import io.quorate.protocol.zab.ZabMessage;
+import io.quorate.runtime.ClusterVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,6 +209,13 @@ class PeerCodecTest {
     MESSAGES.add(
         new PeerMessage.ForwardRefused(11, List.of(COMMAND.id(), EMPTY_COMMAND.id()), true));
     MESSAGES.add(new PeerMessage.Marks(Map.of(new NodeId(2), new Mark(3, -4, 500))));
+    MESSAGES.add(
+        new PeerMessage.VersionReport(
+            new ClusterVersion(255, 1),
+            new ClusterVersion(2, 3),
+            new ClusterVersion(1, 4),
+            new StoredVersion(new ClusterVersion(0, 5), new ClusterVersion(0, 6)),
+            true));
   }
 
   /// A new kind of message fails here until it has a sample above. No node runs Zab.

@@ -28,6 +28,7 @@ import io.quorate.protocol.raft.HardState;
 import io.quorate.protocol.raft.RaftState;
 import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.protocol.zab.ZabWrite;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.wal.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -154,6 +155,14 @@ class RecordCodecTest {
         List.of(
             new SnapshotMetadata(BASE, 5, -6).encode(),
             new SnapshotMetadata(BASE, 5, -6, new ChecksumScope(7, 8)).encode()));
+  }
+
+  /// Every release must read it, to name the release that a log needs.
+  @Test
+  void the_encoding_of_the_cluster_version_does_not_change() {
+    LogRecord record = new LogRecord(9, 0, new Parcel(Bytes.wrap(new byte[] {0, 5, 1, 2})));
+    StoredVersion version = new StoredVersion(new ClusterVersion(0, 5), new ClusterVersion(1, 2));
+    assertThat(RecordCodec.decode(record)).isEqualTo(new NodeRecord.Version(version));
   }
 
   /// A new protocol's writes fail here until they have records of their own. No node runs Zab.
@@ -296,6 +305,7 @@ class RecordCodecTest {
               codec.encode(GROUP, new RaftWrite(Optional.empty(), Optional.empty(), entries));
           case NodeRecord.MultiPaxos(_, var paxos) -> List.of(codec.encode(GROUP, paxos));
           case NodeRecord.OwnLineage(var lineage) -> List.of(codec.encode(lineage));
+          case NodeRecord.Version(var version) -> codec.encode(version);
           case NodeRecord.Marks(var byNode) -> List.of(codec.encodeMarks(byNode));
           case NodeRecord.GroupDropped(var group) -> List.of(codec.encodeDropped(group));
           case NodeRecord.RegistersCreated(_, var acceptors) ->

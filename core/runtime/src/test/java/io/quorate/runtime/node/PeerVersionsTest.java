@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Parcel;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ class PeerVersionsTest {
   private final List<Parcel> frames = new ArrayList<>();
   private boolean queueIsFull;
   private final PeerVersions versions =
-      new PeerVersions((_, frame) -> !queueIsFull && frames.add(frame));
+      new PeerVersions(
+          (_, frame) -> !queueIsFull && frames.add(frame), () -> ClusterVersion.LATEST);
 
   @Test
   void a_peer_without_an_answer_has_the_oldest_version() {

@@ -312,7 +312,7 @@ class RecoveredStateTest {
     assertThatThrownBy(() ->
             recovery.replay(SEGMENT, new LogRecord(255, 1, new Parcel(Bytes.utf8("anything")))))
         .isInstanceOf(MalformedException.class)
-        .hasMessage("unknown record type 255");
+        .hasMessage("unknown record type 255; a later release may have written it");
   }
 
   private RaftState state(long group) {

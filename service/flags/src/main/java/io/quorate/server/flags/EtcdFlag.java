@@ -537,6 +537,12 @@ public enum EtcdFlag {
       "",
       "More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace"
           + " instead of default."),
+  CLUSTER_VERSION(
+      OWN,
+      text(),
+      "",
+      "Pins the cluster version, such as 0.4, so that every member can step back to that release."
+          + " Without a pin, the version rises when all members run a later release."),
   QUORATE_LEASE_DRIFT_PERCENT(
       OWN,
       integer(0, 50),

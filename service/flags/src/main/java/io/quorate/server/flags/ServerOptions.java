@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 ///   number for no limit
 /// @param disarmsAlarms whether to remove alarms when their cause is gone
 /// @param leaderPriority preference of this server as a leader, from 0 to 100
+/// @param clusterVersion the pin of the cluster version, not checked yet
 /// @param discovery how to find the other founders, if [#cluster] does not contain them yet
 /// @param initialClusterState whether the server founds or joins a cluster; has no effect if the
 ///   directory already contains data
@@ -41,6 +42,7 @@ public record ServerOptions(
     MemberRules memberRules,
     EngineName engine,
     int leaderPriority,
+    Optional<String> clusterVersion,
     Timing timing,
     Snapshots snapshots,
     long quotaBytes,
@@ -171,6 +173,7 @@ public record ServerOptions(
             flags.bool(EtcdFlag.STRICT_RECONFIG_CHECK), (int) flags.number(EtcdFlag.MAX_LEARNERS)),
         EngineName.of(flags.text(EtcdFlag.ENGINE)).orElseThrow(),
         (int) flags.number(EtcdFlag.QUORATE_LEADER_PRIORITY),
+        Optional.of(flags.text(EtcdFlag.CLUSTER_VERSION)).filter(text -> !text.isEmpty()),
         new Timing(
             Duration.ofMillis(flags.number(EtcdFlag.HEARTBEAT_INTERVAL)),
             Duration.ofMillis(flags.number(EtcdFlag.ELECTION_TIMEOUT)),
@@ -217,6 +220,7 @@ public record ServerOptions(
         memberRules,
         engine,
         leaderPriority,
+        clusterVersion,
         timing,
         snapshots,
         quotaBytes,

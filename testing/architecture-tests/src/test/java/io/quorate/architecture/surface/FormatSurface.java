@@ -1,5 +1,10 @@
 package io.quorate.architecture.surface;
 
+import io.quorate.architecture.Project;
+import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.Format;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 
@@ -8,49 +13,107 @@ import java.util.List;
 final class FormatSurface {
   /// @param oldest that the build reads
   /// @param constant the newest, which the build writes
-  private record Format(String name, int oldest, String type, String constant) {}
+  record Entry(Format format, String name, int oldest, String type, String constant) {}
 
-  private static final List<Format> FORMATS =
+  static final List<Entry> FORMATS =
       List.of(
-          new Format("segment of the write-ahead log", 1, "wal.Segment", "VERSION"),
-          new Format("snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
-          new Format("state file", 1, "wal.snapshot.Seal", "VERSION"),
-          new Format("handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
-          new Format("messages between peers", 1, "runtime.codec.PeerMessage.Version", "CURRENT"),
-          new Format(
-              "metadata of a snapshot", 2, "runtime.codec.SnapshotMetadata", "FORMAT_WITH_BASIS"),
-          new Format("session commands", 1, "runtime.session.SessionTable", "FORMAT"),
-          new Format("key-value commands", 1, "kv.KvCodec", "QUOTA_VERSION"),
-          new Format("key-value results", 1, "kv.KvResultCodec", "VERSION"),
-          new Format("keyspace in state files", 1, "store.SavedLog", "FORMAT"),
-          new Format("keys in a snapshot", 1, "kv.SnapshotFormat", "FORMAT_VERSION_WITH_LEASES"),
-          new Format(
+          new Entry(
+              Format.LOG_SEGMENT, "segment of the write-ahead log", 1, "wal.Segment", "VERSION"),
+          new Entry(
+              Format.LOG_RECORDS,
+              "records of the write-ahead log",
+              1,
+              "runtime.codec.RecordCodec",
+              "VERSION"),
+          new Entry(
+              Format.SNAPSHOT_FILE, "snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
+          new Entry(Format.STATE_FILE, "state file", 1, "wal.snapshot.Seal", "VERSION"),
+          new Entry(Format.HANDSHAKE, "handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
+          new Entry(
+              Format.PEER_MESSAGES,
+              "messages between peers",
+              1,
+              "runtime.codec.PeerMessage.Version",
+              "CURRENT"),
+          new Entry(
+              Format.SNAPSHOT_METADATA,
+              "metadata of a snapshot",
+              2,
+              "runtime.codec.SnapshotMetadata",
+              "FORMAT_WITH_BASIS"),
+          new Entry(
+              Format.SESSION_COMMANDS,
+              "session commands",
+              1,
+              "runtime.session.SessionTable",
+              "FORMAT"),
+          new Entry(Format.KV_COMMANDS, "key-value commands", 1, "kv.KvCodec", "QUOTA_VERSION"),
+          new Entry(Format.KV_RESULTS, "key-value results", 1, "kv.KvResultCodec", "VERSION"),
+          new Entry(
+              Format.KEYSPACE_FILES, "keyspace in state files", 1, "store.SavedLog", "FORMAT"),
+          new Entry(
+              Format.SNAPSHOT_KEYS,
+              "keys in a snapshot",
+              1,
+              "kv.SnapshotFormat",
+              "FORMAT_VERSION_WITH_LEASES"),
+          new Entry(
+              Format.TRANSACTION_METADATA,
               "metadata of a prepared transaction",
               2,
               "transaction.TransactionMetadata",
               "VERSION"),
-          new Format(
+          new Entry(
+              Format.DATABASE_DECISION,
               "decision of a transaction over databases",
               1,
               "client.decision.StoredDecision",
               "VERSION"),
-          new Format("backup of an embedded group", 1, "runtime.recovery.GroupBackup", "FORMAT"),
-          new Format("note about finished transactions", 1, "jta.cluster.Note", "VERSION"),
-          new Format("members and keyspaces", 4, "server.cluster.MemberFormat", "VERSION"));
+          new Entry(
+              Format.GROUP_BACKUP,
+              "backup of an embedded group",
+              1,
+              "runtime.recovery.GroupBackup",
+              "FORMAT"),
+          new Entry(
+              Format.FINISHED_TRANSACTIONS,
+              "note about finished transactions",
+              1,
+              "jta.cluster.Note",
+              "VERSION"),
+          new Entry(
+              Format.MEMBERS_AND_KEYSPACES,
+              "members and keyspaces",
+              4,
+              "server.cluster.MemberFormat",
+              "VERSION"));
 
   private FormatSurface() {}
 
-  static Listing list() {
+  /// Also lists what each release reads, so that no new version can be assigned to a release that
+  /// exists already.
+  static Listing list() throws IOException {
+    List<ClusterVersion> releases =
+        Files.readAllLines(Project.ROOT.resolve("surface/releases.txt")).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .map(line -> ClusterVersion.parse(line.substring(0, line.indexOf(' '))))
+            .filter(release -> !release.isBefore(ClusterVersion.INITIAL))
+            .toList();
     Listing listing = new Listing();
-    for (Format format : FORMATS) {
+    for (Entry format : FORMATS) {
       for (int version = format.oldest; version <= newest(format); version++) {
         listing.add(format.name, "version " + version);
+      }
+      for (ClusterVersion release : releases) {
+        listing.add(
+            "written at cluster version " + release,
+            format.name + " " + format.format.newestAt(release));
       }
     }
     return listing;
   }
 
-  private static int newest(Format format) {
+  static int newest(Entry format) {
     Class<?> type =
         Classes.named("io.quorate." + format.type)
             .orElseThrow(() -> new IllegalStateException("no type of this name: " + format));

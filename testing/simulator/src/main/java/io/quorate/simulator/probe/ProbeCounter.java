@@ -172,6 +172,7 @@ public final class ProbeCounter
           PeerMessage.ChangeCheckResponse _,
           PeerMessage.NodeHeartbeat _,
           PeerMessage.Version _,
+          PeerMessage.VersionReport _,
           PeerMessage.Incarnations _,
           PeerMessage.Marks _,
           PeerMessage.Addresses _,

@@ -71,6 +71,7 @@ public final class LogState {
       case NodeRecord.MultiPaxos(_, var paxos) -> acceptances.add(paxos);
       case NodeRecord.GroupDropped _,
           NodeRecord.OwnLineage _,
+          NodeRecord.Version _,
           NodeRecord.Marks _,
           NodeRecord.RegistersCreated _,
           NodeRecord.Register _,

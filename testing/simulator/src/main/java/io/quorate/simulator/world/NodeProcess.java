@@ -7,12 +7,14 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.CoordinatorLog;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
@@ -232,6 +234,16 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   @Override
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
     return node.peers.areAtLeast(version, nodes);
+  }
+
+  @Override
+  public ClusterVersion clusterVersion() {
+    return node.upgrade.version();
+  }
+
+  @Override
+  public List<MemberVersion> memberVersions() {
+    return node.upgrade.members();
   }
 
   @Override
