@@ -86,6 +86,26 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>write-commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>src/build/write-commit</argument>
+                <argument>${project.build.outputDirectory}/io/quorate/app/commit.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/lib: every jar that the launcher's class path needs. Emptied first, because a running
         server has jars open: they must be replaced by new files, not overwritten. -->
       <plugin>

@@ -1,31 +1,51 @@
 package io.quorate.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.process.Quorate;
 import io.quorate.server.ServerCommandLine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// `quorate version`.
-@Command(name = "version", header = "Shows the version, the compatible etcd version, and the JDK.")
+@Command(
+    name = "version",
+    header = "Shows the version, its commit, the compatible etcd version, and the JDK.")
 final class VersionCommand extends Subcommand {
   @Option(names = "--json", description = "Print one line of JSON.")
   private boolean json;
 
   @Override
   public Integer call() {
-    String text = json ? text("{\"quorate\":\"%s\",\"etcd\":\"%s\",\"jdk\":\"%s\"}") : text();
+    String text =
+        json
+            ? text("{\"quorate\":\"%s\",\"commit\":\"%s\",\"etcd\":\"%s\",\"jdk\":\"%s\"}")
+            : text();
     text.lines().forEach(out()::println);
     return 0;
   }
 
   static String text() {
-    return text("quorate %s%netcd    %s%njdk     %s%n");
+    return text("quorate %s%ncommit  %s%netcd    %s%njdk     %s%n");
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
   private static String text(String format) {
     return format.formatted(
-        Quorate.version(), ServerCommandLine.etcdVersion(), Runtime.version().toString());
+        Quorate.version(), commit(), ServerCommandLine.etcdVersion(), Runtime.version().toString());
+  }
+
+  /// The script `src/build/write-commit` writes the resource. It belongs to this module, so that a
+  /// new commit changes no other jar.
+  private static String commit() {
+    try (InputStream in = VersionCommand.class.getResourceAsStream("commit.txt")) {
+      return in == null ? "unknown" : new String(in.readAllBytes(), UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

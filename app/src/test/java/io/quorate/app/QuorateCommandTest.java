@@ -6,6 +6,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.recovery.NewNode;
+import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SlowTest;
 import io.quorate.wal.Identity;
 import java.io.IOException;
@@ -178,6 +179,20 @@ class QuorateCommandTest {
   void the_version_option_prints_the_version(String option) {
     assertThat(run(option)).isZero();
     assertThat(out.toString()).startsWith("quorate ").contains("etcd    3.");
+  }
+
+  @Test
+  void version_prints_the_number_and_the_commit() {
+    String number = "\\d+\\.\\d+[\\w.-]*";
+    // Only a copy of the sources that Git has not made does not know its commit.
+    String commit =
+        Files.exists(Checkout.ROOT.resolve(".git")) ? "\\p{XDigit}{40}(-dirty)?" : "[\\w-]+";
+    assertThat(run("version")).isZero();
+    assertThat(out.toString())
+        .containsPattern("^quorate " + number + "\\Rcommit  " + commit + "\\R");
+    assertThat(run("version --json")).isZero();
+    assertThat(out.toString())
+        .containsPattern("\\{\"quorate\":\"" + number + "\",\"commit\":\"" + commit + "\",");
   }
 
   @SlowTest

@@ -85,6 +85,11 @@ class ProjectsProcessTest {
           target.toString());
     }
     assertThat(run(release, "", "sha256sum", "--check", "SHA256SUMS")).hasSize(2);
+    run(folder, "", "tar", "xzf", release.resolve("quorate-" + version + ".tar.gz").toString());
+    Path launcher = folder.resolve("quorate-" + version + "/bin/quorate");
+    assertThat(run(folder, "", launcher.toString(), "version"))
+        .contains(
+            "quorate " + version, "commit  " + run(clone, "", "git", "rev-parse", "HEAD").get(0));
     assertThat(release.resolve("quorate-" + version + ".cdx.json"))
         .content()
         .contains("CycloneDX", "netty-handler")
