@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
-/// Where `66f3b49` has written what the [KeyLog] contains, if the server had no other members: in
-/// the files of the pages, but in no index.
+/// Where builds between releases 0.2 and 0.3 have written what the [KeyLog] contains, if the server
+/// had no other members: in the files of the pages, but in no index.
 ///
 /// ```
 /// block = 0 u64 | length of the block u32 | pages of a KeyLog, each after its length

@@ -13,8 +13,8 @@ import java.util.HexFormat;
 /// | a standby was promoted | if the standby had replayed the writes of the branch |
 /// | nothing, but this is a copy of the server | never. It has another start and another address |
 ///
-/// The text is `ID/SYSTEM/TIMELINE/CRASH:START:ADDRESS POSITION`. Release `19835f04` wrote and
-/// reads it up to the first colon.
+/// The text is `ID/SYSTEM/TIMELINE/CRASH:START:ADDRESS POSITION`. Release 0.3 wrote and reads it up
+/// to the first colon.
 ///
 /// @param position in the write-ahead log, after the writes of the branch
 record PostgresEvidence(long id, Server server, long position) {

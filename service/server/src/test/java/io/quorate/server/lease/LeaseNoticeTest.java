@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LeaseNoticeTest {
-  /// What a server built from revision adbf93f7 sends. It ignores what follows.
+  /// What the first build with leases, before release 0.2, sends. It ignores what follows.
   private static final String FIRST_RELEASE = "0000000000000000" + "03030788270100010109a01f";
 
   @Test
