@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.protocol.EngineName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +21,13 @@ final class StoredDataFile {
   private static final String DESCRIPTION = "description.txt";
 
   private StoredDataFile() {}
+
+  /// The name of the resource.
+  ///
+  /// @param build the number of a release, or the commit of a build between two releases
+  static String name(String build, EngineName engine) {
+    return "stored-by-%s-%s.zip".formatted(build, engine.word());
+  }
 
   /// Unpacks a resource into a folder.
   ///

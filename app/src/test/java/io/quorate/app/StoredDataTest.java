@@ -11,12 +11,14 @@ import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Effort;
+import io.quorate.testsupport.ListedRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,24 +26,41 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Data folders that earlier releases have written. `UpgradeProcessTest` makes the files.
 class StoredDataTest {
+  /// Builds between releases with formats of their own: `adbf93f` has the first leases, `66f3b49`
+  /// sessions with random ids, and `60ebbef` the first znodes.
+  private static final List<String> BETWEEN_RELEASES = List.of("adbf93f", "66f3b49", "60ebbef");
+
   @TempDir private Path folder;
 
-  /// `adbf93f` has leases, `742a16d` state files, `66f3b49` sessions with random ids, and `60ebbef`
-  /// nodes of ZooKeeper's clients.
-  static Stream<Arguments> releases() {
-    return Effort.cases(
-            1, List.of("19835f04", "742a16d", "8d4f3ce", "adbf93f", "66f3b49", "60ebbef"))
-        .stream()
+  /// The previous release first, which is all that a quick build opens.
+  static Stream<Arguments> builds() {
+    List<String> builds =
+        Stream.concat(
+                ListedRelease.all().reversed().stream().map(ListedRelease::number),
+                BETWEEN_RELEASES.stream())
+            .toList();
+    return Effort.cases(1, builds).stream()
         .flatMap(
-            release -> Stream.of(EngineName.values()).map(engine -> Arguments.of(release, engine)));
+            build -> Stream.of(EngineName.values()).map(engine -> Arguments.of(build, engine)));
+  }
+
+  @Test
+  void every_release_has_stored_data() {
+    for (ListedRelease release : ListedRelease.all()) {
+      for (EngineName engine : EngineName.values()) {
+        String name = StoredDataFile.name(release.number(), engine);
+        assertThat(StoredDataFile.class.getResource(name))
+            .withFailMessage("%s is missing; CONTRIBUTING.md tells how to write it", name)
+            .isNotNull();
+      }
+    }
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
-  void the_server_reads_the_data_directory_of_an_earlier_release(String release, EngineName engine)
+  @MethodSource("builds")
+  void the_server_reads_the_data_directory_of_an_earlier_release(String build, EngineName engine)
       throws Exception {
-    String expected =
-        StoredDataFile.unpack("stored-by-%s-%s.zip".formatted(release, engine.word()), folder);
+    String expected = StoredDataFile.unpack(StoredDataFile.name(build, engine), folder);
     boolean hasNodes = expected.contains("\nnode ");
     assertThat(describe(engine, hasNodes)).isEqualTo(expected);
     assertThat(describe(engine, hasNodes)).as("after another start").isEqualTo(expected);
@@ -53,6 +72,7 @@ class StoredDataTest {
     List<String> flags = new ArrayList<>(List.of("--engine=" + engine.word(), StoredSample.QUOTA));
     if (hasNodes) {
       flags.add("--zookeeper-listen=127.0.0.1:" + ports.getLast());
+      flags.add(StoredNodes.LONG_SESSIONS);
     }
     EtcdServer server = LoneServer.start(folder, port, flags.toArray(String[]::new));
     ManagedChannel channel =

@@ -27,6 +27,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.RequestOp;
+import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
@@ -56,6 +57,13 @@ final class StoredSample {
 
   private static final int LARGE_VALUES = 900;
   private static final int LARGE_LENGTH = 20_000;
+
+  /// A keyspace with so many keys that their tree in state files has many pages. Releases before
+  /// 0.4 do not have it.
+  private static final String PAGED = "paged";
+
+  private static final int PAGED_KEYS = 12_000;
+  private static final int PUTS_PER_TXN = 100;
   private static final int COMPACTED = 100;
   private static final String SESSION = "session";
   private static final List<String> KEYSPACES = List.of("default", "orders");
@@ -65,6 +73,7 @@ final class StoredSample {
 
   private static final long LEASE_IN_LOG = 2;
   private static final long REVOKED_LEASE = 3;
+  private static final long LEASE_OF_PAGED_KEY = 4;
 
   private final ManagedChannel channel;
 
@@ -95,9 +104,11 @@ final class StoredSample {
   }
 
   /// Keys with several versions, deleted and compacted ones; leases, one of them revoked; a
-  /// keyspace, and one that was dropped; a session; a transaction over two keyspaces.
+  /// keyspace, and one that was dropped; a session; a transaction over two keyspaces; users.
   void write() throws InterruptedException, StatusException {
     grant(LEASE_IN_SNAPSHOT, 3600, "leased/1", "leased/2", "leased/detached");
+    StoredUsers users = new StoredUsers(channel);
+    users.write(StoredUsers.ROOT);
     KeyspacesGrpc.KeyspacesBlockingStub keyspaces = KeyspacesGrpc.newBlockingStub(channel);
     var _ =
         keyspaces.create(
@@ -120,6 +131,9 @@ final class StoredSample {
     for (int i = 0; i < LARGE_VALUES; i++) {
       var _ = kv(LARGE).put(put("key" + i % 150, Integer.toString(i % 10).repeat(LARGE_LENGTH)));
     }
+    var _ = keyspaces.create(CreateKeyspaceRequest.newBuilder().setName(PAGED).build());
+    writePagedKeys();
+    users.write("ann");
     var _ = kv("default").put(put("leased/detached", "stays"));
     grant(LEASE_IN_LOG, 7200, "leased/3");
     grant(REVOKED_LEASE, 7200, "leased/revoked");
@@ -131,6 +145,32 @@ final class StoredSample {
     CommitRequest.Builder transaction = CommitRequest.newBuilder().setWhenApplied(true);
     KEYSPACES.forEach(keyspace -> transaction.addParts(part.setKeyspace(keyspace)));
     var _ = TransactionsGrpc.newBlockingStub(channel).commit(transaction.build());
+  }
+
+  /// Several snapshots follow the first one with state files, so these also have replaced pages.
+  private void writePagedKeys() {
+    KVGrpc.KVBlockingStub kv = kv(PAGED);
+    var _ =
+        in(PAGED, LeaseGrpc.newBlockingStub(channel))
+            .leaseGrant(
+                LeaseGrantRequest.newBuilder().setID(LEASE_OF_PAGED_KEY).setTTL(3600).build());
+    var _ = kv.put(put("leased", "paged").toBuilder().setLease(LEASE_OF_PAGED_KEY).build());
+    for (int first = 0; first < PAGED_KEYS; first += PUTS_PER_TXN) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (int i = first; i < first + PUTS_PER_TXN; i++) {
+        txn.addSuccess(putOperation("paged/%05d".formatted(i), "v".repeat(200)));
+      }
+      var _ = kv.txn(txn.build());
+    }
+    writeKeys(kv, 0, WRITES);
+    var _ =
+        kv.deleteRange(
+            DeleteRangeRequest.newBuilder()
+                .setKey(bytes("paged/03000"))
+                .setRangeEnd(bytes("paged/04000"))
+                .build());
+    var _ = kv.compact(CompactionRequest.newBuilder().setRevision(2 * COMPACTED).build());
+    writeKeys(kv, 0, WRITES);
   }
 
   /// Grants a lease, attaches keys and renews it.
@@ -172,8 +212,8 @@ final class StoredSample {
         .build();
   }
 
-  /// Every revision of every key, the leases, the keyspaces, the members, and what the session
-  /// remembers.
+  /// Every revision of every key, the leases, the keyspaces, the members, the users, and what the
+  /// session remembers.
   String describe() {
     StringBuilder text = new StringBuilder();
     var keyspaces =
@@ -194,7 +234,11 @@ final class StoredSample {
     if (keyspaces.stream().anyMatch(each -> each.getName().equals(LARGE))) {
       append(text.append("large:"), range(LARGE, 0, 0));
     }
-    describeLeases(text);
+    if (keyspaces.stream().anyMatch(each -> each.getName().equals(PAGED))) {
+      describePagedKeys(text);
+    }
+    describeLeases("default", text);
+    text.append(new StoredUsers(channel).describe());
     // The hash covers all versions of all keys, deletions included.
     text.append("hash: ")
         .append(
@@ -237,9 +281,22 @@ final class StoredSample {
     }
   }
 
+  /// The number and a hash of the keys, now and before the deletion, and the lease.
+  private void describePagedKeys(StringBuilder text) {
+    for (long revision : List.of(0, 2 * COMPACTED)) {
+      RangeResponse found = range(PAGED, revision, 0);
+      StringBuilder keys = new StringBuilder();
+      append(keys, found);
+      text.append(
+          "paged at %d: %d keys, %x%n"
+              .formatted(revision, found.getKvsCount(), keys.toString().hashCode()));
+    }
+    describeLeases(PAGED, text);
+  }
+
   /// Nothing if there are no leases, which releases before them do not know.
-  private void describeLeases(StringBuilder text) {
-    LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
+  private void describeLeases(String keyspace, StringBuilder text) {
+    LeaseGrpc.LeaseBlockingStub leases = in(keyspace, LeaseGrpc.newBlockingStub(channel));
     leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList().stream()
         .map(LeaseStatus::getID)
         .sorted()

@@ -1,18 +1,11 @@
 package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.quorate.api.etcd.MaintenanceGrpc;
-import io.quorate.api.etcd.MoveLeaderRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.NodeStatus;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Transactions;
@@ -22,6 +15,8 @@ import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.ListedRelease;
+import io.quorate.testsupport.NightlyTest;
+import io.quorate.testsupport.RewriteTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,187 +26,148 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Three servers of each release are replaced by servers of this build, one after the other, while
-/// clients work.
+/// Servers of a release are replaced by servers of this build, and back, while clients work.
 @CampaignTest
-@ParameterizedClass
-@MethodSource("releases")
 @Timeout(600)
 class UpgradeProcessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes TRANSFERS = Bytes.utf8("transfers");
+  private static final List<String> THIS_BUILD = Quorate.command(List.of("server"));
 
-  @TempDir private static Path folders;
-  private static Path folder;
-  private static ReleaseBuild earlier;
+  private static List<String> previous;
 
-  @Parameter private String release;
+  @TempDir private Path folder;
 
-  static List<String> releases() throws IOException {
-    return ListedRelease.all().stream().map(ListedRelease::number).toList();
-  }
-
-  @BeforeParameterizedClassInvocation
-  static void build(String release) throws IOException {
-    folder = Files.createDirectory(folders.resolve(release));
-    earlier = ReleaseBuild.of(release);
+  @BeforeAll
+  static void buildPreviousRelease() throws IOException {
+    previous = ReleaseBuild.previous().serverCommand();
   }
 
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void no_acknowledged_write_is_lost_when_the_leader_is_upgraded_first(EngineName engine)
       throws Exception {
-    upgrade(engine, true);
+    upgrade(previous, engine, true);
   }
 
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void no_acknowledged_write_is_lost_when_the_leader_is_upgraded_last(EngineName engine)
       throws Exception {
-    upgrade(engine, false);
+    upgrade(previous, engine, false);
   }
 
-  /// A cluster of the earlier revision that takes snapshots often.
-  private static LocalCluster cluster(EngineName engine, String name) throws IOException {
-    return new LocalCluster(
-        Files.createDirectories(folder.resolve(engine.word() + "-" + name)),
-        3,
-        earlier.serverCommand(),
-        List.of(
-            "--engine=" + engine.word(),
-            "--heartbeat-interval=100",
-            "--election-timeout=1000",
-            "--snapshot-count=200",
-            "--snapshot-catchup-entries=50",
-            "--log-format=console"));
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void members_step_back_while_one_member_runs_the_previous_release(EngineName engine)
+      throws Exception {
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, engine, previous)) {
+      cluster.servers().start();
+      cluster.underWrites(() -> {
+        upgradeTwoMembers(cluster, THIS_BUILD);
+        cluster.restart(0, previous);
+        cluster.restart(1, previous);
+      });
+    }
   }
 
-  private static ServerProcess restart(
-      LocalCluster cluster, ServerProcess node, List<String> command) {
-    node.stop();
-    ServerProcess restarted = cluster.withCommand(node, command);
-    restarted.start();
-    cluster.awaitReady(restarted);
-    return restarted;
+  static Stream<Arguments> olderReleases() {
+    return ListedRelease.all().stream()
+        .filter(release -> !release.equals(ListedRelease.previous()))
+        .flatMap(release ->
+            Stream.of(EngineName.values()).map(engine -> Arguments.of(release.number(), engine)));
   }
 
-  private static void upgrade(EngineName engine, boolean leaderFirst) throws Exception {
-    try (LocalCluster cluster = cluster(engine, leaderFirst ? "leader-first" : "leader-last")) {
-      cluster.start();
-      try (EtcdClient client = client(cluster.nodes().getFirst())) {
+  @NightlyTest
+  @ParameterizedTest
+  @MethodSource("olderReleases")
+  void an_older_release_is_upgraded_with_the_leader_first(String release, EngineName engine)
+      throws Exception {
+    upgrade(ReleaseBuild.of(release).serverCommand(), engine, true);
+  }
+
+  @NightlyTest
+  @ParameterizedTest
+  @MethodSource("olderReleases")
+  void an_older_release_is_upgraded_with_the_leader_last(String release, EngineName engine)
+      throws Exception {
+    upgrade(ReleaseBuild.of(release).serverCommand(), engine, false);
+  }
+
+  @NightlyTest
+  @ParameterizedTest
+  @MethodSource("olderReleases")
+  void an_older_release_and_this_build_form_a_cluster(String release, EngineName engine)
+      throws Exception {
+    List<String> older = ReleaseBuild.of(release).serverCommand();
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, engine, older)) {
+      cluster.servers().start();
+      cluster.underWrites(() -> upgradeTwoMembers(cluster, THIS_BUILD));
+    }
+  }
+
+  /// Writes the data directories that `StoredDataTest` opens, if the previous release has none yet.
+  @RewriteTask
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void write_stored_data_of_the_previous_release(EngineName engine) throws Exception {
+    Path file =
+        Checkout.ROOT
+            .resolve("app/src/test/resources/io/quorate/app")
+            .resolve(StoredDataFile.name(ListedRelease.previous().number(), engine));
+    if (Files.notExists(file)) {
+      StoredDataWriter.write(previous, engine, folder, file);
+    }
+  }
+
+  private void upgrade(List<String> from, EngineName engine, boolean leaderFirst) throws Exception {
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, engine, from)) {
+      LocalCluster servers = cluster.servers();
+      servers.start();
+      try (EtcdClient client = client(cluster.member(0))) {
         client.createKeyspace("north");
         client.createKeyspace("south");
       }
       AtomicBoolean over = new AtomicBoolean();
-      SessionWriter session = SessionWriter.start(cluster, Bytes.utf8("session"), over);
-      Transfers transfers = new Transfers(cluster, over);
-      AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
-      writes.during(() -> {
-        ServerProcess leader = cluster.leader();
-        List<ServerProcess> order = new ArrayList<>(cluster.others(leader));
-        order.add(leaderFirst ? 0 : order.size(), leader);
-        for (ServerProcess node : order) {
-          node.stop();
-          writes.awaitProgress();
-          var _ = restart(cluster, node, Quorate.command(List.of("server")));
-          writes.awaitProgress();
-          transfers.awaitMore();
-        }
-      });
-      over.set(true);
-      writes.verify();
-      session.verify(cluster.nodes().getFirst());
-      transfers.verify();
-      requireNoDivergence(cluster);
-    }
-  }
-
-  private static void requireNoDivergence(LocalCluster cluster) {
-    for (ServerProcess node : cluster.nodes()) {
-      assertThat(Metrics.metric(node, "quorate_diverged_replicas")).isZero();
-    }
-  }
-
-  /// Each revision sends the other a snapshot, creates keyspaces and coordinates transactions. A
-  /// member can go back to the earlier revision.
-  @ParameterizedTest
-  @EnumSource(EngineName.class)
-  void a_cluster_of_both_revisions_works(EngineName engine) throws Exception {
-    try (LocalCluster cluster = cluster(engine, "mixed")) {
-      cluster.start();
-      AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
-      writes.during(() -> {
-        ServerProcess upgraded =
-            restart(cluster, cluster.nodes().getFirst(), Quorate.command(List.of("server")));
-        useKeyspaces(cluster, cluster.nodes().get(0));
-        useKeyspaces(cluster, cluster.nodes().get(1));
-        useKeyspaces(cluster, cluster.nodes().get(2));
-        for (ServerProcess leader : List.of(upgraded, cluster.nodes().getLast())) {
-          moveLeaderTo(cluster, leader);
-          ServerProcess away = cluster.nodes().get(leader == upgraded ? 1 : 0);
-          away.stop();
-          int kept = writes.count() + 600;
-          while (writes.count() < kept) {
-            writes.awaitProgress();
+      SessionWriter session = SessionWriter.start(servers, Bytes.utf8("session"), over);
+      Transfers transfers = new Transfers(servers, over);
+      try {
+        cluster.underWrites(() -> {
+          ServerProcess leader = servers.leader();
+          List<ServerProcess> order = new ArrayList<>(servers.others(leader));
+          order.add(leaderFirst ? 0 : order.size(), leader);
+          for (ServerProcess node : order) {
+            cluster.restart(servers.nodes().indexOf(node), THIS_BUILD);
+            transfers.awaitMore();
           }
-          away.start();
-          cluster.awaitReady(away);
-          long revision = revision(leader);
-          LocalCluster.await(
-              away.name() + " to catch up",
-              () -> Optional.of(revision(away)).filter(reached -> reached >= revision));
-        }
-        ServerProcess second =
-            restart(cluster, cluster.nodes().get(1), Quorate.command(List.of("server")));
-        writes.awaitProgress();
-        var _ = restart(cluster, second, earlier.serverCommand());
-        writes.awaitProgress();
-      });
-      writes.verify();
-      requireNoDivergence(cluster);
-    }
-  }
-
-  private static long revision(ServerProcess node) {
-    return LocalCluster.status(node).map(NodeStatus::revision).orElse(0L);
-  }
-
-  private static void moveLeaderTo(LocalCluster cluster, ServerProcess target) {
-    long id = LocalCluster.status(target).orElseThrow().memberId();
-    LocalCluster.await(
-        target.name() + " to lead",
-        () -> {
-          ServerProcess leader = cluster.leader();
-          if (leader != target) {
-            ManagedChannel channel = channel(leader);
-            try {
-              var _ =
-                  MaintenanceGrpc.newBlockingStub(channel)
-                      .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
-            } catch (StatusRuntimeException _) {
-              return Optional.empty(); // another one leads by now
-            } finally {
-              var _ = channel.shutdownNow();
-            }
-          }
-          return Optional.of(cluster.leader()).filter(target::equals);
         });
+      } finally {
+        over.set(true);
+      }
+      session.verify(cluster.member(0));
+      transfers.verify();
+    }
   }
 
-  private static ManagedChannel channel(ServerProcess node) {
-    return NettyChannelBuilder.forAddress("127.0.0.1", node.endpoint().port())
-        .usePlaintext()
-        .build();
+  /// Upgrades the members 0 and 1. Each build creates keyspaces, coordinates transactions, leads
+  /// the other one, and sends it a snapshot: both peers of the member that is down run one build.
+  private static void upgradeTwoMembers(UpgradedCluster cluster, List<String> command)
+      throws IOException {
+    cluster.restart(0, command);
+    useKeyspaces(cluster.servers(), cluster.member(0));
+    useKeyspaces(cluster.servers(), cluster.member(1));
+    cluster.catchUpBySnapshot(0);
+    cluster.restart(1, command);
+    cluster.catchUpBySnapshot(2);
   }
 
   /// Creates keyspaces through this member, writes to them in transactions, and drops one.
@@ -238,40 +194,6 @@ class UpgradeProcessTest {
         }
       }
       client.dropKeyspace(dropped);
-    }
-  }
-
-  /// Writes the data folders that `StoredDataTest` opens, for a release that has none yet.
-  @ParameterizedTest
-  @EnumSource(EngineName.class)
-  @EnabledIfSystemProperty(named = "quorate.rewrite", matches = "true")
-  void write_stored_data_for_later_releases(EngineName engine) throws Exception {
-    String name = "stored-by-%s-%s.zip".formatted(release, engine.word());
-    Path file = Checkout.ROOT.resolve("app/src/test/resources/io/quorate/app").resolve(name);
-    assumeTrue(Files.notExists(file), "the file exists");
-    Path data = Files.createDirectories(folder.resolve("sample-" + engine.word()));
-    int nodesPort = LocalCluster.freePorts(1).getFirst();
-    List<String> flags =
-        List.of(
-            "--engine=" + engine.word(),
-            "--zookeeper-listen=127.0.0.1:" + nodesPort,
-            StoredSample.QUOTA,
-            "--snapshot-count=100",
-            "--snapshot-catchup-entries=10");
-    try (LocalCluster cluster = new LocalCluster(data, 1, earlier.serverCommand(), flags)) {
-      cluster.start();
-      ServerProcess node = cluster.nodes().getFirst();
-      ManagedChannel channel = channel(node);
-      StoredSample sample = new StoredSample(channel);
-      sample.write();
-      String description;
-      try (StoredNodes nodes = new StoredNodes(nodesPort)) {
-        nodes.write();
-        description = sample.describe() + nodes.describe();
-      }
-      var _ = channel.shutdownNow();
-      node.stop();
-      StoredDataFile.pack(node.dataFolder(), description, file);
     }
   }
 
