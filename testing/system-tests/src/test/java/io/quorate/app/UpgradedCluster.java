@@ -94,7 +94,7 @@ final class UpgradedCluster implements AutoCloseable {
     awaitCurrent(number);
     assertThat(logSince(number, logged))
         .as("the log of %s", member(number).name())
-        .anyMatch(line -> line.contains("default: got a snapshot"));
+        .anyMatch(line -> line.matches(".*group 2\\b.*got a snapshot.*"));
   }
 
   /// Waits until a member has applied what the leader has now.
