@@ -46,6 +46,11 @@ public final class FaultyDisk {
     return content;
   }
 
+  /// The number of syncs of files and of the directory so far.
+  public int syncs() {
+    return content.count(Operation.Kind.SYNC) + content.count(Operation.Kind.SYNC_DIRECTORY);
+  }
+
   /// Whether a state file has nodes of keys. One that was deleted may have had some.
   boolean hasKeys(String file) {
     if (!content.list().contains(file)) {
