@@ -266,6 +266,14 @@ class QuorateCommandTest {
           bench compare --rounds 0             | --rounds 0 is too small: the minimum is 1
           bench compare --workloads get        | unknown workload "get": expected put, put-1, range
           bench compare --etcd /nowhere        | --etcd /nowhere is not executable
+          bench compare --baseline /nowhere    | --baseline /nowhere: no such file; expected the launcher
+          bench compare --baseline /           | --baseline /: is a directory; expected the launcher
+          bench compare --baseline pom.xml     | --baseline pom.xml: is not executable
+          bench compare --baseline a --engines | --baseline and --engines cannot be combined
+          bench compare --baseline a --zookeeper b | --zookeeper and --baseline cannot be combined
+          bench compare --fail-on-regression --zookeeper b | --zookeeper and --fail-on-regression cannot be combined
+          bench compare --fail-on-regression --rounds 4 | --rounds 4 is too small for --fail-on-regression
+          bench compare --fail-on-regression --workloads store | cannot judge the workload store
           bench groups --engine paxos          | --engine 'paxos' is invalid: expected raft, multi-paxos
           bench failover --kills 0             | --kills 0 is too small: the minimum is 1
           bench transfer --accounts 1          | --accounts 1 is too small: the minimum is 2

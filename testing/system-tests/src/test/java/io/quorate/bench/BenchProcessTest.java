@@ -8,6 +8,7 @@ import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.ClusterTiming;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.NightlyTest;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
@@ -60,7 +61,11 @@ class BenchProcessTest {
 
     Comparison.Result result = comparison.results().getFirst();
     assertThat(result.ours().keySet())
-        .contains(Metric.requestsPerSecond, Metric.p99Millis, Metric.leaderCpuMicrosPerRequest);
+        .contains(
+            Metric.requestsPerSecond,
+            Metric.p99Millis,
+            Metric.leaderCpuMicrosPerRequest,
+            Metric.writtenBytesPerRequest);
     assertThat(result.theirs()).containsKey(Metric.syncsPerRequest);
     assertThat(result.ratios().get(Metric.requestsPerSecond)).isPositive();
     assertThat(comparison.startUp().theirs().median()).isPositive();
@@ -68,7 +73,7 @@ class BenchProcessTest {
   }
 
   @Test
-  @CampaignTest
+  @NightlyTest
   void bench_compare_stores_the_same_data_in_both_servers() throws Exception {
     requireEtcd();
 
@@ -84,12 +89,13 @@ class BenchProcessTest {
     assertThat(store.ratios().keySet()).contains(Metric.ownMegabytes, Metric.restartSeconds);
     assertThat(store.ours().keySet()).isEqualTo(Metric.OF_STORE);
     assertThat(store.theirs().keySet()).isEqualTo(Metric.OF_STORE);
-    assertThat(store.theirs()).containsEntry(Metric.failedRequests, new Quantiles(0, 0, 0, 0));
+    assertThat(store.theirs())
+        .containsEntry(Metric.failedRequests, new Quantiles(0, 0, 0, 0, 0, 0));
     assertThatFolderIsEmpty();
   }
 
   @Test
-  @CampaignTest
+  @NightlyTest
   void bench_failover_measures_both_servers() throws Exception {
     requireEtcd();
 
@@ -105,7 +111,7 @@ class BenchProcessTest {
 
   /// Like the comparison with etcd, with other servers.
   @Test
-  @CampaignTest
+  @NightlyTest
   void bench_failover_measures_both_engines() throws Exception {
     FailoverReport failover =
         Json.read(
@@ -130,7 +136,7 @@ class BenchProcessTest {
   }
 
   @Test
-  @CampaignTest
+  @NightlyTest
   void bench_join_measures_puts_while_a_server_joins() throws Exception {
     JsonNode report =
         Json.read(run("bench join --json --store 25 --rate 200 --before 2"), JsonNode.class);

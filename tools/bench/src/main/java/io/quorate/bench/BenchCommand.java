@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
       "",
       "put, range, txn, watch and lease send load to a running cluster, of Quorate or any other server with"
           + " etcd's v3 API. All other benchmarks start clusters of their own on this machine."
-          + " compare and failover compare Quorate with etcd, or Raft with Multi-Paxos. histories"
+          + " compare and failover compare Quorate with etcd or another build, or Raft with Multi-Paxos. histories"
           + " generates input for quorate check."
     },
     subcommands = {

@@ -7,19 +7,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate bench compare`: compares this server with etcd, or Multi-Paxos with Raft.
+/// `quorate bench compare`: compares this server with etcd or with another build, or Multi-Paxos
+/// with Raft.
 @Command(
     name = "compare",
-    header = "Compares the throughput and latency of Quorate and etcd.",
+    header = "Compares the speed and costs of Quorate with etcd or another build.",
     description = {
       "",
       "Starts three nodes of each on this machine. Measures the two clusters in alternating rounds,"
           + " so that disturbances affect both. The load generator is a separate process. The other"
-          + " cluster idles meanwhile, which costs little.",
+          + " cluster idles meanwhile, which costs little. The report has the median of all rounds, with"
+          + " the lowest and the highest.",
       "",
       "The workloads put, range (linearizable) and txn have 1000 clients on 100 connections to all"
           + " three nodes; put-1, range-1 and txn-1 have one client.",
@@ -39,16 +42,28 @@ import picocli.CommandLine.Option;
           + " each member. It measures servers that have just started, and warm ones.",
       "",
       "node-leases updates 130,000 small objects in the same way, at rates up to 13,000 a second."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  quorate bench compare --workloads put,range",
+      "  quorate bench compare --baseline ../old/bin/quorate --fail-on-regression",
+      "",
+      "Exit codes: 0 measured; 1 a check of --fail-on-regression failed; 64 invalid options."
     })
 final class CompareCommand extends ComparisonCommand {
   /// etcd is compiled ahead of time and needs no warm-up, but the load generator does.
   private static final int CLIENT_WARM_UP_DIVISOR = 6;
 
+  private static final String WORKLOADS = "put,put-1,range";
+  private static final String BASELINE_WORKLOADS = "put,range,txn,watch";
+
   @Option(
       names = "--workloads",
       paramLabel = "NAME,...",
-      description = "Workloads (default: ${DEFAULT-VALUE}).")
-  private String workloads = "put,put-1,range";
+      description =
+          "Workloads (default: " + WORKLOADS + "; with --baseline: " + BASELINE_WORKLOADS + ").")
+  private @Nullable String workloads;
 
   @Option(
       names = "--rounds",
@@ -115,12 +130,28 @@ final class CompareCommand extends ComparisonCommand {
       })
   private @Nullable Path zooKeeper;
 
+  @Option(
+      names = "--fail-on-regression",
+      description =
+          "Exit with 1 if the CPU per request, the bytes written per put or txn, or the memory is clearly higher than on"
+              + " the other side: by more than "
+              + RegressionRule.TOLERANCE_PERCENT
+              + " %% in the median round, and higher in three of four rounds."
+              + " Also if a figure is missing or a request failed. Needs "
+              + RegressionRule.ROUNDS_MIN
+              + " rounds or more, and doubles those of a"
+              + " workload whose verdict is in doubt.")
+  private boolean failOnRegression;
+
   private List<Workload> toMeasure = List.of();
 
   @Override
   void check() {
     try {
-      toMeasure = Workload.parseList(workloads);
+      toMeasure =
+          Workload.parseList(
+              Objects.requireNonNullElse(
+                  workloads, hasBaseline() ? BASELINE_WORKLOADS : WORKLOADS));
     } catch (IllegalArgumentException e) {
       throw usageError("--workloads: " + e.getMessage());
     }
@@ -132,6 +163,29 @@ final class CompareCommand extends ComparisonCommand {
     requireAtLeast(1, "--store-puts", storePuts);
     requireAtLeast(1, "--store-keys", storeKeys);
     requireAtLeast(1, "--store-rounds", storeRounds);
+    if (zooKeeper != null && (hasBaseline() || failOnRegression)) {
+      throw usageError(
+          "--zookeeper and %s cannot be combined"
+              .formatted(hasBaseline() ? "--baseline" : "--fail-on-regression"));
+    }
+    if (failOnRegression) {
+      checkForVerdict();
+    }
+  }
+
+  private void checkForVerdict() {
+    if (rounds < RegressionRule.ROUNDS_MIN) {
+      throw usageError(
+          "--rounds %d is too small for --fail-on-regression: the minimum is %d"
+              .formatted(rounds, RegressionRule.ROUNDS_MIN));
+    }
+    for (Workload workload : toMeasure) {
+      if (!workload.isLoad()) {
+        throw usageError(
+            "--fail-on-regression cannot judge the workload %s: it has no costs per request"
+                .formatted(workload.name()));
+      }
+    }
   }
 
   @Override
@@ -160,7 +214,7 @@ final class CompareCommand extends ComparisonCommand {
     long end = System.nanoTime();
     List<Comparison.Result> results =
         new ZooKeeperComparison(ours, theirs, valueSize).measure(rounds, requests, warmUp);
-    return new Comparison(
+    return Comparison.of(
         setting(ours.side(), theirs.side(), warmUp),
         Comparison.StartUp.of(List.of((between - start) / 1e9), List.of((end - between) / 1e9)),
         results);
@@ -185,7 +239,9 @@ final class CompareCommand extends ComparisonCommand {
             default -> compare(workload, ours, theirs);
           });
     }
-    return new Comparison(setting(ours.side(), theirs.side(), theirWarmUp()), startUp, results);
+    Comparison comparison =
+        Comparison.of(setting(ours.side(), theirs.side(), theirWarmUp()), startUp, results);
+    return failOnRegression ? comparison.judged() : comparison;
   }
 
   private Comparison.StartUp startUp(MeasuredCluster ours, MeasuredCluster theirs) {
@@ -204,29 +260,38 @@ final class CompareCommand extends ComparisonCommand {
 
   private Comparison.Result compare(Workload workload, MeasuredCluster ours, MeasuredCluster theirs)
       throws InterruptedException {
-    long clientWarmUp = warmUp / CLIENT_WARM_UP_DIVISOR;
-    say("%s: warming up", workload.name());
     List<Map<Metric, Double>> ourRounds = new ArrayList<>();
     List<Map<Metric, Double>> theirRounds = new ArrayList<>();
-    try (LoadProcess ourLoad = ours.load(workload, requests, warmUp, clientWarmUp, valueSize);
-        LoadProcess theirLoad =
-            theirs.load(workload, requests, theirWarmUp(), clientWarmUp, valueSize)) {
-      for (int round = 1; round <= rounds; round++) {
+    try (LoadProcess ourLoad = warmLoad(workload, ours, warmUp);
+        LoadProcess theirLoad = warmLoad(workload, theirs, theirWarmUp())) {
+      int last = rounds;
+      for (int round = 1; round <= last; round++) {
         inTurns(
             round,
             () -> ourRounds.add(ours.measure(ourLoad)),
             () -> theirRounds.add(theirs.measure(theirLoad)));
         say(
-            "%s: round %d of %d: %s/s, %s %s/s",
+            "%s: round %d of %d: %s, %s %s",
             workload.name(),
             round,
-            rounds,
-            throughput(ourRounds.getLast()),
+            last,
+            summary(ourRounds.getLast()),
             theirs.side().name(),
-            throughput(theirRounds.getLast()));
+            summary(theirRounds.getLast()));
+        if (failOnRegression
+            && round == rounds
+            && RegressionRule.isInDoubt(Comparison.Result.of(workload, ourRounds, theirRounds))) {
+          say("%s: the verdict is in doubt, so the rounds are doubled", workload.name());
+          last = 2 * rounds;
+        }
       }
     }
     return Comparison.Result.of(workload, ourRounds, theirRounds);
+  }
+
+  private LoadProcess warmLoad(Workload workload, MeasuredCluster cluster, long unmeasured) {
+    say("%s: warming up %s", workload.name(), cluster.side().name());
+    return cluster.load(workload, requests, unmeasured, warmUp / CLIENT_WARM_UP_DIVISOR, valueSize);
   }
 
   /// Starts a cluster afresh, and measures it.
@@ -265,8 +330,11 @@ final class CompareCommand extends ComparisonCommand {
     }
   }
 
-  private static String throughput(Map<Metric, Double> round) {
-    return Metric.requestsPerSecond.format(round.getOrDefault(Metric.requestsPerSecond, 0.0));
+  private static String summary(Map<Metric, Double> round) {
+    return "%,.0f/s at %,.1f us of CPU"
+        .formatted(
+            round.getOrDefault(Metric.requestsPerSecond, 0.0),
+            round.getOrDefault(Metric.nodesCpuMicrosPerRequest, 0.0));
   }
 
   private long theirWarmUp() {

@@ -8,12 +8,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.DoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a comparison: for each workload and metric the quantiles over all rounds, and the
 /// ratio of the medians, ours to theirs.
-record Comparison(Setting setting, StartUp startUp, List<Result> results)
+///
+/// @param verdicts empty unless the comparison is [#judged]
+record Comparison(Setting setting, StartUp startUp, List<Result> results, List<Verdict> verdicts)
     implements ComparisonCommand.Report {
+  static Comparison of(Setting setting, StartUp startUp, List<Result> results) {
+    return new Comparison(setting, startUp, results, List.of());
+  }
+
   record Setting(
       ComparedServer ours,
       ComparedServer theirs,
@@ -36,13 +43,17 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
     }
   }
 
+  /// @param ratios of the medians
+  /// @param roundRatios the quantiles of the ratios of single rounds
   record Result(
       String workload,
       int clients,
       int connections,
+      int rounds,
       Map<Metric, Quantiles> ours,
       Map<Metric, Quantiles> theirs,
-      Map<Metric, Double> ratios) {
+      Map<Metric, Double> ratios,
+      Map<Metric, Quantiles> roundRatios) {
     static Result of(
         Workload workload,
         List<Map<Metric, Double>> ourRounds,
@@ -57,7 +68,30 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
         }
       });
       return new Result(
-          workload.name(), workload.clients(), workload.connections(), ours, theirs, ratios);
+          workload.name(),
+          workload.clients(),
+          workload.connections(),
+          ourRounds.size(),
+          ours,
+          theirs,
+          ratios,
+          spreads(
+              IntStream.range(0, ourRounds.size())
+                  .mapToObj(i -> divide(ourRounds.get(i), theirRounds.get(i)))
+                  .toList()));
+    }
+
+    /// Leaves out metrics that are missing or zero on either side.
+    private static Map<Metric, Double> divide(
+        Map<Metric, Double> ours, Map<Metric, Double> theirs) {
+      Map<Metric, Double> ratios = new TreeMap<>();
+      ours.forEach((metric, value) -> {
+        double other = theirs.getOrDefault(metric, 0.0);
+        if (value > 0 && other > 0) {
+          ratios.put(metric, value / other);
+        }
+      });
+      return ratios;
     }
 
     /// Leaves out metrics that are missing in a round.
@@ -79,6 +113,20 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
     }
   }
 
+  /// This comparison with the verdicts of the [RegressionRule].
+  Comparison judged() {
+    return new Comparison(
+        setting,
+        startUp,
+        results,
+        results.stream().flatMap(result -> RegressionRule.judge(result).stream()).toList());
+  }
+
+  @Override
+  public boolean passes() {
+    return verdicts.stream().allMatch(Verdict::passes);
+  }
+
   @Override
   public void print(PrintWriter out) {
     out.printf(
@@ -96,6 +144,9 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
         Metric.ratio(startUp.ratio()));
     start.print(out);
     results.forEach(result -> print(result, out));
+    if (!verdicts.isEmpty()) {
+      Verdict.print(verdicts, out);
+    }
   }
 
   /// Memory depends on the number of puts.
@@ -137,12 +188,13 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results)
   }
 
   private String loadTitle(Result result) {
-    return "%s, %,d client%s, %d-byte values"
+    return "%s, %,d client%s, %d-byte values%s"
         .formatted(
             result.workload().replace("-1", ""),
             result.clients(),
             result.clients() == 1 ? "" : "s on %d connections".formatted(result.connections()),
-            setting.valueSize());
+            setting.valueSize(),
+            result.rounds() == setting.rounds() ? "" : ", %d rounds".formatted(result.rounds()));
   }
 
   private String storeTitle() {

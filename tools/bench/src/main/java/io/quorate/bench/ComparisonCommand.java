@@ -13,9 +13,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The base of benchmarks that compare this server with etcd, or Multi-Paxos with Raft. It deletes
-/// all data and stops all processes at the end, also after an interrupt.
+/// The base of benchmarks that compare this server with etcd or with another build, or Multi-Paxos
+/// with Raft. It deletes all data and stops all processes at the end, also after an interrupt.
 abstract sealed class ComparisonCommand extends Subcommand permits CompareCommand, FailoverCommand {
+  /// The options that choose the other side.
+  private static final List<String> RIVALS = List.of("--baseline", "--engines", "--etcd");
+
+  @Option(
+      names = "--baseline",
+      order = 98,
+      paramLabel = "LAUNCHER",
+      description =
+          "Compare with another build of Quorate instead of etcd: the path of its command quorate. It starts only the servers; the load always comes from this build.")
+  private @Nullable Path baseline;
+
   @Option(
       names = "--engines",
       order = 99,
@@ -50,13 +61,19 @@ abstract sealed class ComparisonCommand extends Subcommand permits CompareComman
   /// A record; its JSON is that of its components.
   interface Report {
     void print(PrintWriter out);
+
+    /// Whether the exit code is 0.
+    default boolean passes() {
+      return true;
+    }
   }
 
   @Override
   public final Integer call() throws IOException, InterruptedException {
     check();
-    if (engines && etcd != null) {
-      throw usageError("--engines and --etcd cannot be combined");
+    List<String> rivals = RIVALS.stream().filter(optionsGiven()::contains).toList();
+    if (rivals.size() > 1) {
+      throw usageError(String.join(" and ", rivals) + " cannot be combined");
     }
     Path base = dir == null ? Path.of(System.getProperty("java.io.tmpdir")) : dir;
     if (!Files.isDirectory(base)) {
@@ -64,12 +81,17 @@ abstract sealed class ComparisonCommand extends Subcommand permits CompareComman
     }
     Path folder = Files.createTempDirectory(base, "quorate-bench-");
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> clear(folder)));
-    show(json, compareIn(folder), Report::print);
-    return 0;
+    Report report = compareIn(folder);
+    show(json, report, Report::print);
+    return report.passes() ? 0 : 1;
   }
 
   /// @param folder for the data of all servers
   Report compareIn(Path folder) throws IOException, InterruptedException {
+    if (baseline != null) {
+      return compare(
+          ours(folder), theirs(folder, parseOption("--baseline", baseline, Baseline::of)));
+    }
     return engines
         ? compare(engine("Multi-Paxos", folder, "multi-paxos"), engine("Raft", folder, "raft"))
         : compare(ours(folder), theirs(folder, etcd()));
@@ -102,9 +124,21 @@ abstract sealed class ComparisonCommand extends Subcommand permits CompareComman
         binary.flags(flags()));
   }
 
+  private MeasuredCluster theirs(Path folder, Baseline build) {
+    return new MeasuredCluster(
+        new ComparedServer("baseline", build.version()),
+        folder.resolve("baseline"),
+        build.serverCommand(),
+        flags());
+  }
+
+  final boolean hasBaseline() {
+    return baseline != null;
+  }
+
   /// Whether both clusters run on the JVM and need a warm-up.
   final boolean bothAreOurs() {
-    return engines;
+    return engines || hasBaseline();
   }
 
   /// Runs at each exit, also after Ctrl-C.

@@ -38,6 +38,9 @@ final class MeasuredCluster {
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
+  /// A round ends when the nodes have been idle for so long.
+  private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(200);
+
   private final ComparedServer side;
   private final Path folder;
   private final List<String> command;
@@ -138,13 +141,16 @@ final class MeasuredCluster {
         folder.resolve("load-%s.log".formatted(workload.name())));
   }
 
-  /// Measures one round of load.
-  Map<Metric, Double> measure(LoadProcess load) {
+  /// Measures one round of load, with the [BackgroundWork] that it causes.
+  Map<Metric, Double> measure(LoadProcess load) throws InterruptedException {
     ServerProcess leader = cluster.leader();
-    List<Duration> before = processorTimes();
     OptionalDouble syncsBefore = syncs();
+    List<ProcessNumbers> ioBefore = io();
+    List<Duration> before = processorTimes();
     LoadReport report = load.measure();
+    awaitBackgroundWork();
     List<Duration> after = processorTimes();
+    OptionalLong written = writtenSince(ioBefore);
     OptionalDouble syncsAfter = syncs();
 
     long requests = Math.max(1, report.succeeded() + report.failed());
@@ -164,12 +170,18 @@ final class MeasuredCluster {
     sample.put(Metric.clientCpuMicrosPerRequest, report.clientCpuMicrosPerRequest());
     sample.put(Metric.failedRequests, (double) report.failed());
     sample.putAll(memory());
+    written.ifPresent(
+        bytes -> sample.put(Metric.writtenBytesPerRequest, (double) bytes / requests));
     if (syncsBefore.isPresent() && syncsAfter.isPresent()) {
       sample.put(
           Metric.syncsPerRequest,
           (syncsAfter.getAsDouble() - syncsBefore.getAsDouble()) / requests);
     }
     return sample;
+  }
+
+  private void awaitBackgroundWork() throws InterruptedException {
+    var _ = BackgroundWork.await(this::processorTime, BACKGROUND_INTERVAL);
   }
 
   /// Of all nodes since their start.

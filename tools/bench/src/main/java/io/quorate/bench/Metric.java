@@ -16,6 +16,7 @@ enum Metric {
   ownMegabytes("  without pages of mapped files, MB", "%,.0f"),
   mappedMegabytes("  pages of mapped files, MB", "%,.0f"),
   syncsPerRequest("log syncs of all nodes, per request", "%,.3f"),
+  writtenBytesPerRequest("bytes written by all nodes, per request", "%,.0f"),
   failedRequests("failed requests", "%,.0f"),
   writtenPerByte("bytes written by all nodes, per byte put", "%,.2f"),
   restartSeconds("ready after a restart, s", "%,.2f"),

@@ -3,7 +3,7 @@ package io.quorate.bench;
 import java.util.List;
 
 /// Quantiles of several measurements.
-record Quantiles(double min, double median, double p90, double max) {
+record Quantiles(double min, double p25, double median, double p75, double p90, double max) {
   /// @param values at least one
   static Quantiles of(List<Double> values) {
     if (values.isEmpty()) {
@@ -11,7 +11,12 @@ record Quantiles(double min, double median, double p90, double max) {
     }
     List<Double> sorted = values.stream().sorted().toList();
     return new Quantiles(
-        sorted.getFirst(), quantile(sorted, 0.5), quantile(sorted, 0.9), sorted.getLast());
+        sorted.getFirst(),
+        quantile(sorted, 0.25),
+        quantile(sorted, 0.5),
+        quantile(sorted, 0.75),
+        quantile(sorted, 0.9),
+        sorted.getLast());
   }
 
   /// Interpolates linearly between two values.

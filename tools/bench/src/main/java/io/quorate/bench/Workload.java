@@ -75,6 +75,16 @@ record Workload(String operation, boolean single) {
     return single ? operation + SINGLE : operation;
   }
 
+  /// Whether a separate process sends the load, in rounds.
+  boolean isLoad() {
+    return !List.of(STORE, KUBERNETES, NODE_LEASES).contains(operation);
+  }
+
+  /// Whether each request writes a key.
+  boolean writesKeys() {
+    return List.of("put", "txn").contains(operation);
+  }
+
   private String subcommand() {
     return operation.equals(SCAN) ? "range" : operation;
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class QuantilesTest {
   @Test
   void a_single_value_is_median_minimum_and_maximum() {
-    assertThat(Quantiles.of(List.of(7.0))).isEqualTo(new Quantiles(7, 7, 7, 7));
+    assertThat(Quantiles.of(List.of(7.0))).isEqualTo(new Quantiles(7, 7, 7, 7, 7, 7));
   }
 
   @Test
@@ -23,7 +23,7 @@ class QuantilesTest {
   void nine_of_ten_values_do_not_exceed_the_90th_percentile() {
     List<Double> values = DoubleStream.iterate(0, v -> v <= 100, v -> v + 1).boxed().toList();
 
-    assertThat(Quantiles.of(values)).isEqualTo(new Quantiles(0, 50, 90, 100));
+    assertThat(Quantiles.of(values)).isEqualTo(new Quantiles(0, 25, 50, 75, 90, 100));
   }
 
   @Test

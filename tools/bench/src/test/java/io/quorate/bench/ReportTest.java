@@ -7,9 +7,11 @@ import io.quorate.cli.Json;
 import io.quorate.cli.Table;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
 /// Results, for people and for programs.
@@ -29,7 +31,7 @@ class ReportTest {
           100);
 
   private static final Comparison COMPARISON =
-      new Comparison(
+      Comparison.of(
           SETTING,
           Comparison.StartUp.of(List.of(0.9, 1.0, 1.1), List.of(0.5, 0.5, 0.5)),
           List.of(
@@ -81,7 +83,7 @@ class ReportTest {
     Map<Metric, Double> round = Map.of(Metric.ownMegabytes, 300.0, Metric.writtenPerByte, 6.0);
     Comparison.Result store =
         Comparison.Result.of(Workload.parse("store"), List.of(round), List.of(round));
-    Comparison comparison = new Comparison(SETTING, COMPARISON.startUp(), List.of(store));
+    Comparison comparison = Comparison.of(SETTING, COMPARISON.startUp(), List.of(store));
 
     assertThat(printed(comparison::print))
         .contains("store, 5,000 puts of 256 bytes to 100 keys")
@@ -103,6 +105,55 @@ class ReportTest {
 
     assertThat(Json.read(json, Comparison.class)).isEqualTo(COMPARISON);
     assertThat(json).contains("\"requestsPerSecond\"", "\"median\"", "\"ratios\"");
+  }
+
+  @Test
+  void a_judged_report_ends_with_the_verdicts() {
+    Comparison worse = judged(140, 150, 170);
+
+    assertThat(worse.passes()).isFalse();
+    assertThat(printed(worse::print))
+        .containsPattern("range: CPU of all nodes, us/request +1.50 +1.45 to 1.60 +REGRESSION")
+        .containsPattern("range: memory of all nodes, MB +1.00 +1.00 to 1.00 +ok")
+        .endsWith("Failed: 1 of 3 checks.\n");
+    assertThat(Json.read(Json.pretty(worse), Comparison.class)).isEqualTo(worse);
+    assertThat(Json.line(worse)).contains("\"finding\":\"regression\"", "\"p25\"");
+
+    Comparison equal = judged(95, 100, 110);
+    assertThat(equal.passes()).isTrue();
+    assertThat(printed(equal::print)).contains("Passed: no cost is more than 15 % higher");
+  }
+
+  @Test
+  void a_workload_with_further_rounds_tells_their_number() {
+    assertThat(printed(judged(90, 120, 130, 100, 95, 105)::print)).contains("values, 6 rounds");
+    assertThat(printed(judged(90, 100, 110)::print)).doesNotContain("values, 3 rounds");
+  }
+
+  @Test
+  void a_report_without_verdicts_passes() {
+    assertThat(COMPARISON.passes()).isTrue();
+    assertThat(printed(COMPARISON::print)).doesNotContain("verdict", "Passed");
+  }
+
+  /// The other side takes 100 us in each round.
+  private static Comparison judged(double... ourMicros) {
+    Comparison.Result result =
+        Comparison.Result.of(
+            Workload.parse("range"),
+            DoubleStream.of(ourMicros).mapToObj(ReportTest::round).toList(),
+            Collections.nCopies(ourMicros.length, round(100)));
+    return Comparison.of(SETTING, COMPARISON.startUp(), List.of(result)).judged();
+  }
+
+  private static Map<Metric, Double> round(double cpuMicros) {
+    return Map.of(
+        Metric.nodesCpuMicrosPerRequest,
+        cpuMicros,
+        Metric.residentMegabytes,
+        500.0,
+        Metric.failedRequests,
+        0.0);
   }
 
   @Test
