@@ -109,6 +109,14 @@ class ClusterUpgradeTest {
   }
 
   @Test
+  void the_members_of_a_dropped_group_do_not_count() {
+    TestNode node = TestNode.of(1);
+    node.node().host(8, Configuration.of(List.of(SELF, TWO)), new Notes());
+    started(node.pass(Duration.ZERO).crash()).node().drop(8);
+    assertThat(version(node.pass(Duration.ZERO))).isEqualTo(LATEST);
+  }
+
+  @Test
   void a_node_with_only_registers_waits_for_the_acceptors() {
     TestNode node = TestNode.joining();
     node.node().hostRegisters(8, Configuration.of(List.of(SELF, TWO)), RegisterLimits.DEFAULT);
@@ -138,7 +146,9 @@ class ClusterUpgradeTest {
   @Test
   void a_prepared_node_cannot_be_pinned_below_its_promise() {
     TestNode node = withPeers(READY).crash();
-    assertThatIllegalStateException().isThrownBy(() -> node.node().upgrade.pin(INITIAL));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> node.node().upgrade.pin(INITIAL))
+        .withMessageContaining("has agreed to raise it");
   }
 
   @Test

@@ -88,8 +88,13 @@ public final class ClusterUpgrade {
     if (isStarted) {
       throw new IllegalStateException("pin the cluster version before the node is started");
     }
-    if (pin.requireSupported().isBefore(written.prepared())) {
-      throw new IllegalStateException(pinIsTooLow(pin, written.prepared()));
+    if (pin.requireSupported().isBefore(written.reached())) {
+      throw new IllegalStateException(pinIsTooLow(pin, written.reached()));
+    }
+    if (pin.isBefore(written.prepared())) {
+      throw new IllegalStateException(
+          "the cluster version cannot be pinned to %s: this member has agreed to raise it to %s, when no member had a pin. Remove the pin"
+              .formatted(pin, written.prepared()));
     }
     allowed = pin;
   }
@@ -154,6 +159,11 @@ public final class ClusterUpgrade {
       untold.add(from);
     }
     var _ = follow(report.stored().reached());
+    hasNews = true;
+  }
+
+  /// A group that was never hosted may have had other members than the hosted ones.
+  void groupDropped() {
     hasNews = true;
   }
 

@@ -274,6 +274,7 @@ public final class Node {
     replica.ifPresent(dropped -> dropped.leave(now));
     events.accept(new NodeEvent.GroupDropped(group));
     peers.membersChanged();
+    upgrade.groupDropped();
     compaction.needsLess();
     ports.wakeUp().run();
   }
