@@ -23,6 +23,7 @@ module io.quorate.runtime {
   exports io.quorate.runtime.observation;
   exports io.quorate.runtime.register;
   exports io.quorate.runtime.session;
+  exports io.quorate.runtime.version;
 
   // Internal packages, for our own modules only.
   exports io.quorate.runtime.codec to

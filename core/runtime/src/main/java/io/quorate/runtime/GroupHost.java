@@ -7,6 +7,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,8 @@ public interface GroupHost {
   /// See [io.quorate.runtime.node.KnownPeers#areAtLeast].
   boolean areAtLeast(int version, Collection<NodeId> nodes);
 
-  /// Decides which [formats][Format] may be written. May be called by any thread.
+  /// Decides which [formats][io.quorate.runtime.version.Format] may be written. May be called by
+  /// any thread.
   ClusterVersion clusterVersion();
 
   /// The releases of the members. May be called by any thread.

@@ -20,6 +20,7 @@ import io.quorate.runtime.observation.Observations;
 import io.quorate.runtime.recovery.GroupRestore;
 import io.quorate.runtime.recovery.StateRepair;
 import io.quorate.runtime.register.RegisterLimits;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WriteStatistics;
 import java.io.IOException;

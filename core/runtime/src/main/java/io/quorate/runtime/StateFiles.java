@@ -4,6 +4,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.util.Collection;
@@ -58,7 +59,8 @@ public interface StateFiles {
     return false;
   }
 
-  /// Decides which [formats][Format] files and snapshots may have. May be called by any thread.
+  /// Decides which [formats][io.quorate.runtime.version.Format] files and snapshots may have. May
+  /// be called by any thread.
   @API(status = API.Status.INTERNAL)
   default ClusterVersion clusterVersion() {
     return ClusterVersion.INITIAL;

@@ -1,10 +1,10 @@
 package io.quorate.runtime;
 
-import static io.quorate.runtime.ClusterVersion.INITIAL;
-import static io.quorate.runtime.ClusterVersion.LATEST;
 import static io.quorate.runtime.TestNode.SELF;
 import static io.quorate.runtime.TestNode.THREE;
 import static io.quorate.runtime.TestNode.TWO;
+import static io.quorate.runtime.version.ClusterVersion.INITIAL;
+import static io.quorate.runtime.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -21,6 +21,8 @@ import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.register.RegisterLimits;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import io.quorate.wal.LogRecord;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.version.ClusterVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

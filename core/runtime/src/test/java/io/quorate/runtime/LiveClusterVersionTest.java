@@ -1,8 +1,8 @@
 package io.quorate.runtime;
 
-import static io.quorate.runtime.ClusterVersion.INITIAL;
-import static io.quorate.runtime.ClusterVersion.LATEST;
 import static io.quorate.runtime.EmbeddedNodes.PATIENCE;
+import static io.quorate.runtime.version.ClusterVersion.INITIAL;
+import static io.quorate.runtime.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 

@@ -1,7 +1,7 @@
 package io.quorate.runtime;
 
-import static io.quorate.runtime.ClusterVersion.INITIAL;
-import static io.quorate.runtime.ClusterVersion.LATEST;
+import static io.quorate.runtime.version.ClusterVersion.INITIAL;
+import static io.quorate.runtime.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Parcel;
@@ -13,6 +13,8 @@ import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import io.quorate.testsupport.Seeds;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.memory.MemoryDisk;

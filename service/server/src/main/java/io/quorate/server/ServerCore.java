@@ -388,7 +388,7 @@ public final class ServerCore {
             text.family(
                     "quorate_cluster_version",
                     Kind.GAUGE,
-                    "The release whose formats the cluster uses.")
+                    "The release whose formats the members use.")
                 .sample(1, "version", node.clusterVersion().toString()),
         keyspaces.metrics(),
         text ->

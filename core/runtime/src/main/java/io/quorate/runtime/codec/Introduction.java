@@ -3,9 +3,9 @@ package io.quorate.runtime.codec;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Lineage.Founders;
 import io.quorate.runtime.codec.Lineage.Generation;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Optional;
 
 /// What a node tells a peer in the handshake, before any vote or entry.

@@ -64,6 +64,8 @@ public final class PeerCodec {
   private static final int STATE_PART_REQUEST = 24;
   private static final int STATE_PART = 25;
   private static final int MARKS = 26;
+
+  /// Stays the same in every release, as [#VERSION] does.
   private static final int VERSION_REPORT = 27;
 
   private final Encoder encoder = new Encoder();

@@ -12,7 +12,7 @@ import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.paxos.PaxosMessage;
-import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +117,7 @@ public sealed interface PeerMessage {
   /// | 13 | no message: snapshots may name the root of the keys in state files |
   /// | 14 | [VersionReport] |
   ///
-  /// [io.quorate.runtime.Format#PEER_MESSAGES] assigns these versions to releases.
+  /// [io.quorate.runtime.version.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {

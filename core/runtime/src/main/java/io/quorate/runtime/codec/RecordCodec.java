@@ -25,7 +25,7 @@ import java.util.function.Function;
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
   /// The version of the set of record types: 1 are those of release 0.4, and 2 adds
-  /// [#CLUSTER_VERSION]. It is not stored. See [io.quorate.runtime.Format#LOG_RECORDS].
+  /// [#CLUSTER_VERSION]. It is not stored. See [io.quorate.runtime.version.Format#LOG_RECORDS].
   static final int VERSION = 2;
 
   /// The group's log begins after this snapshot: the empty one of a new group, or one installed

@@ -2,7 +2,7 @@ package io.quorate.runtime.codec;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.version.ClusterVersion;
 
 /// What a node's log says about the cluster version. Both parts only rise.
 ///

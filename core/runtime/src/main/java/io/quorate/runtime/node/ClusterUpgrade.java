@@ -1,14 +1,14 @@
 package io.quorate.runtime.node;
 
-import static io.quorate.runtime.ClusterVersion.INITIAL;
-import static io.quorate.runtime.ClusterVersion.LATEST;
+import static io.quorate.runtime.version.ClusterVersion.INITIAL;
+import static io.quorate.runtime.version.ClusterVersion.LATEST;
 
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage.VersionReport;
 import io.quorate.runtime.codec.StoredVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /// version stays, and the cluster goes on with that member. *Ready* keeps a node that has missed
 /// the addition of a member from preparing.
 ///
-/// A node that joins later gets the version in the handshake, and stores it before any entry.
+/// The formats are in [io.quorate.runtime.version.Format]. A node that joins later gets the version
+/// in the handshake, and stores it before any entry.
 ///
 /// Owned by the node's thread, except for [#version] and [#members].
 public final class ClusterUpgrade {

@@ -3,7 +3,6 @@ package io.quorate.runtime.node;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.Lineage.Founders;
@@ -12,6 +11,7 @@ import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.recovery.LineageException;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Optional;
 import java.util.stream.Stream;
 

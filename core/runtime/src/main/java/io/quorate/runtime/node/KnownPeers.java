@@ -2,12 +2,12 @@ package io.quorate.runtime.node;
 
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.EngineKind;
-import io.quorate.runtime.Format;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.runtime.node;
 
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.Optional;
 
 /// What a node knows about the release of a member.

@@ -85,7 +85,10 @@ public final class Node {
   public final KnownPeers peers;
   public final Introductions introductions;
   final Marks marks;
+
+  /// Has the cluster version. It stays as it was stored until the driver starts this part.
   public final ClusterUpgrade upgrade;
+
   public final PeerVersions versions;
   public final LeaderPlacement placement;
   public final Outbox outbox;

@@ -1,10 +1,10 @@
 package io.quorate.runtime.node;
 
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
-import io.quorate.runtime.Format;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -66,6 +66,8 @@ import org.slf4j.LoggerFactory;
 /// [RebuildPeers] has the answers of step 1. [RebuildGroups] knows what is still missing in each
 /// group. [SnapshotFetcher] does step 3, and [LogRepair] writes the log.
 ///
+/// The node gets the cluster version from the handshakes, and the new log has it.
+///
 /// In step 1 *all members* have to answer: the node may have voted in a new group that only one of
 /// them hosts yet, and must not found that group again.
 ///

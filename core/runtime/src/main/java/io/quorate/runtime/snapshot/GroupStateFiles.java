@@ -1,9 +1,9 @@
 package io.quorate.runtime.snapshot;
 
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;

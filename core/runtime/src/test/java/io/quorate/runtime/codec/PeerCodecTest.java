@@ -26,7 +26,7 @@ import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.EntryId;
 import io.quorate.protocol.raft.RaftMessage;
 import io.quorate.protocol.zab.ZabMessage;
-import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

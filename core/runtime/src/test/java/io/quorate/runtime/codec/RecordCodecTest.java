@@ -28,7 +28,7 @@ import io.quorate.protocol.raft.HardState;
 import io.quorate.protocol.raft.RaftState;
 import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.protocol.zab.ZabWrite;
-import io.quorate.runtime.ClusterVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;

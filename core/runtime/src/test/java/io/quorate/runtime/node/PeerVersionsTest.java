@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Parcel;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.ClusterVersion;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage.Version;
+import io.quorate.runtime.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.quorate.architecture.surface;
 
 import io.quorate.architecture.Project;
-import io.quorate.runtime.ClusterVersion;
-import io.quorate.runtime.Format;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.quorate.runtime;
+package io.quorate.runtime.version;
 
 import static org.apiguardian.api.API.Status.INTERNAL;
 
@@ -10,9 +10,9 @@ import org.apiguardian.api.API;
 /// [ClusterVersion] has reached its release.
 ///
 /// A writer asks [#newestAt] with the cluster version, which it gets from
-/// [GroupHost#clusterVersion] or [StateFiles#clusterVersion]. A reader takes every version, and a
-/// state machine applies every command, whatever the cluster version is: members learn of a raise
-/// at different entries of the log.
+/// [io.quorate.runtime.GroupHost#clusterVersion] or [io.quorate.runtime.StateFiles#clusterVersion].
+/// A reader takes every version, and a state machine applies every command, whatever the cluster
+/// version is: members learn of a raise at different entries of the log.
 ///
 /// The table begins with [ClusterVersion#INITIAL]. Earlier releases are told apart only by their
 /// [#PEER_MESSAGES].

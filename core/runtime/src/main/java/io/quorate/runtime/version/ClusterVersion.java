@@ -1,4 +1,4 @@
-package io.quorate.runtime;
+package io.quorate.runtime.version;
 
 import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 /// the members store and send, so a member can run that release or a later one.
 ///
 /// The cluster version rises by itself when all members run a later release and none is
-/// [pinned][LiveNode#pinClusterVersion]. It never goes down.
+/// [pinned][io.quorate.runtime.LiveNode#pinClusterVersion]. It never goes down.
 ///
 /// @param major from 0 to 255, as is `minor`
 @API(status = STABLE)

@@ -1,4 +1,4 @@
-package io.quorate.runtime;
+package io.quorate.runtime.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
