@@ -3,14 +3,19 @@ package io.quorate.runtime;
 import static io.quorate.runtime.EmbeddedNodes.PATIENCE;
 import static io.quorate.runtime.version.ClusterVersion.INITIAL;
 import static io.quorate.runtime.version.ClusterVersion.LATEST;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.recovery.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +114,24 @@ class LiveClusterVersionTest {
     }
     try (LiveNode rebuilt = LiveNode.openWithoutSyncs(nodes.settings(3, 1, 2))) {
       assertThat(rebuilt.clusterVersion()).isEqualTo(LATEST);
+    }
+  }
+
+  @Test
+  void a_survivor_with_a_damaged_log_keeps_the_version() throws IOException {
+    nodes.found(1);
+    awaitLatest(1);
+    List.of("first", "to be damaged", "last").forEach(text -> nodes.write(1, text));
+    nodes.stop(1);
+    Path segment = nodes.directory(1).resolve("0000000000000001.wal");
+    String content = Files.readString(segment, ISO_8859_1);
+    Files.writeString(segment, content.replace("to be damaged", "it is damaged"), ISO_8859_1);
+    try (StoppedNode stopped = StoppedNode.open(nodes.directory(1))) {
+      assertThat(stopped.damage()).isPresent();
+      stopped.makeOnlyMember(Map.of(), new TreeMap<>());
+    }
+    try (LiveNode survivor = LiveNode.openWithoutSyncs(nodes.settings(1))) {
+      assertThat(survivor.clusterVersion()).isEqualTo(LATEST);
     }
   }
 
