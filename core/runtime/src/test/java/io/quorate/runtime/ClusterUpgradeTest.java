@@ -75,6 +75,16 @@ class ClusterUpgradeTest {
   }
 
   @Test
+  void a_prepared_node_that_has_missed_the_addition_of_a_member_does_not_raise_the_version() {
+    // Nodes 2 and 3 have added a member that is pinned or old, so they are not ready any more.
+    VersionReport waits = report(LATEST, INITIAL, PROMISE);
+    TestNode node = started(withPeers(READY).crash());
+    node.receive(TWO, PRESENT, waits).receive(THREE, PRESENT, waits);
+    assertThat(version(node)).isEqualTo(INITIAL);
+    assertThat(version(node.receive(TWO, PREPARED).receive(THREE, PREPARED))).isEqualTo(LATEST);
+  }
+
+  @Test
   void a_step_counts_only_when_it_is_durable() {
     TestNode node = withPeers(ALLOWS).slow().receive(TWO, PREPARED).receive(THREE, PREPARED);
     node.receive(TWO, PRESENT, PREPARED);

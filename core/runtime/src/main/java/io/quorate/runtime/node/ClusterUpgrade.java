@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
 /// | *allows* a version | it runs that release or a later one, and has no pin below it | no |
 /// | is *ready* | all its members are connected and allow the version | no |
 /// | is *prepared* | all its members are ready | yes |
-/// | has *reached* the version | all its members are prepared, or a peer has reached it | yes |
+/// | has *reached* the version | all its members are ready and prepared, or a peer has reached it | yes |
 ///
 /// An earlier release does not open a log that is prepared. So when the first node uses a new
 /// format, no member can step back any more. If a member steps back before it is prepared, the
 /// version stays, and the cluster goes on with that member. *Ready* keeps a node that has missed
-/// the addition of a member from preparing.
+/// the addition of a member from taking either step.
 ///
 /// The formats are in [io.quorate.runtime.version.Format]. A node that joins later gets the version
 /// in the handshake, and stores it before any entry.
@@ -206,8 +206,9 @@ public final class ClusterUpgrade {
       untold.addAll(node.versions.peers());
     }
     if (all.contains(node.self)) {
-      ClusterVersion reached = lowest(all, report -> report.stored().prepared());
-      store(new StoredVersion(reached, reached.max(lowest(all, VersionReport::ready))));
+      ClusterVersion agreed = lowest(all, VersionReport::ready);
+      ClusterVersion prepared = lowest(all, report -> report.stored().prepared());
+      store(new StoredVersion(agreed.min(prepared), agreed));
     }
   }
 
