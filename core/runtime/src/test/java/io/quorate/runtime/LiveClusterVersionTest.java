@@ -87,6 +87,21 @@ class LiveClusterVersionTest {
   }
 
   @Test
+  void a_pinned_member_that_is_removed_stops_without_a_failure() throws Exception {
+    nodes.pin(3, INITIAL);
+    nodes.found(1, 2, 3);
+    nodes.write(1, "a");
+    LiveMembersTest.await(() ->
+        Stream.of(1, 2, 3)
+            .flatMap(each -> nodes.node(each).memberVersions().stream())
+            .allMatch(MemberVersion::takesPart));
+    nodes.remove(1, 3);
+    awaitLatest(1, 2);
+    assertThat(nodes.node(3).removal()).succeedsWithin(PATIENCE);
+    assertThat(nodes.node(3).failure()).isNotDone();
+  }
+
+  @Test
   void a_refused_node_does_not_raise_the_version() {
     nodes.pin(1, INITIAL);
     nodes.found(1, 2, 3);

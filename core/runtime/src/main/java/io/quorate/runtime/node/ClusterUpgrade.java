@@ -55,6 +55,9 @@ public final class ClusterUpgrade {
   /// Peers that were connected at the raise, and are too old for it.
   private final Set<NodeId> excluded = new TreeSet<>();
 
+  /// Removed members get no reports: a pinned one would fail before it learns of its removal.
+  private final Set<NodeId> former = new TreeSet<>();
+
   private ClusterVersion allowed = LATEST;
   private ClusterVersion ready = INITIAL;
 
@@ -177,12 +180,15 @@ public final class ClusterUpgrade {
     }
     if (hasNews || retryAt <= now || !membersSeen.equals(node.peers.members())) {
       hasNews = false;
+      former.addAll(membersSeen);
       membersSeen = node.peers.members();
       Set<NodeId> all = allMembers();
+      former.removeAll(all);
       advance(all);
       members = all.stream().map(this::describe).toList();
       exclude();
-      untold.removeIf(peer -> !node.versions.negotiates(peer) || tell(peer));
+      untold.removeIf(
+          peer -> !node.versions.negotiates(peer) || (!former.contains(peer) && tell(peer)));
       retryAt =
           Collections.disjoint(untold, all)
               ? Long.MAX_VALUE
