@@ -166,6 +166,8 @@ public final class FlagParser {
           "ignored %s, because %s contains all settings"
               .formatted(String.join(", ", ignored), file));
     }
+    EtcdFlag pin = EtcdFlag.CLUSTER_VERSION;
+    boolean isPinIgnored = given.containsKey(pin) || ignored.contains(pin.variable());
     given.clear();
     sources.clear();
     ConfigFile.read(file)
@@ -173,6 +175,11 @@ public final class FlagParser {
           given.put(flag, setting.value());
           sources.put(flag, setting.source());
         });
+    // A warning would come too late: a raise of the cluster version cannot be undone.
+    if (isPinIgnored && !given.containsKey(pin)) {
+      throw new FlagException(
+          "the pin of the cluster version would be ignored: put cluster-version into " + file);
+    }
   }
 
   private void readEnvironment(Map<String, String> environment) {

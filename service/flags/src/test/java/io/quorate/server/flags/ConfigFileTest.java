@@ -343,6 +343,19 @@ class ConfigFileTest {
   }
 
   @Test
+  void a_pin_of_the_cluster_version_outside_of_the_file_is_refused() throws IOException {
+    Files.writeString(file, "data-dir: /b");
+    String config = "--config-file=" + file;
+    Map<String, String> variable = Map.of("ETCD_CLUSTER_VERSION", "0.4");
+    assertThat(CommandLine.in(Map.of(), config, "--cluster-version=0.4").complaint())
+        .contains("put cluster-version into " + file);
+    assertThat(CommandLine.in(variable, config).complaint()).contains("put cluster-version into");
+
+    Files.writeString(file, "cluster-version: 0.4");
+    assertThat(CommandLine.in(variable, config).options().clusterVersion()).contains("0.4");
+  }
+
+  @Test
   void the_file_replaces_all_flags_and_variables() throws IOException {
     Files.writeString(file, "data-dir: /b");
     Map<String, String> environment =
