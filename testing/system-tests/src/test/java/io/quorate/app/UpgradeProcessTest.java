@@ -22,12 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +44,9 @@ class UpgradeProcessTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes TRANSFERS = Bytes.utf8("transfers");
   private static final List<String> THIS_BUILD = Quorate.command(List.of("server"));
+  private static final String PREVIOUS_VERSION = ListedRelease.previous().number();
+  private static final List<String> PINNED =
+      Quorate.command(List.of("server", "--cluster-version=" + PREVIOUS_VERSION));
 
   private static List<String> previous;
 
@@ -59,6 +64,7 @@ class UpgradeProcessTest {
     upgrade(previous, engine, true);
   }
 
+  @NightlyTest
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void no_acknowledged_write_is_lost_when_the_leader_is_upgraded_last(EngineName engine)
@@ -74,8 +80,47 @@ class UpgradeProcessTest {
       cluster.servers().start();
       cluster.underWrites(() -> {
         upgradeTwoMembers(cluster, THIS_BUILD);
-        cluster.restart(0, previous);
-        cluster.restart(1, previous);
+        cluster.restartAfterBulkWrites(2, previous); // both of its peers run this build
+      });
+      cluster.restartOnOwnData(previous, 0, 1);
+      cluster.requireKnownMessages();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void every_member_steps_back_while_the_version_is_pinned(EngineName engine) throws Exception {
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, engine, previous)) {
+      cluster.servers().start();
+      cluster.underWrites(() -> {
+        upgradeTwoMembers(cluster, PINNED);
+        cluster.restart(2, PINNED);
+        assertThat(cluster.clusterVersions()).hasSize(3).containsOnly(PREVIOUS_VERSION);
+        cluster.restartAfterBulkWrites(2, previous); // both of its peers run this build
+      });
+      cluster.member(0).kill(); // one member also leaves the log of a crash
+      cluster.restartOnOwnData(previous, 0, 1);
+      cluster.requireKnownMessages();
+    }
+  }
+
+  @Test
+  void the_version_rises_when_the_last_pin_is_gone_and_that_ends_the_way_back() throws Exception {
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, EngineName.RAFT, PINNED)) {
+      cluster.servers().start();
+      cluster.underWrites(() -> {
+        cluster.restart(0, THIS_BUILD);
+        cluster.restart(1, THIS_BUILD);
+        assertThat(cluster.clusterVersions()).hasSize(3).containsOnly(PREVIOUS_VERSION);
+        cluster.restart(2, THIS_BUILD);
+        awaitRaise(cluster);
+
+        cluster.member(0).stop();
+        ServerProcess refused = cluster.servers().withCommand(cluster.member(0), previous);
+        refused.start();
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.lastLogLines()).contains("cannot start the server");
+        cluster.restart(0, THIS_BUILD);
       });
     }
   }
@@ -111,7 +156,10 @@ class UpgradeProcessTest {
     List<String> older = ReleaseBuild.of(release).serverCommand();
     try (UpgradedCluster cluster = new UpgradedCluster(folder, engine, older)) {
       cluster.servers().start();
-      cluster.underWrites(() -> upgradeTwoMembers(cluster, THIS_BUILD));
+      cluster.underWrites(() -> {
+        upgradeTwoMembers(cluster, THIS_BUILD);
+        cluster.restartAfterBulkWrites(2, older); // both of its peers run this build
+      });
     }
   }
 
@@ -155,19 +203,29 @@ class UpgradeProcessTest {
       }
       session.verify(cluster.member(0));
       transfers.verify();
+      awaitRaise(cluster);
     }
   }
 
-  /// Upgrades the members 0 and 1. Each build creates keyspaces, coordinates transactions, leads
-  /// the other one, and sends it a snapshot: both peers of the member that is down run one build.
+  /// Waits until the cluster version of each member is the number of this build.
+  private static void awaitRaise(UpgradedCluster cluster) {
+    List<String> raised =
+        Collections.nCopies(3, Quorate.version().replaceAll("^(\\d+\\.\\d+).*", "$1"));
+    var _ =
+        LocalCluster.await(
+            "the cluster versions " + raised,
+            Duration.ofMinutes(1),
+            () -> Optional.of(cluster.clusterVersions()).filter(raised::equals));
+  }
+
+  /// Upgrades the members 0 and 1. The first one gets a snapshot from the earlier release, and both
+  /// builds create keyspaces and coordinate transactions.
   private static void upgradeTwoMembers(UpgradedCluster cluster, List<String> command)
       throws IOException {
-    cluster.restart(0, command);
+    cluster.restartAfterBulkWrites(0, command);
     useKeyspaces(cluster.servers(), cluster.member(0));
     useKeyspaces(cluster.servers(), cluster.member(1));
-    cluster.catchUpBySnapshot(0);
     cluster.restart(1, command);
-    cluster.catchUpBySnapshot(2);
   }
 
   /// Creates keyspaces through this member, writes to them in transactions, and drops one.

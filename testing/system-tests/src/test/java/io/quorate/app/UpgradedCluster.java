@@ -47,10 +47,14 @@ final class UpgradedCluster implements AutoCloseable {
     return cluster.nodes().get(number);
   }
 
-  /// Runs an action while clients write. Then checks that every member has every acknowledged
-  /// write.
+  /// Runs an action while clients write, and then [#verify].
   void underWrites(AcknowledgedWrites.ClusterAction action) throws Exception {
     writes.during(action);
+    verify();
+  }
+
+  /// Checks that every member has every acknowledged write.
+  private void verify() {
     writes.verify();
     for (ServerProcess node : cluster.nodes()) {
       bulk.verify(node);
@@ -60,41 +64,69 @@ final class UpgradedCluster implements AutoCloseable {
 
   /// Stops a member, if it runs, and starts it with another command. Writes must succeed while it
   /// is down and afterwards.
-  ///
-  /// A member that takes its files for damaged fetches the state of the others, which would hide
-  /// that it cannot read them. So its log must not report damage.
   void restart(int number, List<String> command) throws IOException {
     member(number).stop();
     writes.awaitProgress();
-    int logged = log(number).size();
-    ServerProcess restarted = cluster.withCommand(member(number), command);
-    restarted.start();
-    awaitCurrent(number);
+    var _ = start(number, command);
     writes.awaitProgress();
-    assertThat(logSince(number, logged))
-        .as("the log of %s", restarted.name())
-        .noneMatch(line -> line.matches("(?i).*(damage|rebuild|\\bERROR\\b).*"));
   }
 
-  /// Writes 16 MiB, and then enough commands for each running member to take a snapshot.
-  void writeInBulk() {
+  /// As [#restart], with 16 MiB of writes and several snapshots while the member is down. It must
+  /// then fetch a snapshot from another member.
+  void restartAfterBulkWrites(int number, List<String> command) throws IOException {
+    member(number).stop();
     bulk.write(cluster.leader());
     int target = writes.count() + 2 * SNAPSHOT_COUNT;
     while (writes.count() < target) {
       writes.awaitProgress();
     }
+    int logged = start(number, command);
+    writes.awaitProgress();
+    assertThat(logSince(number, logged)).anyMatch(UpgradedCluster::reportsFetchedSnapshot);
   }
 
-  /// Keeps a member down during bulk writes, so that it needs a snapshot of another member.
-  void catchUpBySnapshot(int number) throws IOException {
-    member(number).stop();
+  /// Restarts members with another command while no client writes, and then [#verify]. Under writes
+  /// a member often fetches a snapshot, which would hide that it cannot read its own files.
+  void restartOnOwnData(List<String> command, int... numbers) throws IOException {
+    for (int number : numbers) {
+      member(number).stop();
+      int logged = start(number, command);
+      assertThat(logSince(number, logged)).noneMatch(UpgradedCluster::reportsFetchedSnapshot);
+    }
+    verify();
+  }
+
+  /// Group 2 is the default keyspace.
+  private static boolean reportsFetchedSnapshot(String line) {
+    return line.matches(".*group 2\\b.*got a snapshot.*");
+  }
+
+  /// Starts a member and waits until it is current. It must not take its files for damaged, because
+  /// it would then repair them from the other members, and no write would be missing.
+  ///
+  /// @return the number of lines that its log had before
+  private int start(int number, List<String> command) throws IOException {
     int logged = log(number).size();
-    writeInBulk();
-    member(number).start();
+    cluster.withCommand(member(number), command).start();
     awaitCurrent(number);
     assertThat(logSince(number, logged))
-        .as("the log of %s", member(number).name())
-        .anyMatch(line -> line.matches(".*group 2\\b.*got a snapshot.*"));
+        .noneMatch(line -> line.matches(".*(damage|rebuild|\terror\t).*"));
+    return logged;
+  }
+
+  /// The cluster version that each member reports. All must run this build.
+  List<String> clusterVersions() {
+    return cluster.nodes().stream()
+        .flatMap(node -> Metrics.samples(node, "quorate_cluster_version{").stream())
+        .map(sample -> sample.replaceAll(".*version=\"(.*?)\".*", "$1"))
+        .toList();
+  }
+
+  /// Checks that no member has ever received a message that it does not know.
+  void requireKnownMessages() throws IOException {
+    for (int number = 0; number < cluster.nodes().size(); number++) {
+      assertThat(log(number)).noneMatch(line -> line.contains("dropped a frame"));
+    }
   }
 
   /// Waits until a member has applied what the leader has now.
