@@ -2,6 +2,7 @@ package io.quorate.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.ListedRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,6 +30,9 @@ class DocumentsTest {
 
   private static final Pattern NAMED_TEST = Pattern.compile("-D(?:it\\.)?test=(\\w+Test)");
 
+  /// A word of 7 to 40 hexadecimal digits.
+  private static final Pattern COMMIT = Pattern.compile("\\b[0-9a-f]{7,40}\\b");
+
   static List<Path> documents() {
     List<Path> documents = new ArrayList<>(Project.files(Project.ROOT.resolve("docs"), ".md"));
     try (Stream<Path> root = Files.list(Project.ROOT)) {
@@ -55,6 +59,12 @@ class DocumentsTest {
   @MethodSource("documents")
   void artifacts_in_a_document_exist_in_this_version(Path document) {
     assertThat(unknownArtifacts(Project.text(document))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("documents")
+  void releases_are_named_by_number_and_not_by_commit(Path document) {
+    assertThat(commitsOfReleases(Project.text(document))).isEmpty();
   }
 
   @Test
@@ -117,6 +127,15 @@ class DocumentsTest {
   }
 
   @Test
+  void the_commit_of_a_release_is_detected() {
+    String commit = ListedRelease.previous().commit();
+    String abbreviated = commit.substring(0, 7);
+    assertThat(
+            commitsOfReleases("`%s`, %s, member 8e9e05c52164694d".formatted(abbreviated, commit)))
+        .containsExactly(abbreviated, commit);
+  }
+
+  @Test
   void java_that_is_not_quoted_is_detected() {
     String invented = "int answer() {\n  return 42;\n}\n";
     assertThat(unquotedBlocks("words\n```java\n" + invented + "```\nwords"))
@@ -150,6 +169,16 @@ class DocumentsTest {
                         "NoSuchClass",
                         "no-such-scenario")))
         .containsExactly("Raft.noSuchMethod", "NoSuchClass", "no-such-scenario");
+  }
+
+  private static List<String> commitsOfReleases(String text) {
+    List<ListedRelease> releases = ListedRelease.all();
+    return COMMIT
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .filter(word -> releases.stream().anyMatch(release -> release.commit().startsWith(word)))
+        .toList();
   }
 
   private static List<String> deadLinks(Path document, String text) {
