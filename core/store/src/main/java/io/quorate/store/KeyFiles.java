@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.NodeFile;
+import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
 import io.quorate.store.KeyFile.Durable;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
@@ -187,6 +188,10 @@ final class KeyFiles {
       writer.sync();
       checkpoint.durable();
       Saved written = new Saved(retireBefore(root.node().oldest(), writer.files), root, revision);
+      InvariantViolation.unless(
+          written.files.getFirst().file().number() <= root.node().oldest().number(),
+          "file %d of the keys is released, although the snapshot needs it",
+          root.node().oldest().number());
       saved = written;
       open = writer.file;
       writer.created.clear();

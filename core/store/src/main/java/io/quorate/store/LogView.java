@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
+import io.quorate.protocol.InvariantViolation;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -49,7 +50,7 @@ record LogView(List<Segment> segments, int lastCount, @Nullable Page open)
   public KeyValue read(long revision, int sub) {
     LoggedChange change = find(revision, sub);
     if (change == null) {
-      throw new IllegalStateException("the log has no change %d.%d".formatted(revision, sub));
+      throw new InvariantViolation("the log has no change %d.%d".formatted(revision, sub));
     }
     return change.kv();
   }

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
+import io.quorate.protocol.InvariantViolation;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -171,7 +172,7 @@ final class Segment {
   private Page inMemory(int at) {
     Page page = pages.getPlain(at);
     if (page == null) {
-      throw new IllegalStateException("page %d is neither in memory nor in a file".formatted(at));
+      throw new InvariantViolation("page %d is neither in memory nor in a file".formatted(at));
     }
     return page;
   }
@@ -422,7 +423,7 @@ final class Segment {
   private Page load(int at) {
     Stored source = stored;
     if (source == null) {
-      throw new IllegalStateException("page %d is neither in memory nor in a file".formatted(at));
+      throw new InvariantViolation("page %d is neither in memory nor in a file".formatted(at));
     }
     StateFile file = source.part.file();
     damaged.requireIntact(file, at);
