@@ -63,15 +63,14 @@ final class GroupUnderTest {
       World world,
       ReplicatedGroup group,
       Checks watch,
-      Workload.Kind workload,
+      Workload workload,
       int clients,
       int requestsPerSecond) {
     this.group = group;
     this.checks = watch;
-    this.workload = workload.make();
+    this.workload = workload;
     watch.history.setClock(() -> world.time().toNanos());
-    this.clients =
-        new Clients(world, group, this.workload, watch.history, clients, requestsPerSecond);
+    this.clients = new Clients(world, group, workload, watch.history, clients, requestsPerSecond);
   }
 
   ReplicatedGroup group() {

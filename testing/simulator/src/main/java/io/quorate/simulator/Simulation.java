@@ -2,6 +2,7 @@ package io.quorate.simulator;
 
 import io.quorate.simulator.event.Trace;
 import io.quorate.simulator.event.TraceListener;
+import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.ReplicatedGroup;
@@ -38,7 +39,7 @@ public final class Simulation {
 
   private Optional<String> quorumLoss = Optional.empty();
 
-  private Simulation(Scenario scenario, boolean complete, List<Observer> more) {
+  private Simulation(Scenario scenario, Workload workload, boolean complete, List<Observer> more) {
     this.scenario = scenario;
     Settings settings = scenario.settings();
     GroupUnderTest.Checks checks = new GroupUnderTest.Checks(settings, settings.engine(), more);
@@ -48,7 +49,7 @@ public final class Simulation {
             world,
             world.group(),
             checks,
-            scenario.workload(),
+            workload,
             scenario.clients(),
             scenario.requestsPerSecond()));
   }
@@ -63,7 +64,7 @@ public final class Simulation {
     if (scenario.workload().needsServers()) {
       return ServerSimulation.installed().run(scenario, complete, more, prepare);
     }
-    Simulation simulation = new Simulation(scenario, complete, more);
+    Simulation simulation = new Simulation(scenario, scenario.workload().make(), complete, more);
     prepare.accept(simulation.world.trace());
     return simulation.run();
   }
@@ -71,6 +72,11 @@ public final class Simulation {
   /// Runs a scenario with additional observers, which must be new.
   public static SimulationResult run(Scenario scenario, List<Observer> more) {
     return run(scenario, false, more, _ -> {});
+  }
+
+  /// Runs a scenario without whole servers, with this new workload instead of its own.
+  public static SimulationResult run(Scenario scenario, Workload workload) {
+    return new Simulation(scenario, workload, false, List.of()).run();
   }
 
   /// Runs a scenario and tells a listener of all events as they happen.
@@ -143,7 +149,12 @@ public final class Simulation {
     ReplicatedGroup group = world.create(other.engine(), other.founders(), checks.all());
     GroupUnderTest tested =
         new GroupUnderTest(
-            world, group, checks, other.workload(), other.clients(), other.requestsPerSecond());
+            world,
+            group,
+            checks,
+            other.workload().make(),
+            other.clients(),
+            other.requestsPerSecond());
     groups.add(tested);
     if (other.createdMillis() > 0) {
       tested.clients().begin();

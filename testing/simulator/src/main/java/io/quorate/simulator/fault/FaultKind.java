@@ -74,7 +74,9 @@ public enum FaultKind {
           node(random, nodes), upTo(random, 5000, severity * 100_000), random.nextInt(2, 6))),
   KILL_AT_SNAPSHOT((random, nodes, _) ->
       new ProcessFault.KillAtSnapshot(
-          node(random, nodes), random.nextInt(1_000_000, 4_000_000), 3)),
+          node(random, nodes),
+          random.nextInt(1_000_000, 4_000_000),
+          random.nextInt(4) > 0 ? 0 : random.nextInt(1, 8))),
   POWER_LOSS_AT_SNAPSHOT((random, nodes, _) ->
       new ProcessFault.PowerLossAtSnapshot(node(random, nodes), random.nextInt(200_000))),
   POWER_LOSS_TWICE((random, nodes, _) ->
@@ -86,7 +88,10 @@ public enum FaultKind {
       new MemberFault.LeaderPriority(
           node(random, nodes), random.nextInt(NodeHealth.MAX_PRIORITY + 1))),
   REMOVALS((random, nodes, _) -> new MemberFault.Removals(side(random, nodes))),
-  DAMAGED_VALUE((random, nodes, _) -> new DiskFault.DamagedValue(node(random, nodes)));
+  DAMAGED_VALUE((random, nodes, _) -> new DiskFault.DamagedValue(node(random, nodes))),
+  ISOLATE_NEW_LEADERS((random, _, _) ->
+      new NetworkFault.IsolateNewLeaders(
+          random.nextInt(1 << random.nextInt(8, 16)), random.nextInt(2, 6)));
 
   /// The maximum drift of a clock.
   public static final int DRIFT_PER_MILLE_MAX = 200;
@@ -140,7 +145,12 @@ public enum FaultKind {
 
   /// Sequences of events that seldom occur by chance, and in which many defects show.
   public static final List<FaultKind> SEQUENCES =
-      List.of(KILL_AT_SNAPSHOT, POWER_LOSS_AT_SNAPSHOT, POWER_LOSS_TWICE, LATE_ANSWERS);
+      List.of(
+          KILL_AT_SNAPSHOT,
+          POWER_LOSS_AT_SNAPSHOT,
+          POWER_LOSS_TWICE,
+          LATE_ANSWERS,
+          ISOLATE_NEW_LEADERS);
 
   /// Whether it is drawn from all kinds with `--faults all`. Kinds that last long or test a single
   /// rule are not, nor [#LONG_COMMANDS] and [#SEQUENCES], which a [io.quorate.simulator.Swarm] adds

@@ -5,6 +5,7 @@ import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.World;
 import java.util.List;
+import java.util.Optional;
 
 /// Faults of messages and connections (M1.1, M1.2, M1.5).
 public sealed interface NetworkFault extends Fault {
@@ -147,6 +148,46 @@ public sealed interface NetworkFault extends Fault {
       links.forEach(world.network()::cut);
       leader.pace().stallDisk(stallMicros * 1000L);
       world.after(micros * 1000L, () -> links.forEach(world.network()::restore));
+    }
+  }
+
+  /// The leader is isolated. Soon after the others have elected a successor, that one is isolated
+  /// instead, and so on. Logs then end with entries of several terms that only a minority has, as
+  /// in figure 8 of the Raft paper.
+  ///
+  /// @param micros how long a new leader stays connected
+  /// @param times the number of leaders that are isolated
+  record IsolateNewLeaders(int micros, int times) implements NetworkFault {
+    private static final long CHECK_NANOS = 250_000;
+
+    /// The fault ends if no successor is elected within this number of election timeouts.
+    private static final int TIMEOUTS_MAX = 5;
+
+    @Override
+    public void begin(World world) {
+      world.leader().ifPresent(leader -> isolate(world, leader, times));
+    }
+
+    private void isolate(World world, Machine leader, int left) {
+      if (left > 0 && !world.isHealed()) {
+        Links.around((int) leader.id().value(), world).forEach(world.network()::cut);
+        long patience = world.settings().electionTimeout().toNanos() * TIMEOUTS_MAX;
+        awaitSuccessor(world, leader, left, patience);
+      }
+    }
+
+    private void awaitSuccessor(World world, Machine former, int left, long patience) {
+      Optional<Machine> successor = world.leader().filter(leader -> leader != former);
+      if (successor.isEmpty() && patience > 0 && !world.isHealed()) {
+        world.after(CHECK_NANOS, () -> awaitSuccessor(world, former, left, patience - CHECK_NANOS));
+        return;
+      }
+      world.after(
+          micros * 1000L,
+          () -> {
+            Links.around((int) former.id().value(), world).forEach(world.network()::restore);
+            successor.ifPresent(leader -> isolate(world, leader, left - 1));
+          });
     }
   }
 

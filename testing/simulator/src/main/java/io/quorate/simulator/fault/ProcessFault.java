@@ -92,9 +92,10 @@ public sealed interface ProcessFault extends Fault {
   }
 
   /// A node is isolated until it needs a snapshot. It is killed when it has stored the snapshot and
-  /// before its log refers to it, and once more a little later.
+  /// before its log refers to it, and again a little later.
   ///
-  /// @param works the number of snapshot blocks that it stores before; a small snapshot has three
+  /// @param works 0 for that moment, or else the number of background tasks after which the node is
+  ///   killed, such as the storing of blocks of the snapshot
   record KillAtSnapshot(int node, int micros, int works) implements ProcessFault {
     private static final long MOMENT_NANOS = 600_000_000;
 
@@ -106,15 +107,23 @@ public sealed interface ProcessFault extends Fault {
           micros * 1000L,
           () -> {
             links.forEach(world.network()::restore);
-            unlessHealed(world, machine -> machine.killAfterBackgroundTasks(works));
+            unlessHealed(world, this::planKill);
           });
-      world.after(micros * 1000L + MOMENT_NANOS, () -> unlessHealed(world, Machine::start));
-      world.after(
-          micros * 1000L + 2 * MOMENT_NANOS,
-          () -> {
-            unlessHealed(world, Machine::kill);
-            unlessHealed(world, Machine::start);
-          });
+      world.after(micros * 1000L + MOMENT_NANOS, () -> restart(world));
+      world.after(micros * 1000L + 2 * MOMENT_NANOS, () -> restart(world));
+    }
+
+    private void restart(World world) {
+      unlessHealed(world, Machine::kill);
+      unlessHealed(world, Machine::start);
+    }
+
+    private void planKill(Machine machine) {
+      if (works == 0) {
+        machine.killBeforeInstalling();
+      } else {
+        machine.killAfterBackgroundTasks(works);
+      }
     }
 
     private void unlessHealed(World world, Consumer<Machine> action) {

@@ -102,11 +102,21 @@ final class CommittedOnMajority implements Observer.OnSubmit, Observer.OnRun {
       }
     }
     RULE.require(
-        isQuorumOfAny(holders),
+        isQuorum(holders, member.submitted(), entry.index()),
         "node %s considers entry %s committed, but only %s have it on disk",
         member.id(),
         entry,
         holders);
+  }
+
+  /// No later configuration can exist before a joint one is committed, so that entry needs both of
+  /// its own majorities.
+  private boolean isQuorum(List<NodeId> holders, LogState log, long index) {
+    return index > log.base().index()
+            && log.entry(index).content() instanceof Content.Membership(_, var configuration)
+            && configuration.isJoint()
+        ? configuration.isQuorum(holders::contains)
+        : isQuorumOfAny(holders);
   }
 
   private boolean isQuorumOfAny(List<NodeId> holders) {

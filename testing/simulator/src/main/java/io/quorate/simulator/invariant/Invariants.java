@@ -36,8 +36,12 @@ public final class Invariants {
             new OneVotePerTerm(),
             new LogMatching(),
             new DurableBeforeAcknowledged(),
+            new OwnTermCommitsFirst(committed),
             new CommittedOnMajority(committed),
-            new LeaderCompleteness(committed));
+            new LeaderCompleteness(committed),
+            new MembersChangeInSteps(),
+            new ReadIndexIsCurrent(committed),
+            new LeasePromisesAreKept());
       }
       case MULTI_PAXOS ->
           List.of(new OneValuePerBallot(), new PromisesAreKept(), new ChosenByQuorum());

@@ -19,9 +19,16 @@ final class OneVotePerTerm implements Observer.OnSend {
 
   @Override
   public void onSend(Member member, NodeId to, PeerMessage message) {
-    if (message instanceof PeerMessage.Protocol(_, RaftMessage.Vote(var term, var granted))
-        && granted
-        && member.diskLoss().isEmpty()) {
+    if (message instanceof PeerMessage.Protocol(_, RaftMessage.RequestVote request)) {
+      vote(member, request.term(), member.id());
+    } else if (message instanceof PeerMessage.Protocol(_, RaftMessage.Vote(var term, var granted))
+        && granted) {
+      vote(member, term, to);
+    }
+  }
+
+  private void vote(Member member, long term, NodeId to) {
+    if (member.diskLoss().isEmpty()) {
       NodeId other = votes.putIfAbsent(new Voter(member.id(), term), to);
       RULE.require(
           other == null || other.equals(to),

@@ -43,6 +43,9 @@ final class Client {
   /// After one of this number of attempts, a client sends the command again before it is answered.
   private static final int IMPATIENT_ATTEMPTS = 4;
 
+  /// After one of this number of writes, a late copy of the client's previous write arrives.
+  private static final int LATE_COPIES = 4;
+
   /// After one of this number of requests, a client with a session pauses, perhaps until the
   /// session has expired.
   private static final int LONG_PAUSES = 500;
@@ -70,6 +73,7 @@ final class Client {
   private long begins;
   private boolean stopped;
   private boolean waiting;
+  private Optional<RetriedWrite> previous = Optional.empty();
 
   /// A client with a session repeats a write until it is answered.
   private final Optional<SharedSession> session;
@@ -291,6 +295,14 @@ final class Client {
       over = true;
       shared.close(numbered);
       finished("retried write: " + how);
+      previous
+          .filter(_ -> random.nextInt(LATE_COPIES) == 0)
+          .ifPresent(earlier -> world.after(random.nextLong(pauseNanosMax), earlier::sendLateCopy));
+      previous = Optional.of(this);
+    }
+
+    private void sendLateCopy() {
+      anyReplica().filter(_ -> !stopped).ifPresent(this::attempt);
     }
 
     /// One attempt to send it. The process that received it may exit before it answers.

@@ -63,10 +63,11 @@ public final class Clients {
     return new TreeMap<>(outcomes);
   }
 
-  /// A compaction up to the last known revision. Each has a higher revision than the one before,
-  /// because commands must be unique; empty if there is no higher one.
+  /// A compaction of half of the known revisions, so that the store keeps old versions. Each has a
+  /// higher revision than the one before, because commands must be unique; empty if there is no
+  /// higher one.
   Optional<Command.Compact> compaction() {
-    long revision = realTimeOrder.begin();
+    long revision = (compacted + realTimeOrder.begin() + 1) / 2;
     if (revision <= compacted) {
       return Optional.empty();
     }

@@ -68,6 +68,16 @@ public enum ReadLevel {
     return session;
   }
 
+  /// The name of the rule that its clients' histories must satisfy.
+  public String rule() {
+    return rule;
+  }
+
+  /// A new workload in which all clients read at this level.
+  public Workload workload() {
+    return new SessionReads(List.of(this));
+  }
+
   Model model() {
     return model;
   }

@@ -2,6 +2,7 @@ package io.quorate.simulator.world;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorate.wal.OpenedLog.TruncatedTail;
 import io.quorate.wal.memory.CrashOutcome;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.FaultPlan.Fault;
@@ -20,6 +21,8 @@ import java.util.random.RandomGenerator;
 /// The disk of a machine, which can fail, fill up, be damaged or be replaced.
 public final class FaultyDisk {
   private record ByteLocation(String file, int at) {}
+
+  private static final Rule TORN_TAILS_ARE_ERASED = new Rule("TornTailsAreErased");
 
   private static final int AROUND_BYTES = 600;
 
@@ -128,6 +131,15 @@ public final class FaultyDisk {
   void processStarts(boolean lacksState) {
     failed = full;
     wasUnreadable = lacksState || hasDamagedValues();
+  }
+
+  /// Requires zeros where a start has cut the log. The remains of a batch could otherwise appear
+  /// behind later ones.
+  void requireErased(TruncatedTail cut) {
+    byte[] bytes = content.content(cut.file().substring(cut.file().lastIndexOf('/') + 1));
+    for (long at = cut.offset(); at < cut.offset() + cut.bytes(); at++) {
+      TORN_TAILS_ARE_ERASED.require(bytes[(int) at] == 0, "byte %d is left: %s", at, cut);
+    }
   }
 
   /// The process has ended. What it has written stays.

@@ -11,6 +11,7 @@ import io.quorate.wal.memory.Operation;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -75,6 +76,9 @@ public final class Machine {
 
     /// The time from the installation of a peer's snapshot until the power is cut.
     private Optional<Long> afterInstalling = Optional.empty();
+
+    /// Whether the process is killed before its log refers to a snapshot of a peer.
+    private boolean beforeInstalling;
 
     /// The number of background tasks after which the process is killed; 0 for never.
     private int tasksLeft;
@@ -210,6 +214,10 @@ public final class Machine {
       recordLoss("its log does not contain the id of its node");
     } catch (DiskFailureException | UncheckedIOException e) {
       startFailed(e);
+    } catch (IllegalStateException e) {
+      Violation refusal = HEALTHY_DISKS_START.broken("node %s does not start: %s".formatted(id, e));
+      refusal.addSuppressed(e);
+      throw refusal;
     }
   }
 
@@ -327,10 +335,15 @@ public final class Machine {
 
   /// Kills the process. What it has written stays in the kernel's cache.
   public void kill() {
+    kill(() -> random.nextInt(3));
+  }
+
+  /// @param operations how many disk operations of the current batch succeed
+  private void kill(IntSupplier operations) {
     cancelRebuild("is killed");
     node.ifPresent(ending -> {
       trace.add(Kind.NODE, id.value(), "is killed");
-      dieWriting(ending, random.nextInt(3));
+      dieWriting(ending, operations.getAsInt());
       network.disconnect(this);
       disk.restart();
     });
@@ -339,6 +352,27 @@ public final class Machine {
   /// Kills the process when this number of background tasks has completed.
   public void killAfterBackgroundTasks(int works) {
     planned.tasksLeft = node.isPresent() ? works : 0;
+  }
+
+  /// Kills the process when it has stored a peer's snapshot, before its log refers to it. The next
+  /// one starts at once.
+  public void killBeforeInstalling() {
+    planned.beforeInstalling = node.isPresent();
+  }
+
+  /// The node has submitted the record that refers to a peer's snapshot.
+  void installsSnapshot() {
+    PlannedCrash then = planned;
+    if (then.beforeInstalling) {
+      queue.after(
+          0,
+          () -> {
+            if (planned == then) {
+              kill(() -> 0);
+              start();
+            }
+          });
+    }
   }
 
   /// Cuts the power. Writes that were not synced may be lost.

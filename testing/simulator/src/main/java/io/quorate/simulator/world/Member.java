@@ -102,6 +102,9 @@ public final class Member {
     if (!hasDroppedGroup && !(record instanceof NodeRecord.GroupDropped)) {
       observers.onSubmit(this, record);
       submitted.add(record);
+      if (installsSnapshot(record)) {
+        machine.installsSnapshot();
+      }
     }
     pending.add(record);
   }

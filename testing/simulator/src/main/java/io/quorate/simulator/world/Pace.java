@@ -82,7 +82,7 @@ public final class Pace {
   // ---- clocks
 
   /// The monotonic clock, in nanoseconds since the simulation began.
-  long monotonic() {
+  public long monotonic() {
     return clock.monotonic();
   }
 

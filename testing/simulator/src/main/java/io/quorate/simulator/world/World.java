@@ -403,6 +403,7 @@ public final class World {
         .cut()
         .ifPresent(cut -> {
           trace.add(TraceEvent.Kind.NODE, machine.id().value(), cut.toString());
+          machine.disk().requireErased(cut);
           observers.tell(each -> each.onTailTruncated(machine));
         });
     return new NodeProcess(
