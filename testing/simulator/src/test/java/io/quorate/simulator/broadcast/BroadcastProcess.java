@@ -71,6 +71,7 @@ final class BroadcastProcess {
         engine.get().step(simulation.queue().now(), List.of(new Input.Propose(contents)));
     if (!effects.contains(new Effect.Emit(new Event.Refused(contents)))) {
       values.forEach(value -> simulation.history().broadcast(primary, value, deliveries));
+      simulation.broadcasts(this, status.epoch());
     }
     carryOut(effects);
   }

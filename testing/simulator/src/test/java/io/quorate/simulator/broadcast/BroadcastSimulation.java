@@ -32,6 +32,20 @@ public final class BroadcastSimulation {
   private static final int WRITE_MICROS_MAX = 500_000;
   private static final int DOUBLINGS = 10;
 
+  /// A condition that a run takes to an extreme.
+  public enum Focus {
+    NONE,
+    /// Each new primary is cut off when it first broadcasts, and no other faults occur.
+    NEW_PRIMARIES,
+    /// Many messages are duplicated, and copies arrive long after later messages.
+    LATE_COPIES,
+    /// Writes take much longer than messages.
+    SLOW_DISKS
+  }
+
+  private static final NetworkConditions WITH_LATE_COPIES =
+      new NetworkConditions(0.1, 0.5, 0, 0, 50, DELAY_MICROS_MAX / 2, false);
+
   private final EventQueue queue = new EventQueue();
   private final BroadcastHistory history = new BroadcastHistory();
   private final SplittableRandom random;
@@ -43,13 +57,22 @@ public final class BroadcastSimulation {
 
   private final long faultInterval;
   private final int writeMicrosMax;
+  private final Focus focus;
   private long values;
+  private long lastEpoch;
+  private List<LinkState> aroundPrimary = List.of();
 
-  private BroadcastSimulation(Protocol protocol, List<String> options, long seed) {
+  private BroadcastSimulation(Protocol protocol, List<String> options, long seed, Focus focus) {
+    this.focus = focus;
     random = new SplittableRandom(seed);
     transport = new Transport(queue, random.split(), conditions());
     faultInterval = Duration.ofMillis(random.nextInt(100, 2000)).toNanos();
-    writeMicrosMax = upTo(WRITE_MICROS_MAX);
+    writeMicrosMax =
+        switch (focus) {
+          case SLOW_DISKS -> WRITE_MICROS_MAX;
+          case LATE_COPIES -> WRITE_MICROS_MAX >> DOUBLINGS;
+          case NONE, NEW_PRIMARIES -> upTo(WRITE_MICROS_MAX);
+        };
     List<NodeId> ids =
         LongStream.rangeClosed(1, random.nextBoolean() ? 3 : 5).mapToObj(NodeId::new).toList();
     Configuration members = Configuration.of(ids);
@@ -59,6 +82,9 @@ public final class BroadcastSimulation {
   }
 
   private NetworkConditions conditions() {
+    if (focus == Focus.LATE_COPIES) {
+      return WITH_LATE_COPIES;
+    }
     return new NetworkConditions(
         random.nextDouble(0.2),
         random.nextDouble(0.2),
@@ -76,7 +102,14 @@ public final class BroadcastSimulation {
 
   /// @param options of the protocol, as in its scenarios
   public static BroadcastResult run(Protocol protocol, List<String> options, long seed) {
-    return new BroadcastSimulation(protocol, options, seed).run();
+    Focus focus =
+        seed % 2 == 0 ? Focus.NONE : Focus.values()[Math.floorMod(seed / 2, Focus.values().length)];
+    return run(protocol, options, seed, focus);
+  }
+
+  public static BroadcastResult run(
+      Protocol protocol, List<String> options, long seed, Focus focus) {
+    return new BroadcastSimulation(protocol, options, seed, focus).run();
   }
 
   private BroadcastResult run() {
@@ -111,7 +144,7 @@ public final class BroadcastSimulation {
   // ---- faults
 
   private void beginFault() {
-    if (queue.now() >= FAULTS_END) {
+    if (queue.now() >= FAULTS_END || focus == Focus.NEW_PRIMARIES) {
       return;
     }
     switch (random.nextInt(5)) {
@@ -128,13 +161,18 @@ public final class BroadcastSimulation {
   }
 
   private void cutOff(BroadcastProcess process) {
+    List<LinkState> cut = cutLinksOf(process);
+    queue.after(random.nextLong(FAULT_LASTS_MAX), () -> cut.forEach(LinkState::restore));
+  }
+
+  private List<LinkState> cutLinksOf(BroadcastProcess process) {
     List<LinkState> cut = new ArrayList<>();
     for (BroadcastProcess other : processes) {
       cut.add(link(process.id(), other.id()));
       cut.add(link(other.id(), process.id()));
     }
     cut.forEach(LinkState::cut);
-    queue.after(random.nextLong(FAULT_LASTS_MAX), () -> cut.forEach(LinkState::restore));
+    return cut;
   }
 
   private void endFaults() {
@@ -144,6 +182,15 @@ public final class BroadcastSimulation {
   }
 
   // ---- for the processes
+
+  /// A process is about to send values that it broadcasts in this epoch.
+  void broadcasts(BroadcastProcess primary, long epoch) {
+    if (focus == Focus.NEW_PRIMARIES && epoch > lastEpoch && queue.now() < FAULTS_END) {
+      lastEpoch = epoch;
+      aroundPrimary.forEach(LinkState::restore);
+      aroundPrimary = cutLinksOf(primary);
+    }
+  }
 
   /// What a process sends to itself always arrives, unless it crashes.
   void send(NodeId from, NodeId to, Message message) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /// Draws a scenario from a seed: the number of participants, their votes, the behavior of their
 /// resources, and faults. Faults are random in time or tied to the steps of a process. A
@@ -13,6 +14,7 @@ public final class CommitSwarm {
   private static final int PARTICIPANTS_MOST = 5;
   private static final int FAULTS_MOST = 6;
   private static final int STEPS_MOST = 12;
+  private static final int DUEL_STEPS = 20;
   private static final int LASTS_MILLIS_MOST = 1000;
 
   private static final List<ResourceKind> RESOURCES =
@@ -50,6 +52,21 @@ public final class CommitSwarm {
       scenario = scenario.withResource(1 + random.nextInt(participants), kind);
     }
     return scenario;
+  }
+
+  /// A scenario in which two coordinators leave their work half done: the owner loses a message and
+  /// pauses, and the one that takes over is cut off. Each fault occurs at a random step.
+  public static CommitScenario duel(CommitProtocol protocol, long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Function<NodeId, StepId> step = process -> new StepId(process, 1 + random.nextInt(DUEL_STEPS));
+    Duration pause = Duration.ofMillis(1 + random.nextInt(LASTS_MILLIS_MOST / 4));
+    return CommitScenario.of(protocol, 3)
+        .withSeed(seed)
+        .withFaults(
+            List.of(
+                new CommitFault.Drop(step.apply(CommitProtocol.COORDINATOR)),
+                new CommitFault.Pause(step.apply(CommitProtocol.COORDINATOR), pause),
+                new CommitFault.Cut(step.apply(CommitProtocol.STAND_BY), pause.multipliedBy(2))));
   }
 
   private static List<CommitFault> faults(

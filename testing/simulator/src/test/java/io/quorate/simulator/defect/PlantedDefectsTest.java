@@ -60,6 +60,14 @@ class PlantedDefectsTest {
   }
 
   @Test
+  void every_defect_is_caught_by_a_named_rule() {
+    assertThat(PlantedDefect.all())
+        .extracting(PlantedDefect::caughtBy)
+        .doesNotContain("InvariantViolation")
+        .noneMatch(rule -> rule.matches("(?!Diverged)\\w*(Exception|Error).*"));
+  }
+
+  @Test
   void the_page_lists_all_defects() throws IOException {
     StringBuilder table = new StringBuilder(TABLE_HEAD);
     PlantedDefect.all().forEach(defect -> table.append(defect.row()));

@@ -5,9 +5,11 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.store.StoreStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
-/// A member that has said that it lacks a value for good loads no snapshot that had begun to arrive
-/// before. That may have the value, although its source has lost it since.
+/// A member that has said that it lacks a value for good neither fetches nor loads the rest of a
+/// snapshot that had begun to arrive before. That may have the value, although its source has lost
+/// it since.
 final class LackingMembersGetNothing implements Observer.OnSend {
   private static final Rule RULE = Rule.of(LackingMembersGetNothing.class);
 
@@ -15,6 +17,7 @@ final class LackingMembersGetNothing implements Observer.OnSend {
   /// since.
   private final Map<Member, Boolean> hasLacked = new HashMap<>();
 
+  private final Map<Member, Runnable> onLack = new HashMap<>();
   private int loaded;
 
   /// How many snapshots of other members were loaded.
@@ -22,14 +25,33 @@ final class LackingMembersGetNothing implements Observer.OnSend {
     return loaded;
   }
 
+  /// Runs an action when the member next says that it lacks a value for good.
+  void onNextLack(Member member, Runnable action) {
+    onLack.put(member, action);
+  }
+
+  /// Cancels that action, if it has not run.
+  void cancel(Member member) {
+    onLack.remove(member);
+  }
+
+  boolean isReceiving(Member member) {
+    return hasLacked.containsKey(member);
+  }
+
   @Override
   public void onSend(Member member, NodeId to, PeerMessage message) {
     switch (message) {
       case PeerMessage.SnapshotRequest request when request.offset() > 0 ->
-          hasLacked.putIfAbsent(member, false);
+          RULE.require(
+              !hasLacked.computeIfAbsent(member, _ -> false),
+              "node %s goes on fetching a snapshot after it has said that it lacks a value",
+              member.id());
       case PeerMessage.SnapshotRequest _ -> hasLacked.remove(member);
-      case PeerMessage.StatePart part when part.content().isEmpty() && part.appliedIndex() > 0 ->
-          hasLacked.replace(member, true);
+      case PeerMessage.StatePart part when part.content().isEmpty() && part.appliedIndex() > 0 -> {
+        hasLacked.replace(member, true);
+        Optional.ofNullable(onLack.remove(member)).ifPresent(Runnable::run);
+      }
       default -> {}
     }
   }

@@ -4,20 +4,27 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.Compare;
 import io.quorate.kv.KvError;
+import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.event.Link;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// A simulation in which all members of a group lose their copies of a value, while commands
 /// compare it. Afterwards something happens that could bring the value back to one of them. All
@@ -29,8 +36,32 @@ public final class LostValues {
   private static final Rule SAME_RESULTS = new Rule("MembersGetTheSameResults");
   private static final Rule NO_SNAPSHOTS = new Rule("WaitingMembersGoOnByThemselves");
   private static final int EPISODES = 3;
+  private static final int MISSED_PUTS = 40;
   private static final int LONG_LOG = 256 << 10;
   private static final Duration SOON = Duration.ofSeconds(60);
+
+  /// What happens besides the loss of a value.
+  public enum Trouble {
+    /// Snapshots are frequent, so a member that lags needs one.
+    SHORT_LOG,
+    /// Another value is lost, too.
+    SECOND_VALUE,
+    /// A member that was removed before the loss still has the value.
+    REMOVED_MEMBER,
+    /// A member gives the value up, falls behind, and catches up slowly during the loss.
+    LAGGING_MEMBER,
+    /// Messages to one member are slow during the loss.
+    SLOW_LINKS,
+    /// Afterwards the disks can read the value again, and a member restarts.
+    SECTOR_RETURNS,
+    /// Afterwards a member is replaced.
+    NEW_MEMBER,
+    /// Afterwards a member restarts with a damaged snapshot.
+    DAMAGED_SNAPSHOT
+  }
+
+  private static final List<Trouble> AFTERWARDS =
+      List.of(Trouble.SECTOR_RETURNS, Trouble.NEW_MEMBER, Trouble.DAMAGED_SNAPSHOT);
 
   /// @param losses how many comparisons have found their value lost
   public record Result(Optional<Failure> failure, int losses, List<String> trace) {}
@@ -50,11 +81,11 @@ public final class LostValues {
 
   private int losses;
 
-  private LostValues(long seed) {
+  private LostValues(long seed, EngineName engine, boolean isLogShort) {
     Settings.Sizes tight = Settings.TIGHT.sizes();
     Settings settings =
         new Settings(
-            seed % 4 == 0 ? EngineName.MULTI_PAXOS : EngineName.RAFT,
+            engine,
             Settings.TIGHT.quorums(),
             Settings.TIGHT.times(),
             new Settings.Sizes(
@@ -63,7 +94,7 @@ public final class LostValues {
                 tight.appendBytes(),
                 tight.windowBytes(),
                 tight.segmentBytes(),
-                seed % 3 == 0 ? tight.snapshotBytes() : LONG_LOG),
+                isLogShort ? tight.snapshotBytes() : LONG_LOG),
             0,
             false);
     this.world = new World(seed, 4, settings, false, List.of());
@@ -74,17 +105,36 @@ public final class LostValues {
     this.outsider = world.machine(4);
   }
 
+  /// Three losses with random troubles.
   public static Result run(long seed) {
-    return new LostValues(seed).run();
+    EngineName engine = seed % 4 == 0 ? EngineName.MULTI_PAXOS : EngineName.RAFT;
+    LostValues simulation = new LostValues(seed, engine, seed % 3 == 0);
+    return simulation.run(Stream.generate(simulation::drawTroubles).limit(EPISODES).toList());
   }
 
-  private Result run() {
+  /// One loss in a group of Raft, with exactly these troubles.
+  public static Result run(long seed, Set<Trouble> troubles) {
+    return new LostValues(seed, EngineName.RAFT, troubles.contains(Trouble.SHORT_LOG))
+        .run(List.of(troubles));
+  }
+
+  private Set<Trouble> drawTroubles() {
+    Set<Trouble> troubles = EnumSet.of(AFTERWARDS.get(random.nextInt(AFTERWARDS.size())));
+    Stream.of(
+            Trouble.SECOND_VALUE,
+            Trouble.REMOVED_MEMBER,
+            Trouble.LAGGING_MEMBER,
+            Trouble.SLOW_LINKS)
+        .filter(_ -> random.nextInt(3) == 0)
+        .forEach(troubles::add);
+    return troubles;
+  }
+
+  private Result run(List<Set<Trouble>> episodes) {
     Optional<Failure> failure = Optional.empty();
     try {
       world.start();
-      for (int i = 0; i < EPISODES; i++) {
-        loseValue();
-      }
+      episodes.forEach(this::loseValue);
     } catch (RuntimeException | Violation e) {
       failure = Optional.of(Failure.of(e, world.time()));
     } finally {
@@ -94,23 +144,27 @@ public final class LostValues {
         failure, losses, world.trace().events().stream().map(Object::toString).toList());
   }
 
-  private void loseValue() {
+  private void loseValue(Set<Trouble> troubles) {
     List<Integer> victims =
-        random.nextBoolean() ? List.of(written) : List.of(written, written + 25);
+        troubles.contains(Trouble.SECOND_VALUE) ? List.of(written, written + 25) : List.of(written);
     write(random.nextInt(65, 90)); // so that they are in no cache
-    if (random.nextInt(3) == 0) {
+    if (troubles.contains(Trouble.REMOVED_MEMBER)) {
       replaceMember();
     }
     List<Runnable> sectors = new ArrayList<>();
     for (Machine member : members) {
       victims.forEach(victim -> sectors.add(member.disk().damageText(value(victim))));
     }
-    boolean isSlow = random.nextBoolean();
+    boolean lags = troubles.contains(Trouble.LAGGING_MEMBER);
+    if (lags) {
+      fallBehindWhileLacking(victims.getFirst());
+    }
+    boolean isSlow = troubles.contains(Trouble.SLOW_LINKS);
     if (isSlow) {
-      delayLinks();
+      delayLinks(anyMember());
     }
     boolean mayFallBehind =
-        isSlow || victims.size() > 1 || world.settings().sizes().snapshotBytes() < LONG_LOG;
+        isSlow || lags || victims.size() > 1 || world.settings().sizes().snapshotBytes() < LONG_LOG;
     long executedBefore = executed();
     int loadedBefore = lacking.loaded();
     victims.forEach(victim -> compare(victim, random.nextInt(1, 4)));
@@ -121,16 +175,16 @@ public final class LostValues {
     NO_SNAPSHOTS.require(
         mayFallBehind || lacking.loaded() < loadedBefore + 2,
         "all members but the first have gone on with a snapshot");
-    switch (random.nextInt(3)) {
-      case 0 -> {
-        sectors.forEach(Runnable::run);
-        restart(anyMember(), () -> {});
-      }
-      case 1 -> replaceMember();
-      default -> {
-        Machine damaged = anyMember();
-        restart(damaged, () -> damaged.disk().damageSnapshots(group));
-      }
+    if (troubles.contains(Trouble.SECTOR_RETURNS)) {
+      sectors.forEach(Runnable::run);
+      restart(anyMember(), () -> {});
+    }
+    if (troubles.contains(Trouble.NEW_MEMBER)) {
+      replaceMember();
+    }
+    if (troubles.contains(Trouble.DAMAGED_SNAPSHOT)) {
+      Machine damaged = anyMember();
+      restart(damaged, () -> damaged.disk().damageSnapshots(group));
     }
     victims.forEach(victim -> compare(victim, 1));
     awaitAgreement();
@@ -147,10 +201,14 @@ public final class LostValues {
   }
 
   private void write(int count) {
+    put(count);
+    awaitAgreement();
+  }
+
+  private void put(int count) {
     for (int i = 0; i < count; i++) {
       execute(List.of(), new Command.Put(key(written), Bytes.utf8(value(written++))));
     }
-    awaitAgreement();
   }
 
   private void compare(int number, int times) {
@@ -225,9 +283,54 @@ public final class LostValues {
     awaitAgreement();
   }
 
+  /// A member is cut off when it says that it lacks the value, so the others keep asking. It misses
+  /// entries, and then receives the first blocks of a snapshot over slow links if it needs one.
+  private void fallBehindWhileLacking(int victim) {
+    Machine lagging = anyMember();
+    Member member = group.member(lagging);
+    members.remove(lagging);
+    List<Link> cut = new ArrayList<>();
+    lacking.onNextLack(
+        member,
+        () -> {
+          members.forEach(other -> cut.add(new Link(lagging.id(), other.id())));
+          members.forEach(other -> cut.add(new Link(other.id(), lagging.id())));
+          cut.forEach(world.network()::cut);
+        });
+    members.forEach(other -> read(other, victim));
+    advanceUntil(() -> !cut.isEmpty(), Duration.ofSeconds(15));
+    lacking.cancel(member);
+    put(MISSED_PUTS);
+    members.add(lagging);
+    delayLinks(lagging);
+    cut.forEach(world.network()::restore);
+    advanceUntil(() -> lacking.isReceiving(member), Duration.ofSeconds(3));
+  }
+
+  /// Lets a member find the damage without a command that waits for the value.
+  private void read(Machine machine, int number) {
+    KvReplica replica = group.member(machine).replica().orElseThrow();
+    replica
+        .group()
+        .query(
+            Consistency.SERIALIZABLE,
+            store -> store.range(new KvOperation.Range(key(number))),
+            outcome -> {
+              if (outcome instanceof Outcome.Done(KvResponse.Range response, _)) {
+                replica.process().readInBackground(response::inMemory, _ -> {});
+              }
+            });
+  }
+
+  private void advanceUntil(BooleanSupplier condition, Duration atMost) {
+    Duration deadline = world.time().plus(atMost);
+    while (!condition.getAsBoolean() && world.time().compareTo(deadline) < 0) {
+      world.advance(Duration.ofMillis(10));
+    }
+  }
+
   /// Everything to one member is slow, or is lost for a while.
-  private void delayLinks() {
-    Machine slow = anyMember();
+  private void delayLinks(Machine slow) {
     for (Machine other : members) {
       if (other != slow) {
         Link link = new Link(other.id(), slow.id());

@@ -130,8 +130,9 @@ public final class DefectAgent {
     try {
       rule = Objects.requireNonNull(runs).apply(seed);
     } catch (RuntimeException | Error e) {
-      rule = e.getClass().getSimpleName();
+      rule = e.getClass().getSimpleName() + ": " + e.getMessage();
     }
-    return (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start) + "\t" + rule;
+    long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
+    return cpu + "\t" + rule.replaceAll("\\R", " ");
   }
 }

@@ -22,6 +22,7 @@ final class DefectSearch {
   private final String variant;
   private final long firstSeed = Seeds.areFresh() ? Seeds.fresh() : Effort.firstSeed(1);
   private final Map<String, Integer> otherRules = new TreeMap<>();
+  private final Map<String, String> examples = new TreeMap<>();
   private long seeds;
   private Duration cpu = Duration.ZERO;
 
@@ -53,10 +54,10 @@ final class DefectSearch {
         worker.removeDefect();
       }
     }
-    String withoutDefect = worker.run(found).brokenRule();
+    String withoutDefect = worker.run(found).failure();
     if (!withoutDefect.isEmpty()) {
       throw new AssertionError(
-          "seed %d breaks %s without the defect; %s"
+          "seed %d fails without the defect, too: %s; %s"
               .formatted(found, withoutDefect, replay(found)));
     }
     return String.format(
@@ -76,22 +77,24 @@ final class DefectSearch {
       WorkerJvm.Run run = worker.run(seed);
       seeds++;
       cpu = cpu.plus(run.cpu());
-      if (run.brokenRule().equals(defect.caughtBy())) {
+      if (defect.isCaughtBy(run.failure())) {
         return seed;
       }
       if (!run.brokenRule().isEmpty()) {
         otherRules.merge(run.brokenRule(), 1, Integer::sum);
+        examples.putIfAbsent(run.brokenRule(), "\nseed %d: %s".formatted(seed, run.failure()));
       }
     }
     throw new AssertionError(
-        "%s: no seed breaks %s within %d s of CPU; %d seeds were run, and these rules were broken: %s; %s"
+        "%s: no seed breaks %s within %d s of CPU; %d seeds were run, and these rules were broken: %s; %s%s"
             .formatted(
                 name(),
                 defect.caughtBy(),
                 CPU_LIMIT.toSeconds(),
                 seeds,
                 otherRules,
-                replay(firstSeed)));
+                replay(firstSeed),
+                String.join("", examples.values())));
   }
 
   private String replay(long seed) {

@@ -9,21 +9,28 @@ import java.util.TreeMap;
 ///
 /// | setting | meaning | default |
 /// | --- | --- | --- |
-/// | `default` | 1 to run what `quorate simulate` runs by default, without the other settings | 0 |
 /// | `nodes` | | 3 |
 /// | `groups` | on each node | 1 |
 /// | `every` | mean time between faults in milliseconds | 200 |
+/// | `lasts` | mean duration of a fault in milliseconds, with all named kinds at full severity in each run; 0 to draw kinds, duration and severity for each run | 0 |
+/// | `millis` | how long faults occur | 10000 |
+/// | `clients` | | 8 |
+/// | `open-sessions` | the limit of client sessions | 3 |
+/// | `snapshot` | bytes of commands between snapshots | 4000 |
+/// | `drops` | the number of busy groups that are dropped in the middle of the run | 0 |
+/// | `keys`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
 /// | `rate` | requests per second of all clients | 100 |
 /// | `append`, `window` | bytes in one message, and in flight to one follower | 600, 2000 |
 /// | `election`, `heartbeat` | milliseconds | 150, 30 |
 /// | `e3pc` | 1 to simulate one transaction by that protocol instead of a cluster | 0 |
+/// | `duel` | 1 for a transaction by E3PC with dueling coordinators | 0 |
 /// | `lease` | with reads by lease, the clock drift that is allowed for, in per mille | 0 |
-/// | `lost` | 1 to simulate a group whose members lose all copies of values | 0 |
+/// | `lost` | 1 to simulate a group whose members lose all copies of a value; the faults are those of `LostValues.Trouble` | 0 |
 /// | `multi-paxos` | 1 to use that engine | 0 |
 /// | `quiesces` | 1 to let idle groups quiesce | 0 |
-/// | `sessions` | 1 for clients that read at all consistency levels | 0 |
+/// | `sessions` | 1 for clients that all read at the consistency level whose rule has to find the defect | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
-/// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster | 0 |
+/// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster; the fault is a `BroadcastSimulation.Focus` | 0 |
 /// | `servers` | a workload of whole servers, or `leases`, for a test in `server-simulator` | none |
 ///
 /// @param changed the numbers that are not at their default
@@ -31,10 +38,20 @@ import java.util.TreeMap;
 public record DefectSettings(Map<String, Integer> changed, String servers) {
   private static final Map<String, Integer> DEFAULTS =
       Map.ofEntries(
-          Map.entry("default", 0),
           Map.entry("nodes", 3),
           Map.entry("groups", 1),
           Map.entry("every", 200),
+          Map.entry("lasts", 0),
+          Map.entry("millis", 10_000),
+          Map.entry("clients", 8),
+          Map.entry("open-sessions", 3),
+          Map.entry("snapshot", 4000),
+          Map.entry("drops", 0),
+          Map.entry("keys", 0),
+          Map.entry("registers", 0),
+          Map.entry("revisions", 0),
+          Map.entry("set", 0),
+          Map.entry("duel", 0),
           Map.entry("rate", 100),
           Map.entry("append", 600),
           Map.entry("window", 2000),

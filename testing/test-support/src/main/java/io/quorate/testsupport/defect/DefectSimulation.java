@@ -13,7 +13,8 @@ public interface DefectSimulation {
   /// The list is empty if the defect needs another simulation.
   List<String> variants(PlantedDefect defect);
 
-  /// A function that runs a seed and returns the name of the broken rule, or an empty text. An
-  /// exception counts as a rule with the simple name of its class.
+  /// A function that runs a seed and returns the name of the broken rule, or an empty text. Details
+  /// may follow the name after a colon. An exception counts as a rule with the simple name of its
+  /// class.
   LongFunction<String> runs(PlantedDefect defect, String variant);
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// source: the file, from the root of the project
 /// faults: the kinds of fault that reveal it, or all
 /// world: the settings that differ from the default (DefectSettings)
-/// caught by: the rule of the simulator that has to find it
+/// caught by: the rule that has to find it; after a colon, a part of its message
 /// ---- instead of
 /// the lines of the source, which must be there exactly once
 /// ---- stands
@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// The defect is planted by redefining loaded classes. It can therefore change only the bodies of
-/// methods, and must keep their lambdas and what these capture.
+/// methods, and must keep their lambdas and what these capture. Static initialisers do not run
+/// again.
 ///
 /// @param faults nothing for all default kinds
 public record PlantedDefect(
@@ -100,6 +101,13 @@ public record PlantedDefect(
         .findFirst()
         .map(line -> line.substring(name.length() + 2))
         .orElseThrow(() -> new AssertionError("no %s in %s".formatted(name, head)));
+  }
+
+  /// Whether this failure of a [DefectSimulation] is the one that has to find the defect.
+  boolean isCaughtBy(String failure) {
+    String[] expected = caughtBy.split(": ", 2);
+    return failure.split(":", 2)[0].equals(expected[0])
+        && (expected.length == 1 || failure.contains(expected[1]));
   }
 
   /// The source file with the defect.

@@ -24,9 +24,13 @@ final class WorkerJvm implements AutoCloseable {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
 
-  /// @param brokenRule empty if the run has passed
+  /// @param failure the broken rule with its details, empty if the run has passed
   /// @param cpu of the thread that simulates, which leaves out the JIT compiler
-  record Run(String brokenRule, Duration cpu) {}
+  record Run(String failure, Duration cpu) {
+    String brokenRule() {
+      return failure.split(":", 2)[0];
+    }
+  }
 
   private final Process process;
   private final Writer requests;
