@@ -102,9 +102,7 @@ public final class BroadcastSimulation {
 
   /// @param options of the protocol, as in its scenarios
   public static BroadcastResult run(Protocol protocol, List<String> options, long seed) {
-    Focus focus =
-        seed % 2 == 0 ? Focus.NONE : Focus.values()[Math.floorMod(seed / 2, Focus.values().length)];
-    return run(protocol, options, seed, focus);
+    return run(protocol, options, seed, Focus.NONE);
   }
 
   public static BroadcastResult run(

@@ -8,6 +8,7 @@ import io.quorate.protocol.multipaxos.MultiPaxosProtocol;
 import io.quorate.protocol.raft.RaftProtocol;
 import io.quorate.protocol.scenario.Protocol;
 import io.quorate.protocol.zab.ZabProtocol;
+import io.quorate.simulator.broadcast.BroadcastSimulation.Focus;
 import io.quorate.testsupport.Seeds;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,18 @@ class BroadcastUnderFaultsTest {
   @Test
   void zab_keeps_all_guarantees() {
     assertThat(brokenBy(ZabProtocol.INSTANCE, List.of())).isEmpty();
+  }
+
+  @Test
+  void zab_keeps_all_guarantees_under_extreme_conditions() {
+    Focus[] all = Focus.values();
+    SEEDS.forEach(seed -> {
+      Focus focus = all[Math.floorMod(seed, all.length)];
+      BroadcastResult result =
+          BroadcastSimulation.run(ZabProtocol.INSTANCE, List.of(), seed, focus);
+      assertThat(result.broken()).as("%s", focus).isEmpty();
+      assertThat(result.converged()).as("%s", focus).isTrue();
+    });
   }
 
   @Test
