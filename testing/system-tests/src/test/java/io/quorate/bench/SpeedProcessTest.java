@@ -7,6 +7,7 @@ import io.quorate.app.ReleaseBuild;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.ListedRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +40,10 @@ class SpeedProcessTest {
   @Test
   void this_build_is_not_clearly_worse_than_the_previous_release(@TempDir Path folder)
       throws Exception {
-    String number = System.getProperty("quorate.previous", "");
-    Path baseline =
-        (number.isEmpty() ? ReleaseBuild.previous() : ReleaseBuild.of(number)).launcher();
+    String given = System.getProperty("quorate.previous", "");
+    String number = given.isEmpty() ? ListedRelease.previous().number() : given;
+    System.out.println("The baseline is release " + number + ".");
+    Path baseline = ReleaseBuild.of(number).launcher();
     // The launcher creates the AOT caches if they are missing or outdated.
     assertThat(run("record", List.of("version")).exitCode()).isZero();
     requireAotCache(Checkout.ROOT);
