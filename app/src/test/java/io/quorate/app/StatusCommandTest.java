@@ -1,12 +1,14 @@
 package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyspaceSettings;
 import io.quorate.client.Outcome;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SlowTest;
@@ -59,6 +61,36 @@ class StatusCommandTest {
       assertThat(status("127.0.0.1:%d,127.0.0.1:%d".formatted(port, NOBODY))).isOne();
       assertThat(out.toString()).contains("leader", "no answer");
     }
+  }
+
+  @Test
+  void a_pin_holds_the_cluster_version_and_is_refused_after_the_raise() {
+    int port = LocalCluster.freePorts(1).getFirst();
+    String endpoint = "127.0.0.1:" + port;
+    try (EtcdServer _ = LoneServer.start(folder, port, "--cluster-version=0.4")) {
+      awaitStatus(endpoint, "is pinned to 0.4");
+      assertThat(out.toString()).contains("cluster version 0.4, not raised because");
+      assertThat(status(endpoint, "--json")).isZero();
+      JsonNode report = JsonMapper.shared().readTree(out.toString()).get(0);
+      assertThat(report.get("clusterVersion").asString()).isEqualTo("0.4");
+      assertThat(report.get("version").asString()).isEqualTo(ClusterVersion.LATEST.toString());
+    }
+    try (EtcdServer _ = server(port)) {
+      awaitStatus(endpoint, "cluster version " + ClusterVersion.LATEST);
+      assertThat(out.toString()).doesNotContain("not raised");
+    }
+    assertThatThrownBy(() -> LoneServer.start(folder, port, "--cluster-version=0.4"))
+        .hasMessageStartingWith("--cluster-version: the cluster version cannot be pinned to 0.4");
+    assertThatThrownBy(() -> LoneServer.start(folder, port, "--cluster-version=0.3"))
+        .hasMessageContaining("supports the cluster versions 0.4 to");
+  }
+
+  private void awaitStatus(String endpoint, String text) {
+    LocalCluster.await(
+        text,
+        () ->
+            Optional.of(status(endpoint))
+                .filter(code -> code == 0 && out.toString().contains(text)));
   }
 
   @Test

@@ -69,9 +69,9 @@ class StatusOfFollowersTest {
             "ENDPOINT MEMBER ROLE TERM REVISION APPLIED LAG BEHIND SNAPSHOT DISK CHECKED",
             "0 a1 leader 7 9 70000 0 0ms 60000 (5 MiB) 0 KiB 62%",
             "1 a2 follower 7 9 70000 0 0ms - 0 KiB 12h ago",
-            "ENDPOINT LEADS PRIORITY HEARD BROADCAST ELECTION TIMEOUT LEADER LOST EVERY MARGIN",
-            "0 3 of 3 0 0ms 1.5ms 1000ms > 30d 666x",
-            "1 0 of 3 0 40ms - 1000ms 12h -");
+            "ENDPOINT LEADS PRIORITY HEARD BROADCAST ELECTION TIMEOUT LEADER LOST EVERY MARGIN VERSION",
+            "0 3 of 3 0 0ms 1.5ms 1000ms > 30d 666x <0.5",
+            "1 0 of 3 0 40ms - 1000ms 12h - <0.5");
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= 110);
   }
 
@@ -120,7 +120,7 @@ class StatusOfFollowersTest {
                     .setSlow(1))
             .build();
     assertThat(status(slow, FOLLOWER)).isOne();
-    assertThat(rows()).contains("0 0 of 3 0 0ms 130.0ms 1000ms > 30d 7x");
+    assertThat(rows()).contains("0 0 of 3 0 0ms 130.0ms 1000ms > 30d 7x <0.5");
     assertThat(out.toString()).contains("SLOW: keyspace default (group 2)", " (130ms)");
   }
 

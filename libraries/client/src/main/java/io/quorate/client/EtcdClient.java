@@ -545,6 +545,14 @@ public final class EtcdClient implements AutoCloseable {
     return describe(FileCheckProgress::of);
   }
 
+  /// The cluster version and the releases of the members. Only Quorate answers this.
+  ///
+  /// @throws EtcdException if the node does not answer, or with an error
+  @API(status = API.Status.INTERNAL)
+  public ClusterVersions versions() {
+    return describe(ClusterVersions::of);
+  }
+
   private <T> T describe(Function<DescribeResponse, T> part) {
     return calls.await(
         calls.read(ReplicaGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance(), part));

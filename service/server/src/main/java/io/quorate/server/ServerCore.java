@@ -285,7 +285,9 @@ public final class ServerCore {
             electionTimeout,
             options.timing().leaseDriftPercent().orElse(0),
             options.leaderPriority(),
-            node::now);
+            node::now,
+            node::clusterVersion,
+            node::memberVersions);
     SessionIds sessionIds = keyspaces.sessionIds();
     KeyspaceSelector selector = new KeyspaceSelector(keyspaces, sessionIds);
     AccessGuard access =

@@ -9,6 +9,8 @@ import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
+import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.keyspace.GroupHealthSummary;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -90,7 +92,17 @@ public final class ReplicaService {
             .setLeaseDriftPercent(settings.leaseDriftPercent())
             .setLeaderPriority(settings.leaderPriority())
             .setGroups(message(groups.get()))
-            .setFileCheck(message(keyspace.fileHealth()));
+            .setFileCheck(message(keyspace.fileHealth()))
+            .setRelease(ClusterVersion.LATEST.toString())
+            .setClusterVersion(settings.clusterVersion().get().toString());
+    for (MemberVersion member : settings.memberVersions().get()) {
+      builder
+          .addMemberVersionsBuilder()
+          .setId(member.id().value())
+          .setRelease(member.release().map(ClusterVersion::toString).orElse(""))
+          .setPin(member.pin().map(ClusterVersion::toString).orElse(""))
+          .setTakesPart(member.takesPart());
+    }
     status
         .divergence()
         .ifPresent(seen -> builder.addAllDiverged(values(List.copyOf(seen.nodes()))));

@@ -1,5 +1,6 @@
 package io.quorate.cli.status;
 
+import io.quorate.client.ClusterVersions;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -22,8 +23,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param problem why the member did not answer
 /// @param member null if it did not answer
-record MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
+/// @param version the member's release
+/// @param clusterVersion null also if the member runs 0.4 or an earlier release
+/// @param memberVersions what the member knows about the releases of all members
+record MemberReport(
+    String endpoint,
+    @Nullable String problem,
+    @Nullable Member member,
+    @Nullable String version,
+    @Nullable String clusterVersion,
+    List<Versions.OfMember> memberVersions) {
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
+
+  /// Without versions.
+  MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
+    this(endpoint, problem, member, null, null, List.of());
+  }
 
   /// The answer of a member.
   ///
@@ -133,14 +148,26 @@ record MemberReport(String endpoint, @Nullable String problem, @Nullable Member 
     EtcdClient ofKeyspace = client.inKeyspace(keyspace);
     try {
       return of(
-          endpoint.toString(),
-          ofKeyspace.describe(),
-          ofKeyspace.fileCheck(),
-          client.status(),
-          MemberNames.of(client));
+              endpoint.toString(),
+              ofKeyspace.describe(),
+              ofKeyspace.fileCheck(),
+              client.status(),
+              MemberNames.of(client))
+          .with(ofKeyspace.versions());
     } catch (EtcdException e) {
       return unreachable(endpoint.toString(), problem(e.failure()));
     }
+  }
+
+  /// With the versions that the member names.
+  MemberReport with(ClusterVersions said) {
+    List<Versions.OfMember> all = said.members().stream().map(Versions.OfMember::of).toList();
+    return new MemberReport(
+        endpoint, problem, member, said.release().orElse(null), said.cluster().orElse(null), all);
+  }
+
+  MemberReport withVersion(@Nullable String release) {
+    return new MemberReport(endpoint, problem, member, release, clusterVersion, memberVersions);
   }
 
   /// If the member does not answer at all, the text says it without the code.

@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
       "  BROADCAST          longest recent time in which the leader reached a majority",
       "  LEADER LOST EVERY  mean time between losses of the leader",
       "  MARGIN             ELECTION TIMEOUT divided by BROADCAST; should reach ten",
+      "  VERSION            the member's release",
       "",
       "For stable leaders, BROADCAST should be far below ELECTION TIMEOUT, and that far below"
           + " LEADER LOST EVERY."
@@ -67,7 +68,7 @@ public final class StatusCommand extends ClusterCommand {
 
   @Override
   public Integer call() {
-    List<MemberReport> reports = Concurrently.map(parsedEndpoints(), this::ask);
+    List<MemberReport> reports = Versions.completed(Concurrently.map(parsedEndpoints(), this::ask));
     show(reports, StatusText::print);
     return isHealthy(reports) ? DONE : FAILED;
   }

@@ -36,7 +36,8 @@ final class StatusText {
     "BROADCAST",
     "ELECTION TIMEOUT",
     "LEADER LOST EVERY",
-    "MARGIN"
+    "MARGIN",
+    "VERSION"
   };
 
   private StatusText() {}
@@ -53,7 +54,7 @@ final class StatusText {
         replicas.row(unknown.toArray(String[]::new));
       } else {
         replicas.row(replica(report.endpoint(), member));
-        leading.row(leading(report.endpoint(), member));
+        leading.row(leading(report, member));
       }
     }
     replicas.print(out);
@@ -72,6 +73,7 @@ final class StatusText {
         .map(StatusText::membersAsSeenBy)
         .distinct()
         .forEach(out::println);
+    Versions.lines(reports).forEach(out::println);
     ClusterProblems.of(reports).lines().forEach(out::println);
   }
 
@@ -100,9 +102,9 @@ final class StatusText {
     return check.completedMs() == null ? "-" : time(check.completedMs()) + " ago";
   }
 
-  private static String[] leading(String endpoint, Member member) {
+  private static String[] leading(MemberReport report, Member member) {
     return new String[] {
-      endpoint,
+      report.endpoint(),
       "%d of %d".formatted(member.groups().led(), member.groups().hosted()),
       Integer.toString(member.leaderPriority()),
       time(member.leaderHeardMs()),
@@ -111,7 +113,8 @@ final class StatusText {
       member.leadersLost() == 0
           ? "> " + time(member.hostedMs())
           : time(member.hostedMs() / member.leadersLost()),
-      member.margin() == null ? "-" : member.margin() + "x"
+      member.margin() == null ? "-" : member.margin() + "x",
+      Objects.requireNonNullElse(report.version(), "<0.5")
     };
   }
 

@@ -68,7 +68,7 @@ class ClusterProblemsTest {
                 + " one:1");
   }
 
-  private static MemberReport member(String endpoint, int troubled, GroupProblem... troubles) {
+  static MemberReport member(String endpoint, int troubled, GroupProblem... troubles) {
     return member(endpoint, false, List.of(), false, troubled, troubles);
   }
 
