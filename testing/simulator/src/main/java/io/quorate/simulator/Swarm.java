@@ -56,6 +56,9 @@ public record Swarm(
   /// At least as many clients as any workload of whole servers has.
   private static final int SERVER_CLIENTS = 20;
 
+  /// The bytes of commands between two snapshots of whole servers.
+  private static final Integer[] SERVER_SNAPSHOT_BYTES = {600, 3000, 50_000};
+
   /// Most runs have one of these workloads.
   private static final Workload.Kind[] WORKLOADS = {
     Workload.Kind.REGISTERS, Workload.Kind.KEYS, Workload.Kind.SET, Workload.Kind.BANK
@@ -177,7 +180,9 @@ public record Swarm(
     EngineName drawn = shape.nextInt(3) == 0 ? EngineName.MULTI_PAXOS : engine;
     Settings bounds = settings.orElseGet(() -> serverSettings(kind, shape)).withEngine(drawn);
     SplittableRandom chance = random.next("times of servers");
-    long millis = durationMillis.orElse(4_000L + chance.nextInt(8_000));
+    // The clients of files send several times as many requests as others.
+    int shortening = kind == Workload.Kind.FILES ? 2 : 1;
+    long millis = durationMillis.orElse((4_000L + chance.nextInt(8_000)) / shortening);
     Set<FaultKind> possible = new TreeSet<>(faults);
     possible.remove(FaultKind.WIPE);
     possible.remove(FaultKind.MEMBERS);
@@ -222,11 +227,19 @@ public record Swarm(
       return Settings.ORDINARY; // a shorter election timeout would not suit a slow network
     }
     int election = random.nextInt(150, 600);
+    int snapshotBytes =
+        switch (kind) {
+          // Repairs take snapshots of their own. With few others, some files are in no snapshot.
+          case FILES -> random.nextBoolean() ? 50_000 : pick(SERVER_SNAPSHOT_BYTES, random);
+          // Snapshots have to meet prepared transactions.
+          case TRANSACTIONS -> random.nextInt(600, 3000);
+          default -> pick(SERVER_SNAPSHOT_BYTES, random);
+        };
     return new Settings(
         EngineName.RAFT,
         Quorums.MAJORITIES,
         new Settings.Times(election, election / 5, random.nextInt(1000, 4000), 5000),
-        new Settings.Sizes(200, 100, 4000, 16_000, 128 << 10, random.nextBoolean() ? 3000 : 50_000),
+        new Settings.Sizes(200, 100, 4000, 16_000, 128 << 10, snapshotBytes),
         0,
         random.nextBoolean());
   }

@@ -123,7 +123,7 @@ final class LockClient extends KeyspaceClient {
       }
       send();
       world.after(
-          REPEAT_MILLIS_MAX,
+          random.nextBoolean() ? HOLD_MILLIS_MAX : REPEAT_MILLIS_MAX,
           () -> {
             if (held.isEmpty()) {
               call();
@@ -156,7 +156,9 @@ final class LockClient extends KeyspaceClient {
       if (random.nextBoolean()) {
         send(); // the connection broke before the answer arrived
       }
-      calls.forEach(giveUp -> world.after(GIVE_UP_MILLIS_MAX, giveUp));
+      // At once, an earlier call may be just about to get the lock, too.
+      long millisMax = random.nextBoolean() ? 1 : GIVE_UP_MILLIS_MAX;
+      calls.forEach(giveUp -> world.after(millisMax, giveUp));
       world.after(HOLD_MILLIS_MAX, () -> check(key));
     }
 

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Acl;
 import io.quorate.kv.tree.TreeChange.Mode;
 import io.quorate.kv.tree.TreeError;
+import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.server.inprocess.NodeMessage;
 import io.quorate.simulator.world.Rule;
 import io.quorate.zookeeper.client.NodeReply;
@@ -30,7 +31,14 @@ final class NodeClient extends KeyspaceClient {
   private static final Rule EVENTS = new Rule("EventsPrecedeTheirState");
   private static final Rule BACKWARDS = new Rule("ClientsNeverGoBackwards");
 
+  static final Rule HEARD = new Rule("HeardSessionsLive");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /// The timeout on the fastest clock that a server may have.
+  private static final Duration PROMISED =
+      TIMEOUT.multipliedBy(1000).dividedBy(1000 + FaultKind.DRIFT_PER_MILLE_MAX);
+
   private static final int PING_MILLIS = 500;
   private static final int RECONNECT_MILLIS_MAX = 300;
 
@@ -44,6 +52,14 @@ final class NodeClient extends KeyspaceClient {
 
   /// One of this number of abandonments begins a silence.
   private static final int SILENCES = 15;
+
+  /// A short silence. The session survives one, and two only if it is renewed between them.
+  private static final Duration SHORT_SILENCE = TIMEOUT.multipliedBy(2).dividedBy(3);
+
+  /// One of this number of abandonments leaves a server whose messages to its peers are slow.
+  private static final int SLOW_SERVERS = 2;
+
+  private static final int SLOWNESS_MILLIS_MAX = 150;
 
   /// As long as so many requests wait, the client sends no more.
   private static final int WAITING_MAX = 50;
@@ -59,6 +75,16 @@ final class NodeClient extends KeyspaceClient {
   private boolean isReady;
 
   private boolean isSilent;
+
+  /// Whether the client falls silent again as soon as it has its session back.
+  private boolean returnsBriefly;
+
+  /// When the client has last asked for a session.
+  private Duration asked = Duration.ZERO;
+
+  /// The session lives at least until this time, because it was attached before.
+  private Duration promisedUntil = Duration.ZERO;
+
   private NodeSession session = NodeSession.ofNew(TIMEOUT);
   private int requests;
 
@@ -109,8 +135,12 @@ final class NodeClient extends KeyspaceClient {
   // ---- connections
 
   private void connectSoon() {
+    connectSoon(RECONNECT_MILLIS_MAX);
+  }
+
+  private void connectSoon(long millisMax) {
     world.after(
-        RECONNECT_MILLIS_MAX,
+        millisMax,
         () -> {
           if (link.isEmpty() && !isSilent) {
             world.anyServer().ifPresentOrElse(this::connect, this::connectSoon);
@@ -121,6 +151,7 @@ final class NodeClient extends KeyspaceClient {
   private void connect(SimulatedServer server) {
     NodeLink opened = new NodeLink(world, server, this);
     opened.attach(session);
+    asked = world.world().time();
     link = Optional.of(opened);
   }
 
@@ -161,9 +192,21 @@ final class NodeClient extends KeyspaceClient {
           world.count("sessions of nodes");
         }
         session = attached;
-        begin();
+        promisedUntil = asked.plus(PROMISED);
+        if (returnsBriefly) {
+          returnsBriefly = false;
+          from.abandon(1);
+          disconnected();
+          beSilent(SHORT_SILENCE);
+        } else {
+          begin();
+        }
       }
       case NodeMessage.Ended() -> {
+        HEARD.require(
+            world.world().time().compareTo(promisedUntil) >= 0,
+            "a session has ended, although it was attached and has to live until %s",
+            promisedUntil);
         world.count("expired sessions of nodes");
         sessionEnded();
       }
@@ -282,6 +325,7 @@ final class NodeClient extends KeyspaceClient {
 
   private void closeSession() {
     String last = ephemeral;
+    promisedUntil = Duration.ZERO;
     isReady = false;
     send(
         NodeRequest.closeSession(),
@@ -292,19 +336,33 @@ final class NodeClient extends KeyspaceClient {
   }
 
   private void abandon() {
-    link.orElseThrow().abandon(1 + random.nextLong(RECONNECT_MILLIS_MAX));
+    NodeLink last = link.orElseThrow();
+    last.abandon(1 + random.nextLong(RECONNECT_MILLIS_MAX));
     disconnected();
     if (random.nextInt(SILENCES) == 0) {
-      isSilent = true;
-      world.after(
-          SILENCE_MILLIS_MAX,
-          () -> {
-            isSilent = false;
-            connectSoon();
-          });
+      beSilent(Duration.ofMillis(random.nextInt(SILENCE_MILLIS_MAX)));
+    } else if (random.nextInt(SILENCES) == 0) {
+      returnsBriefly = true;
+      beSilent(SHORT_SILENCE);
+    } else if (random.nextInt(SLOW_SERVERS) == 0) {
+      // The writes of the old connection reach the leader after those of the new one.
+      world.slowDown(last.server(), Duration.ofMillis(random.nextInt(SLOWNESS_MILLIS_MAX)));
+      connectSoon(1);
     } else {
       connectSoon();
     }
+  }
+
+  private void beSilent(Duration time) {
+    isSilent = true;
+    world
+        .world()
+        .after(
+            time.toNanos(),
+            () -> {
+              isSilent = false;
+              connectSoon();
+            });
   }
 
   private void sendAny() {

@@ -33,6 +33,10 @@ final class NodeLink {
     exchangeSoon();
   }
 
+  SimulatedServer server() {
+    return server;
+  }
+
   void attach(NodeSession wanted) {
     sent.add(to -> to.attach(wanted));
   }

@@ -25,8 +25,6 @@ import java.util.function.Supplier;
 final class RecoveryChecks {
   private static final Rule MEMBERS = new Rule("ServersAreMembers");
 
-  private static final Rule HEARD = new Rule("HeardSessionsLive");
-
   /// Several times the timeout of a session.
   private static final Duration SESSIONS_END = Duration.ofSeconds(15);
 
@@ -34,6 +32,8 @@ final class RecoveryChecks {
 
   /// A server that has asked the others in vain asks them again after a minute at most.
   private static final Duration REPAIR = Duration.ofMinutes(3);
+
+  private static final long RETRY_MILLIS_MAX = 100;
 
   private final ServerWorld world;
   private final Duration soon;
@@ -72,7 +72,7 @@ final class RecoveryChecks {
     world.world().await("ReplicasConverge", soon, this::isEverywhereTheSame);
   }
 
-  private void catchUp() {
+  void catchUp() {
     world
         .world()
         .await(
@@ -91,6 +91,12 @@ final class RecoveryChecks {
     SAME.require(keys.size() == 1 && hashes.size() == 1, "hashes %s, keys %s", hashes, keys);
   }
 
+  /// Writes a key through one server.
+  void put(String key, String value) {
+    List<SimulatedServer> one = List.of(world.running().getFirst());
+    until("AllServersServe", soon, one, Request.put(key, value), "default", _ -> true);
+  }
+
   /// All of ZooKeeper's clients get a session, and keep it from then on. All nodes of ended
   /// sessions are gone.
   void checkNodes(List<NodeClient> clients) {
@@ -101,7 +107,7 @@ final class RecoveryChecks {
     List<Long> sessions = clients.stream().map(NodeClient::session).toList();
     world.world().advance(SESSIONS_END);
     awaitQuiet(clients);
-    HEARD.require(
+    NodeClient.HEARD.require(
         clients.stream().map(NodeClient::session).toList().equals(sessions),
         "a session has ended, although its client was heard");
     clients.forEach(NodeClient::lookForAll);
@@ -162,7 +168,8 @@ final class RecoveryChecks {
       Predicate<A> condition) {
     List<SimulatedServer> left = new ArrayList<>(servers);
     List<String> last = new ArrayList<>();
-    servers.forEach(server -> ask(server, left, last, request, keyspace, condition));
+    servers.forEach(
+        server -> ask(server, left, last, world.world().time(), request, keyspace, condition));
     Supplier<String> missing =
         () ->
             "%s in %s, servers %s: %s"
@@ -178,6 +185,7 @@ final class RecoveryChecks {
       SimulatedServer server,
       List<SimulatedServer> left,
       List<String> last,
+      Duration begun,
       Request<A> request,
       String keyspace,
       Predicate<A> condition) {
@@ -190,7 +198,11 @@ final class RecoveryChecks {
             left.remove(server);
           } else {
             last.add(reply.toString());
-            world.after(100, () -> ask(server, left, last, request, keyspace, condition));
+            // A long wait, as for a repair that never ends, gets ever fewer requests.
+            long millisMax =
+                Math.max(RETRY_MILLIS_MAX, world.world().time().minus(begun).toMillis() / 10);
+            world.after(
+                millisMax, () -> ask(server, left, last, begun, request, keyspace, condition));
           }
         });
   }

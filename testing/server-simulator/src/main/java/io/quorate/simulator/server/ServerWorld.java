@@ -7,8 +7,11 @@ import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.event.Trace;
+import io.quorate.simulator.fault.NetworkFault;
+import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
+import io.quorate.simulator.server.LateTransactionClient.Replaced;
 import io.quorate.simulator.server.inprocess.Reply;
 import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.workload.ReadLevel;
@@ -18,6 +21,7 @@ import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Violation;
+import io.quorate.store.StoreOptions;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.workloads.WorkloadKind;
 import java.time.Duration;
@@ -51,6 +55,8 @@ final class ServerWorld extends SimulatedCluster {
   private static final int REBUILD_TIME_FACTOR = 4;
 
   private static final int WIPE_MILLIS_MAX = 3000;
+  private static final int OUTAGE_MILLIS_MAX = 300;
+  private static final int IDLE_REPAIRS = 3;
 
   /// Longer than any request timeout of a server.
   private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(15);
@@ -78,8 +84,8 @@ final class ServerWorld extends SimulatedCluster {
   private final NodeHistory nodes = new NodeHistory();
   private final Delays delays;
 
-  /// Whether most values are only in files. Otherwise keyspaces are too small to have any.
-  private final boolean hasSmallFiles;
+  /// With the default, keyspaces are too small to have files.
+  private final StoreOptions files;
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final MembershipOperator operator;
@@ -103,10 +109,19 @@ final class ServerWorld extends SimulatedCluster {
     this.random = world.newRandom("operators");
     RandomGenerator drawn = world.newRandom("settings of servers");
     this.delays = new Delays(drawn);
-    this.hasSmallFiles = scenario.workload() == Workload.Kind.FILES || drawn.nextBoolean();
+    this.files = drawFiles(scenario.workload(), drawn);
     this.operator = new MembershipOperator(this, founders.voters().size());
     List<KeyspaceClient> all = clients(scenario.workload());
     this.clients = all.subList(0, Math.min(all.size(), scenario.clients()));
+  }
+
+  private static StoreOptions drawFiles(Workload.Kind workload, RandomGenerator random) {
+    if (workload == Workload.Kind.FILES) {
+      return random.nextInt(3) == 0
+          ? SimulatedServer.SMALL_FILES
+          : SimulatedServer.UNFINISHED_FILES;
+    }
+    return random.nextBoolean() ? SimulatedServer.SMALL_FILES : StoreOptions.DEFAULT;
   }
 
   private List<KeyspaceClient> clients(Workload.Kind workload) {
@@ -139,7 +154,10 @@ final class ServerWorld extends SimulatedCluster {
       case WIPED, RESTORED -> {
         add(all, 2, _ -> new Watcher(this, "default", changes));
         add(all, 2, _ -> new LockClient(this, holders));
+        add(all, 3, _ -> new LateTransactionClient(this, Replaced.CLUSTER));
+        all.add(new OldSessionClient(this));
       }
+      case KEYSPACES -> all.add(new LateTransactionClient(this, Replaced.KEYSPACE));
       default -> {}
     }
     return all;
@@ -208,8 +226,8 @@ final class ServerWorld extends SimulatedCluster {
   }
 
   @Override
-  boolean hasSmallFiles() {
-    return hasSmallFiles;
+  StoreOptions files() {
+    return files;
   }
 
   @Override
@@ -260,6 +278,26 @@ final class ServerWorld extends SimulatedCluster {
 
   void after(long millisMax, Runnable action) {
     world.after(random.nextLong(1, millisMax * 1_000_000), action);
+  }
+
+  /// Kills a server and starts it again soon, unless the faults have ended.
+  void crash(SimulatedServer server) {
+    if (!world.isHealed() && !server.life().hasExited()) {
+      Machine machine = server.life().machine();
+      count("crashes at commits");
+      machine.kill();
+      after(OUTAGE_MILLIS_MAX, machine::start);
+    }
+  }
+
+  /// For some time, delays all messages of a server to its peers by that time.
+  void slowDown(SimulatedServer server, Duration time) {
+    int from = (int) server.life().id().value();
+    int micros = (int) (time.toNanos() / 1000);
+    IntStream.rangeClosed(1, world.machines().size())
+        .filter(to -> to != from)
+        .mapToObj(to -> new ScheduledFault(0, micros, new NetworkFault.SlowLink(from, to, micros)))
+        .forEach(fault -> fault.schedule(world));
   }
 
   /// Sends a request to a random server. The code of the reply is CANCELLED if there is no answer;
@@ -405,6 +443,9 @@ final class ServerWorld extends SimulatedCluster {
     RecoveryChecks checks = new RecoveryChecks(this, soon, TRANSACTIONS_END);
     if (scenario.workload() == Workload.Kind.FILES) {
       checks.checkFiles();
+      for (int round = 0; round < IDLE_REPAIRS; round++) {
+        IdleRepair.run(this, values, checks);
+      }
       return;
     }
     if (scenario.workload() == Workload.Kind.ZOOKEEPER) {

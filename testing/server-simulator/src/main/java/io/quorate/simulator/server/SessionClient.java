@@ -32,7 +32,7 @@ final class SessionClient extends JavaClient {
 
   private static final int THREADS_MAX = 2;
 
-  private static final Rule SAME_CLUSTER = new Rule("SessionsEndWithTheirCluster");
+  static final Rule SAME_CLUSTER = new Rule("SessionsEndWithTheirCluster");
 
   private Optional<Session> session = Optional.empty();
   private String keyspace = "";

@@ -16,6 +16,7 @@ import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvStateMachine;
+import io.quorate.store.StoreOptions;
 import io.quorate.workloads.ClientProcess;
 import io.quorate.workloads.Cluster;
 import java.time.Duration;
@@ -74,9 +75,9 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
     return founders.voters().size() + 1L;
   }
 
-  /// Whether most values are only in files.
-  boolean hasSmallFiles() {
-    return false;
+  /// The sizes of the files of keyspaces.
+  StoreOptions files() {
+    return StoreOptions.DEFAULT;
   }
 
   // ---- Application
@@ -91,7 +92,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
             Duration.ofMillis(settings.times().heartbeatMillis()),
             Duration.ofMillis(settings.times().requestMillis()),
             this::joining,
-            hasSmallFiles(),
+            files(),
             world.newRandom("server " + node.id())));
   }
 

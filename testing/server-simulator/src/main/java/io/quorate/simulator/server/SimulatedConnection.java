@@ -196,6 +196,7 @@ final class SimulatedConnection extends ManagedChannel {
     public void sendMessage(Q request) {
       if (!hasEnded) {
         lastRequest = Optional.of(request);
+        wiretap.sends(node, request);
         up.delay(isRareFault() ? faultNanos(FAULT_LOG_MIN) : 0);
         toServer(() -> served.orElseThrow().send(request));
       }

@@ -29,7 +29,10 @@ final class SimulatedServer extends SimulatedScheduler {
   static final long DEFAULT_GROUP = 2;
 
   /// Most values are only in files, which are often written, copied and deleted.
-  private static final StoreOptions SMALL_FILES = new StoreOptions(256, 1024, 4096, 6000, 0);
+  static final StoreOptions SMALL_FILES = new StoreOptions(256, 1024, 4096, 6000, 0);
+
+  /// A file is little longer than one write, so its end mostly waits in memory for the next write.
+  static final StoreOptions UNFINISHED_FILES = new StoreOptions(256, 2048, 2400, 6000, 0);
 
   private static final int SMALL_PAGE_BYTES = 2048;
 
@@ -44,7 +47,7 @@ final class SimulatedServer extends SimulatedScheduler {
       Duration heartbeat,
       Duration requestTimeout,
       LongSupplier newIds,
-      boolean hasSmallFiles,
+      StoreOptions files,
       RandomGenerator random) {
     super(life, random);
     this.life = life;
@@ -58,8 +61,8 @@ final class SimulatedServer extends SimulatedScheduler {
             requestTimeout,
             newIds,
             Long.MAX_VALUE,
-            hasSmallFiles ? SMALL_PAGE_BYTES : PageCache.DEFAULT_BYTES,
-            hasSmallFiles ? SMALL_FILES : StoreOptions.DEFAULT);
+            files.equals(StoreOptions.DEFAULT) ? PageCache.DEFAULT_BYTES : SMALL_PAGE_BYTES,
+            files);
     this.services = new InProcessServer(core, life::runAsReader);
     execute(() -> {
       core.start();

@@ -8,8 +8,10 @@ import io.quorate.api.transaction.Part;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Outcome;
 import io.quorate.client.Transactions;
+import io.quorate.protocol.NodeId;
 import io.quorate.simulator.server.KeyspaceHistory.Access;
 import io.quorate.simulator.server.KeyspaceHistory.Cell;
+import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Rule;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -20,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// Reads two keys, of one or two keyspaces, and then mostly writes them, in one transaction.
-final class TransactionClient extends JavaClient {
+class TransactionClient extends JavaClient {
   private static final Rule REACHED = new Rule("TransactionsReadWhatExists");
   private static final Rule SAME_CLUSTER = new Rule("TransactionsStayInTheirCluster");
 
@@ -30,6 +32,21 @@ final class TransactionClient extends JavaClient {
   private static final int DELAYED_COMMITS = 3;
 
   private static final int COMMIT_DELAY_MILLIS_MAX = 1000;
+
+  /// The coordinator crashes in one of this number of commits to several keyspaces.
+  private static final int CRASHES = 2;
+
+  /// About the time of a commit without faults.
+  private static final int COMMIT_MILLIS = 2;
+
+  /// A prepared transaction stays in doubt for longer.
+  private static final int IN_DOUBT_MILLIS = 500;
+
+  /// In most runs, a snapshot is due after a write of this value.
+  private static final String FILLER = "-".repeat(3000);
+
+  /// Several times as long as a snapshot takes.
+  private static final int SNAPSHOT_MILLIS = 300;
 
   /// The cluster and the group that have answered the last read of a keyspace.
   private record Source(KeyspaceHistory cluster, long group, boolean namesHistory) {}
@@ -56,6 +73,25 @@ final class TransactionClient extends JavaClient {
   public void begins(Metadata headers) {
     if (!asksForHistories) {
       headers.discardAll(HISTORY);
+    }
+  }
+
+  /// Crashes the coordinator during a commit, and then a server with the locks in its snapshot.
+  @Override
+  public void sends(NodeId server, Object request) {
+    if (request instanceof CommitRequest commit
+        && commit.getPartsCount() > 1
+        && !written.isEmpty()
+        && random.nextInt(CRASHES) == 0) {
+      world.after(COMMIT_MILLIS, () -> world.server(server).ifPresent(world::crash));
+      world.after(IN_DOUBT_MILLIS, () -> world.anyServer().ifPresent(this::crashAfterSnapshot));
+    }
+  }
+
+  private void crashAfterSnapshot(SimulatedServer server) {
+    if (!isStopped()) {
+      Runnable crash = () -> world.after(SNAPSHOT_MILLIS, () -> world.crash(server));
+      world.ask(server, Request.put("filler", FILLER), "default", _ -> crash.run());
     }
   }
 
@@ -87,17 +123,26 @@ final class TransactionClient extends JavaClient {
 
   @Override
   void step() {
-    asksForHistories = random.nextBoolean();
     boolean writes = random.nextInt(READS_ONLY) > 0;
     Set<List<String>> keys = new LinkedHashSet<>();
     keys.add(List.of(anyKeyspace(), anyKey()));
     keys.add(List.of(anyKeyspace(), anyKey()));
+    run(keys, writes, () -> sometimesPause(DELAYED_COMMITS, COMMIT_DELAY_MILLIS_MAX));
+  }
+
+  /// Runs a transaction.
+  ///
+  /// @param keys each with the name of its keyspace before it
+  /// @param beforeCommit runs after the reads of each attempt
+  final void run(Set<List<String>> keys, boolean writes, Runnable beforeCommit) {
+    asksForHistories = random.nextBoolean();
     try (Transactions transactions = process.transactions(nodes(), TIMEOUT)) {
-      ended(transactions.run(attempt -> attempt(attempt, keys, writes)));
+      ended(transactions.run(attempt -> attempt(attempt, keys, writes, beforeCommit)));
     }
   }
 
-  private boolean attempt(Transactions.Attempt attempt, Set<List<String>> keys, boolean writes) {
+  private boolean attempt(
+      Transactions.Attempt attempt, Set<List<String>> keys, boolean writes, Runnable beforeCommit) {
     readFrom.clear();
     read.clear();
     written.clear();
@@ -115,7 +160,7 @@ final class TransactionClient extends JavaClient {
         attempt.put(keyspace, key, Bytes.utf8(next));
       }
     }
-    sometimesPause(DELAYED_COMMITS, COMMIT_DELAY_MILLIS_MAX);
+    beforeCommit.run();
     called = world.history().next();
     return true;
   }

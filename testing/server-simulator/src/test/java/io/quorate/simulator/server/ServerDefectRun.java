@@ -17,11 +17,18 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The value of the setting `servers` for [RandomLeases]. Other values name a workload.
   private static final String LEASES = "leases";
 
+  /// Precedes the name of an engine if a defect cannot have an effect with the other one.
+  private static final String ON = " on ";
+
   public ServerDefectRun() {}
 
   @Override
   public List<String> variants(PlantedDefect defect) {
-    return defect.settings().servers().isEmpty()
+    String servers = defect.settings().servers();
+    if (servers.contains(ON)) {
+      return List.of(servers.split(ON, 2)[1]);
+    }
+    return servers.isEmpty()
         ? List.of()
         : Stream.of(EngineName.values()).map(EngineName::word).toList();
   }
@@ -33,7 +40,7 @@ public final class ServerDefectRun implements DefectSimulation {
             .filter(each -> each.word().equals(variant))
             .findFirst()
             .orElseThrow();
-    String name = defect.settings().servers();
+    String name = defect.settings().servers().split(ON, 2)[0];
     if (name.equals(LEASES)) {
       return seed -> RandomLeases.brokenRule(seed, engine);
     }

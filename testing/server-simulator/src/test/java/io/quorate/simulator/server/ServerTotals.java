@@ -54,6 +54,8 @@ final class ServerTotals {
           "members removed",
           "creations: OK",
           "drops: OK",
+          "crashes at commits",
+          "writes in old sessions",
           "wiped",
           "restored",
           "transactions: unknown",

@@ -223,7 +223,7 @@ public final class FaultyDisk {
   /// Alters a byte of this text wherever a state file has it.
   ///
   /// @return what makes these bytes readable again, as far as their files still exist
-  Runnable damageText(String text) {
+  public Runnable damageText(String text) {
     Map<ByteLocation, Byte> before = new LinkedHashMap<>();
     for (String file : content.list()) {
       byte[] bytes = ProcessDisk.isStateFile(file) ? content.content(file) : new byte[0];

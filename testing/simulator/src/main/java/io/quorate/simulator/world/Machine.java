@@ -198,7 +198,7 @@ public final class Machine {
       return;
     }
     startedAt = pace.monotonic();
-    states.check(id, disk.content().copy(), memberships::hasGroup);
+    checkStoredStates();
     reportedDamage |= hasGivenUpState();
     disk.processStarts(reportedDamage);
     pace.endPause();
@@ -444,6 +444,11 @@ public final class Machine {
   }
 
   // ---- the disk
+
+  /// Requires that a process which starts now would find the states of its groups on the disk.
+  public void checkStoredStates() {
+    states.check(id, disk.content().copy(), memberships::hasGroup);
+  }
 
   /// The disk with its faults.
   public FaultyDisk disk() {

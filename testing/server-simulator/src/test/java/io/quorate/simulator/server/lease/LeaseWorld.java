@@ -540,9 +540,12 @@ final class LeaseWorld {
                 () -> givenUp++));
   }
 
-  /// Requires that the leader responds to a renewal. To be called well after all faults have ended.
+  /// Grants a lease, requires that the leader responds to its renewal, and lets it expire. To be
+  /// called well after all faults have ended.
   void requireRenewal(long id) {
     isStuck = true;
+    leader().ifPresent(leader -> grant(leader.index, id, 2));
+    run(Duration.ofSeconds(1));
     leader()
         .ifPresent(leader ->
             leader.keeper.ask(

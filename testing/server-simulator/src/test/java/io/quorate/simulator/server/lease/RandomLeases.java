@@ -38,12 +38,12 @@ public final class RandomLeases {
     add(4, () -> world.grant(member(), ++leases, 2 + random.nextInt(4)));
     add(8, () -> world.renew(member(), Math.max(1, leases - random.nextInt(RENEWED_LEASES))));
     add(random.nextInt(4), () -> world.transfer(member()));
-    add(random.nextInt(3), () -> world.pause(member(), Duration.ofMillis(random.nextInt(5000))));
-    add(random.nextInt(3), () -> world.cutOff(member(), random.nextInt(3) == 0));
-    add(random.nextInt(4), () -> world.cut(member(), member(), random.nextBoolean()));
-    add(random.nextInt(2), () -> world.members.get(member()).restart());
+    addFault(2, () -> world.pause(member(), Duration.ofMillis(random.nextInt(5000))));
+    addFault(2, () -> world.cutOff(member(), random.nextInt(3) == 0));
+    addFault(3, () -> world.cut(member(), member(), random.nextBoolean()));
+    addFault(1, () -> world.members.get(member()).restart());
     add(random.nextInt(6), this::changeMembers);
-    add(random.nextInt(2), this::renewAtIsolatedLeader);
+    addFault(1, this::renewAtIsolatedLeader);
   }
 
   /// Returns the rule that the simulation of a seed breaks; empty if there is none.
@@ -55,6 +55,11 @@ public final class RandomLeases {
     for (int i = 0; i < frequency; i++) {
       events.add(event);
     }
+  }
+
+  /// Half of the worlds do without each fault. Otherwise many would hardly ever have a leader.
+  private void addFault(int frequencyMax, Runnable fault) {
+    add(random.nextBoolean() ? 0 : 1 + random.nextInt(frequencyMax), fault);
   }
 
   private int member() {
@@ -72,7 +77,7 @@ public final class RandomLeases {
     }
     world.heal();
     world.run(END);
-    world.requireRenewal(leases);
+    world.requireRenewal(++leases);
     return world;
   }
 
