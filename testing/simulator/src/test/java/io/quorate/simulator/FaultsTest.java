@@ -83,7 +83,7 @@ class FaultsTest {
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void damaged_disks_are_rebuilt_from_peers(EngineName engine) {
-    SimulationResult run = Simulation.run(damaged(engine, List.of(1, 1, 1)));
+    SimulationResult run = Simulation.run(damaged(engine, List.of(1)));
     assertThat(run.failure()).isEmpty();
     assertThat(run.quorumLoss()).isEmpty();
     assertThat(run.reached()).containsKey(Probe.DISK_REBUILT);
@@ -91,7 +91,7 @@ class FaultsTest {
 
   @Test
   void without_a_majority_of_disks_the_result_says_why_nothing_continues() {
-    SimulationResult run = Simulation.run(damaged(EngineName.RAFT, List.of(1, 1, 1, 3, 3, 3)));
+    SimulationResult run = Simulation.run(damaged(EngineName.RAFT, List.of(1, 3)));
     assertThat(run.failure()).isEmpty();
     assertThat(run.quorumLoss())
         .contains(
@@ -99,12 +99,13 @@ class FaultsTest {
                 + " (node 1: its disk is damaged, node 3: its disk is damaged)");
   }
 
-  /// Alters a byte on the disk of each node before any of them restarts.
+  /// Alters bytes on the disk of each node before any of them restarts. A node needs no rebuild if
+  /// only one copy of a snapshot is hit, so there are enough bytes to hit its log, too.
   private static Scenario damaged(EngineName engine, List<Integer> nodes) {
     List<ScheduledFault> faults = new ArrayList<>();
-    for (int i = 0; i < nodes.size(); i++) {
-      faults.add(
-          new ScheduledFault(2_000_000 + i, 500_000, new DiskFault.Damage(nodes.get(i), false)));
+    for (int i = 0; i < 12 * nodes.size(); i++) {
+      int node = nodes.get(i % nodes.size());
+      faults.add(new ScheduledFault(2_000_000 + i, 500_000, new DiskFault.Damage(node, false)));
     }
     return new Scenario(
         1,

@@ -1,5 +1,6 @@
 package io.quorate.testsupport;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ public record Seeds(int quick, int inCi, Duration inCampaign) {
   long onAllProcessors(long first, Duration time, BooleanSupplier isGoalReached, Run run) {
     long start = System.nanoTime();
     AtomicLong started = new AtomicLong();
-    AtomicReference<AssertionError> failure = new AtomicReference<>();
+    AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
     BooleanSupplier continues =
         () -> {
           long factor = isGoalReached.getAsBoolean() ? 1 : OVERTIME_FACTOR;
