@@ -112,11 +112,12 @@ final class CommittedOnMajority implements Observer.OnSubmit, Observer.OnRun {
   /// No later configuration can exist before a joint one is committed, so that entry needs both of
   /// its own majorities.
   private boolean isQuorum(List<NodeId> holders, LogState log, long index) {
-    return index > log.base().index()
-            && log.entry(index).content() instanceof Content.Membership(_, var configuration)
-            && configuration.isJoint()
-        ? configuration.isQuorum(holders::contains)
-        : isQuorumOfAny(holders);
+    if (index > log.base().index()
+        && log.entry(index).content() instanceof Content.Membership(_, var configuration)
+        && configuration.isJoint()) {
+      return configuration.isQuorum(holders::contains);
+    }
+    return isQuorumOfAny(holders);
   }
 
   private boolean isQuorumOfAny(List<NodeId> holders) {
