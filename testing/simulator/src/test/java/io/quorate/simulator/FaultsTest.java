@@ -42,7 +42,7 @@ class FaultsTest {
               engine,
               EnumSet.of(kind),
               Optional.of(0));
-      for (long seed = 1; seed <= Effort.amount(3, 10); seed++) {
+      for (long seed = 1; seed <= Effort.amount(1, 3, 3) * Effort.timeFactor(); seed++) {
         SimulationResult run = Simulation.run(swarm.scenario(seed));
         assertThat(run.failure()).as("%s, seed %d", engine.word(), seed).isEmpty();
         assertThat(run.scenario().faults()).isNotEmpty();
