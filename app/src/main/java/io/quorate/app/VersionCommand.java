@@ -12,9 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// `quorate version`.
-@Command(
-    name = "version",
-    header = "Shows the version, its commit, the compatible etcd version, and the JDK.")
+@Command(name = "version", header = "Shows the version, the commit, etcd's version and the JDK.")
 final class VersionCommand extends Subcommand {
   @Option(names = "--json", description = "Print one line of JSON.")
   private boolean json;
