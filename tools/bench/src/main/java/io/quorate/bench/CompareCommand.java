@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /// with Raft.
 @Command(
     name = "compare",
-    header = "Compares the speed and costs of Quorate with etcd or another build.",
+    header = "Compares speed and costs with etcd or another build.",
     description = {
       "",
       "Starts three nodes of each on this machine. Measures the two clusters in alternating rounds,"
