@@ -5,15 +5,20 @@ import io.quorate.server.flags.ServerOptions;
 import io.quorate.testkit.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// A server in this process that is the only member of its cluster.
 final class LoneServer {
+  /// A server that is started again keeps its peer address, as its flags would.
+  private static final Map<Path, Integer> PEER_PORTS = new ConcurrentHashMap<>();
+
   private LoneServer() {}
 
   /// @param port for clients
   static EtcdServer start(Path folder, int port, String... moreFlags) {
-    int peers = LocalCluster.freePorts(1).getFirst();
+    int peers = PEER_PORTS.computeIfAbsent(folder, _ -> LocalCluster.freePorts(1).getFirst());
     List<String> usual =
         List.of(
             "--name=a",
