@@ -14,6 +14,11 @@
   <description>HTTP/2 and gRPC for the ports of a server</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-memory</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- The rules for pings and metadata. The transport itself uses Netty. -->
     <dependency>
       <groupId>io.grpc</groupId>

@@ -18,6 +18,7 @@
   <modules>
     <module>../../testing/test-support</module>
     <module>../../core/bytes</module>
+    <module>../../core/memory</module>
     <module>../../core/protocol</module>
     <module>../../core/wal</module>
     <module>../../core/net</module>

@@ -11,6 +11,7 @@ module io.quorate.runtime {
   requires static transitive org.jspecify;
   requires static transitive com.google.errorprone.annotations;
   requires transitive io.quorate.bytes;
+  requires transitive io.quorate.memory;
   requires transitive io.quorate.protocol;
   requires transitive io.quorate.wal;
   requires transitive io.quorate.net;

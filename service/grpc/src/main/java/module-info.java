@@ -4,6 +4,7 @@ module io.quorate.grpc {
   requires static transitive org.jspecify;
   requires transitive io.grpc;
   requires transitive io.netty.transport;
+  requires transitive io.quorate.memory;
   requires io.grpc.internal;
   requires io.netty.buffer;
   requires io.netty.codec;

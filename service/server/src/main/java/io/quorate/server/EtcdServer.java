@@ -6,6 +6,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
 import io.quorate.runtime.LiveNode;
@@ -76,6 +78,7 @@ public final class EtcdServer implements AutoCloseable {
   private static final Duration RECONCILE_INTERVAL_MAX = Duration.ofMillis(100);
 
   private final ServerOptions options;
+  private final MemoryAccounts accounts;
   private final ServerNode node;
   private final ServerCore core;
   private final MemberInquiry inquiry;
@@ -90,9 +93,15 @@ public final class EtcdServer implements AutoCloseable {
   private volatile boolean closing;
 
   private EtcdServer(
-      ServerOptions options, ServerLimits bounds, ServerTls tls, Logins logins, ServerNode node)
+      ServerOptions options,
+      ServerLimits bounds,
+      MemoryAccounts accounts,
+      ServerTls tls,
+      Logins logins,
+      ServerNode node)
       throws IOException {
     this.options = options;
+    this.accounts = accounts;
     this.node = node;
     LiveNode live = node.live();
     NodeHandle handle = node.handle();
@@ -107,8 +116,8 @@ public final class EtcdServer implements AutoCloseable {
             new NodeScheduler(live),
             node.options().requestTimeout(),
             () -> newId(random),
-            bounds.storeBytesMax(),
-            bounds.pageBytesMax(),
+            bounds.bytes(Share.RESIDENT),
+            bounds.bytes(Share.CACHES),
             StoreOptions.ofProcess());
     this.inquiry =
         new MemberInquiry(
@@ -141,13 +150,13 @@ public final class EtcdServer implements AutoCloseable {
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
     this.alarms = core.alarms(this::shortages);
-    ClientMemory memory = new ClientMemory(bounds.clientBytesMax());
+    ClientMemory memory = new ClientMemory(bounds.bytes(Share.CLIENTS));
     this.ports =
         new ServerPorts(options, bounds, clientLoops, handle.loop().transport(), tls, memory);
     this.services =
         core.services(
-            bounds.clientBytesMax(),
-            bounds.commandBytesMax(),
+            bounds.bytes(Share.CLIENTS),
+            bounds.bytes(Share.COMMANDS),
             bounds.stallTimeout(),
             live.events(),
             alarms,
@@ -174,7 +183,8 @@ public final class EtcdServer implements AutoCloseable {
   /// Memory for large answers and long JSON together.
   private static long answeringBytesMax(ServerOptions options, ServerLimits bounds) {
     return Math.max(
-        bounds.parsedBytesMax(), JsonGateway.bytesNeeded(ClientPort.messageBytesMax(options)));
+        bounds.bytes(Share.RESPONSES),
+        JsonGateway.bytesNeeded(ClientPort.messageBytesMax(options)));
   }
 
   /// Stops the server if an event loop ends, which happens when it runs out of memory. Otherwise
@@ -218,7 +228,7 @@ public final class EtcdServer implements AutoCloseable {
           new JsonGateway(services.methods(), workers.memory(), core::requiresUsers).pages());
     }
     ports.openForClients(
-        calls, services.overGrpc(bounds.parsedBytesMax()), core.interceptors(), pages);
+        calls, services.overGrpc(bounds.bytes(Share.RESPONSES)), core.interceptors(), pages);
     ports.openForMonitoring(monitoring);
   }
 
@@ -264,11 +274,12 @@ public final class EtcdServer implements AutoCloseable {
       requireFreePorts(options);
     }
     ServerNode.prepare(options);
+    MemoryAccounts accounts = new MemoryAccounts(bounds.memory());
     ServerNode node = ServerNode.open(options, bounds, tls.peers(), synced);
     try {
       ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
-      EtcdServer server = new EtcdServer(options, bounds, tls, logins, node);
+      EtcdServer server = new EtcdServer(options, bounds, accounts, tls, logins, node);
       server.core.publish(founders(options, node.localMember()), server::completeReady);
       return server;
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.backup.ZooKeeperDirectory;
+import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Configuration;
@@ -193,10 +194,10 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     return NodeOptions.DEFAULT
         .withEngine(EngineKind.of(options.engine()))
         .withEngineOptions(raft(options.timing()))
-        .withSnapshots(snapshots(options.snapshots()).withMemoryBytesMax(bounds.logBytesMax()))
+        .withSnapshots(snapshots(options.snapshots()).withMemoryBytesMax(bounds.bytes(Share.LOG)))
         .withLeaderPriority(options.leaderPriority())
         .withRequestsMax(
-            bounds.requestsMax(), Math.max(bounds.commandBytesMax(), 2L * commandBytesMax))
+            bounds.requestsMax(), Math.max(bounds.bytes(Share.COMMANDS), 2L * commandBytesMax))
         .withCommandBytesMax(commandBytesMax);
   }
 

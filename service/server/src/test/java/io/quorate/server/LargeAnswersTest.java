@@ -12,6 +12,8 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.session.ExecuteRequest;
 import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.SessionGrpc;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.server.process.ServerLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +28,14 @@ class LargeAnswersTest {
       new ServerLimits(
           Duration.ofSeconds(10),
           Duration.ofSeconds(10),
-          32 << 20,
           1000,
-          16 << 20,
           600,
           600,
-          32 << 20,
-          1 << 30,
-          1 << 30);
+          MemoryTable.ofHeap(8L << 30)
+              .with(Share.CLIENTS, 32 << 20)
+              .with(Share.COMMANDS, 16 << 20)
+              .with(Share.RESPONSES, 32 << 20)
+              .with(Share.CACHES, 32 << 20));
   private static final RequestOp PUT =
       RequestOp.newBuilder()
           .setRequestPut(

@@ -12,6 +12,7 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.api.etcd.RangeRequest;
+import io.quorate.memory.Share;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
@@ -39,14 +40,10 @@ class OverloadTest {
         new ServerLimits(
             usual.handshakeTimeout(),
             usual.stallTimeout(),
-            usual.clientBytesMax(),
             REQUESTS_MAX,
-            16 << 20,
             CONNECTIONS_MAX,
             CONNECTIONS_MAX,
-            usual.parsedBytesMax(),
-            usual.storeBytesMax(),
-            usual.logBytesMax());
+            usual.memory().with(Share.COMMANDS, 16 << 20));
     server = TestServer.withoutQuorum(folder, few);
   }
 

@@ -20,6 +20,7 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.memory.Share;
 import io.quorate.server.process.ServerLimits;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +44,9 @@ class StoreMemoryTest {
   void start() {
     server =
         TestServer.alone(
-            folder, TestServer.TIGHT.withStoreBytesMax(STORE_BYTES_MAX), "--quorate-disarm-alarms");
+            folder,
+            TestServer.TIGHT.with(Share.RESIDENT, STORE_BYTES_MAX),
+            "--quorate-disarm-alarms");
     channel = server.newChannel();
     var _ =
         KeyspacesGrpc.newBlockingStub(channel)
@@ -109,7 +112,7 @@ class StoreMemoryTest {
   /// Each has too few changes for a write of its own, and all of them are obsolete.
   @Test
   void idle_keyspaces_do_not_keep_their_changes_in_memory() {
-    replaceServer(TestServer.TIGHT.withStoreBytesMax(16 << 20));
+    replaceServer(TestServer.TIGHT.with(Share.RESIDENT, 16 << 20));
     PutRequest large =
         put("a").toBuilder().setValue(ByteString.copyFrom(new byte[450_000])).build();
     for (int i = 0; i < 30; i++) {
@@ -144,7 +147,7 @@ class StoreMemoryTest {
 
   @Test
   void a_full_store_frees_deleted_keys_although_a_write_came_before_the_compaction() {
-    replaceServer(TestServer.TIGHT.withStoreBytesMax(4 << 20));
+    replaceServer(TestServer.TIGHT.with(Share.RESIDENT, 4 << 20));
     // No put is refused: at the limit it would wait for a snapshot.
     for (int i = 0; server.metric("quorate_keys_bytes") < (4 << 20) - 200_000; i++) {
       assertThat(i).as("puts until the memory is full").isLessThan(2000);

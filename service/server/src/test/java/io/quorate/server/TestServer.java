@@ -9,6 +9,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.HostedKeyspaces;
@@ -47,7 +49,16 @@ public final class TestServer implements AutoCloseable {
 
   private static ServerLimits tight(Duration timeout) {
     return new ServerLimits(
-        timeout, timeout, 24 << 20, 1000, 16 << 20, 800, 800, 16 << 20, 1 << 30, 1 << 30);
+        timeout,
+        timeout,
+        1000,
+        800,
+        800,
+        MemoryTable.ofHeap(8L << 30)
+            .with(Share.CLIENTS, 24 << 20)
+            .with(Share.COMMANDS, 16 << 20)
+            .with(Share.RESPONSES, 16 << 20)
+            .with(Share.CACHES, 32 << 20));
   }
 
   /// Hides gRPC's log messages about broken connections.

@@ -1,5 +1,6 @@
 package io.quorate.zookeeper;
 
+import io.quorate.memory.Share;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
@@ -23,6 +24,6 @@ record PortContext(
     Executor readers) {
   /// The length of the longest answer to a read: an eighth of the heap.
   long answerBytesMax() {
-    return Math.min(bounds.parsedBytesMax(), 1 << 30);
+    return Math.min(bounds.bytes(Share.RESPONSES), 1 << 30);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorate.memory.Share;
 import io.quorate.server.TestServer;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.process.ServerLimits;
@@ -172,7 +173,7 @@ class ZooKeeperSettingsTest {
   @Test
   @SlowTest
   void history_does_not_fill_the_memory_and_deletions_free_it() throws IOException {
-    try (TestServer server = start(TestServer.TIGHT.withStoreBytesMax(4 << 20));
+    try (TestServer server = start(TestServer.TIGHT.with(Share.RESIDENT, 4 << 20));
         RawTreeClient client = RawTreeClient.connected(port)) {
       for (int round = 0; round < 5; round++) {
         int first = round * 1000;

@@ -1,0 +1,164 @@
+package io.quorate.memory;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the bytes that are held for one purpose. Accounts form a tree: a [part][#part] belongs to
+/// one holder, such as a connection or a keyspace, and its bytes also count for the accounts above
+/// it. The limit is that of the root.
+///
+/// The holder chooses what a full account does to it:
+///
+/// | method | when the account is full |
+/// | --- | --- |
+/// | [#reserve] | waits in one queue, in the order of arrival |
+/// | [#tryAdd] | refuses |
+/// | [#add] | counts anyway, and the root [reclaims][#onOverdraft] memory from its holders |
+///
+/// Invariant: an account never holds less than 0 bytes. Thread-safe. Only waiting takes a lock.
+public final class Account {
+  private static final long CLOSED = Long.MIN_VALUE;
+
+  private record Waiter(long bytes, Account reservation, Consumer<Account> granted) {}
+
+  private final @Nullable Account parent;
+  private final Account root;
+  private final long bytesMax;
+  private final AtomicLong bytes = new AtomicLong();
+
+  // Only those of the root are used.
+  private final Queue<Waiter> waiters;
+  private volatile boolean hasWaiters;
+  private volatile Runnable reclaim = () -> {};
+
+  /// The root of a tree.
+  public Account(long bytesMax) {
+    this.parent = null;
+    this.root = this;
+    this.bytesMax = bytesMax;
+    this.waiters = new ArrayDeque<>(0);
+  }
+
+  private Account(Account parent) {
+    this.parent = parent;
+    this.root = parent.root;
+    this.bytesMax = parent.bytesMax;
+    this.waiters = parent.waiters;
+  }
+
+  /// A new, empty account below this one.
+  public Account part() {
+    return new Account(this);
+  }
+
+  /// The bytes of this account and its parts.
+  public long bytes() {
+    return Math.max(0, bytes.get());
+  }
+
+  /// The limit of the whole tree.
+  public long bytesMax() {
+    return bytesMax;
+  }
+
+  /// How many more bytes the whole tree may hold; negative if it is overdrawn.
+  public long room() {
+    return bytesMax - root.bytes();
+  }
+
+  /// Sets what the root does when [#add] has exceeded its limit. It runs on the thread that adds.
+  public void onOverdraft(Runnable action) {
+    root.reclaim = action;
+  }
+
+  /// Counts memory that exists already, or releases memory if `change` is negative.
+  public void add(long change) {
+    count(change);
+    if (change < 0) {
+      root.serveWaiters();
+    } else if (change > 0 && room() < 0) {
+      root.reclaim.run();
+    }
+  }
+
+  /// As [#add], for a holder that knows its total. Only one thread at a time may use this method.
+  public void set(long total) {
+    long change = total - bytes();
+    if (change != 0) {
+      add(change);
+    }
+  }
+
+  /// Adds bytes unless they exceed the limit.
+  public boolean tryAdd(long more) {
+    count(more);
+    if (room() < 0) {
+      add(-more);
+      return false;
+    }
+    return true;
+  }
+
+  /// Reserves bytes as soon as all earlier reservations are granted and there is room. A request
+  /// for more than the limit gets the whole account, so every reservation is granted eventually.
+  ///
+  /// @param granted gets a part with these bytes and has to [close][#close] it. It runs on the
+  ///   calling thread or on one that releases memory, so it must neither block nor throw
+  public void reserve(long wanted, Consumer<Account> granted) {
+    synchronized (waiters) {
+      waiters.add(new Waiter(Math.min(wanted, bytesMax), part(), granted));
+      root.hasWaiters = true;
+    }
+    root.serveWaiters();
+  }
+
+  /// Releases all bytes. Later changes of this account and its parts are ignored, because other
+  /// threads may not know yet that their holder has ended.
+  public void close() {
+    long rest = bytes.getAndSet(CLOSED);
+    if (rest > 0 && parent != null) {
+      parent.add(-rest);
+    }
+  }
+
+  private void count(long change) {
+    for (Account account = this; account != null && account.countHere(change); ) {
+      account = account.parent;
+    }
+  }
+
+  /// Returns false if this account is closed.
+  private boolean countHere(long change) {
+    long before = bytes.get();
+    while (before != CLOSED && !bytes.compareAndSet(before, before + change)) {
+      before = bytes.get();
+    }
+    return before != CLOSED;
+  }
+
+  private void serveWaiters() {
+    while (hasWaiters) {
+      Waiter next = takeWaiter();
+      if (next == null) {
+        return;
+      }
+      next.granted.accept(next.reservation);
+    }
+  }
+
+  private @Nullable Waiter takeWaiter() {
+    synchronized (waiters) {
+      Waiter next = waiters.peek();
+      if (next == null || next.bytes > room()) {
+        return null;
+      }
+      waiters.remove();
+      hasWaiters = !waiters.isEmpty();
+      next.reservation.count(next.bytes);
+      return next;
+    }
+  }
+}

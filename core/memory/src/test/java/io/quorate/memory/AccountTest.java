@@ -1,0 +1,69 @@
+package io.quorate.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AccountTest {
+  private final Account root = new Account(100);
+
+  @ParameterizedTest
+  @ValueSource(longs = {24 << 20, 96 << 20, 4L << 30, Long.MAX_VALUE})
+  void the_shares_and_the_fixed_part_add_up_to_the_heap(long heap) {
+    MemoryTable table = MemoryTable.ofHeap(heap);
+    assertThat(Arrays.stream(Share.values()).mapToInt(Share::percent).sum()).isEqualTo(100);
+    assertThat(Arrays.stream(Share.values()).mapToLong(table::bytes).sum())
+        .isBetween(heap - MemoryTable.FIXED_BYTES - 100, heap - MemoryTable.FIXED_BYTES);
+  }
+
+  @Test
+  void a_part_counts_for_the_accounts_above_it_until_it_is_closed() {
+    Account connection = root.part();
+    Account call = connection.part();
+    call.add(30);
+    connection.add(10);
+    assertThat(List.of(call.bytes(), connection.bytes(), root.bytes(), call.room()))
+        .containsExactly(30L, 40L, 40L, 60L);
+
+    connection.close();
+    call.add(5);
+    call.close();
+    assertThat(root.bytes()).isZero();
+  }
+
+  @Test
+  void a_full_account_refuses_and_keeps_nothing_of_the_refused_bytes() {
+    assertThat(root.part().tryAdd(100)).isTrue();
+    assertThat(root.part().tryAdd(1)).isFalse();
+    assertThat(root.bytes()).isEqualTo(100);
+  }
+
+  @Test
+  void an_overdraft_reclaims_memory() {
+    Account cache = root.part();
+    root.onOverdraft(() -> cache.set(0));
+    cache.set(100);
+    assertThat(root.bytes()).isEqualTo(100);
+    root.part().add(1);
+    assertThat(root.bytes()).isOne();
+  }
+
+  @Test
+  void reservations_are_granted_in_order_even_if_a_later_one_would_fit() {
+    List<Account> granted = new ArrayList<>();
+    root.reserve(60, granted::add);
+    root.reserve(1000, granted::add);
+    root.reserve(1, granted::add);
+    assertThat(granted).extracting(Account::bytes).containsExactly(60L);
+
+    granted.getFirst().close();
+    assertThat(granted).extracting(Account::bytes).containsExactly(0L, 100L);
+    granted.get(1).close();
+    assertThat(granted).extracting(Account::bytes).containsExactly(0L, 0L, 1L);
+  }
+}
