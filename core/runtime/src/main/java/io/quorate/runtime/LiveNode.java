@@ -4,6 +4,7 @@ import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
@@ -164,9 +165,9 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   private final PeerConnections peers;
   private final NodeHandle handle;
 
-  private LiveNode(Settings settings, NodeDirectory directory) {
+  private LiveNode(Settings settings, MemoryAccounts memory, NodeDirectory directory) {
     this.settings = settings;
-    this.driver = new NodeDriver(settings, directory);
+    this.driver = new NodeDriver(settings, memory, directory);
     this.loop = driver.loop;
     this.node = driver.node;
     this.peers = driver.peers;
@@ -202,23 +203,30 @@ public final class LiveNode implements GroupHost, AutoCloseable {
       Settings settings,
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines) {
-    return open(settings, others, stateMachines, true);
+    return open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
   }
 
   /// As [#open(Settings)], but does not wait until writes are on the device. The data survive the
   /// end of this process, and not that of the operating system. For tests.
   public static LiveNode openWithoutSyncs(Settings settings) {
-    return open(settings, Map::of, _ -> Optional.empty(), false);
+    return open(
+        settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), false);
   }
 
-  private static LiveNode open(
+  /// Opens a node that shares the accounts of its server.
+  ///
+  /// @param synced whether to wait until writes are on the device
+  @API(status = INTERNAL)
+  @SuppressWarnings("exports") // only our own modules can use it
+  public static LiveNode open(
       Settings settings,
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines,
+      MemoryAccounts memory,
       boolean synced) {
     NodeDirectory directory = NodeDirectory.open(settings, others, stateMachines, synced);
     try {
-      return new LiveNode(settings, directory);
+      return new LiveNode(settings, memory, directory);
     } catch (RuntimeException e) {
       directory.close();
       throw e;

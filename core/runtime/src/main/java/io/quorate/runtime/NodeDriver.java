@@ -1,6 +1,7 @@
 package io.quorate.runtime;
 
 import io.quorate.bytes.Parcel;
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.net.Lane;
 import io.quorate.net.NodeLoop;
 import io.quorate.protocol.NodeId;
@@ -82,7 +83,7 @@ final class NodeDriver {
   private volatile boolean started;
   private volatile boolean stopped;
 
-  NodeDriver(LiveNode.Settings settings, NodeDirectory directory) {
+  NodeDriver(LiveNode.Settings settings, MemoryAccounts memory, NodeDirectory directory) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     Storage.Intact found = directory.content();
     this.settings = settings;
@@ -97,7 +98,7 @@ final class NodeDriver {
             random,
             task::wakeUp,
             this::report);
-    this.node = new Node(settings.self(), settings.options(), ports, found.recovery());
+    this.node = new Node(settings.self(), settings.options(), memory, ports, found.recovery());
     node.introductions.begin(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
         new PeerConnections(

@@ -275,7 +275,7 @@ public final class EtcdServer implements AutoCloseable {
     }
     ServerNode.prepare(options);
     MemoryAccounts accounts = new MemoryAccounts(bounds.memory());
-    ServerNode node = ServerNode.open(options, bounds, tls.peers(), synced);
+    ServerNode node = ServerNode.open(options, bounds, accounts, tls.peers(), synced);
     try {
       ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());

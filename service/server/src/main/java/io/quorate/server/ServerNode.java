@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.backup.ZooKeeperDirectory;
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.tls.Tls;
@@ -55,7 +56,12 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   /// @param synced whether writes wait for the device, as they must outside of tests
   /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk cannot be used; the message contains the reason
-  static ServerNode open(ServerOptions options, ServerLimits bounds, Tls tls, boolean synced) {
+  static ServerNode open(
+      ServerOptions options,
+      ServerLimits bounds,
+      MemoryAccounts accounts,
+      Tls tls,
+      boolean synced) {
     Optional<ClusterVersion> pin = pin(options);
     Path log = options.logFolder();
     LocalMember localMember = localMember(options, tls, log);
@@ -83,8 +89,10 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
             ? LiveNode.open(
                 settings,
                 () -> others(localMember, options, tls),
-                _ -> Optional.of(KvStateMachine.ofStoredKeyspace()))
-            : LiveNode.openWithoutSyncs(settings);
+                _ -> Optional.of(KvStateMachine.ofStoredKeyspace()),
+                accounts,
+                true)
+            : LiveNode.open(settings, Map::of, _ -> Optional.empty(), accounts, false);
     try {
       pin.ifPresent(version -> pin(live, version));
       if (!localMember.founder()) {

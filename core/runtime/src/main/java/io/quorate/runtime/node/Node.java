@@ -1,5 +1,8 @@
 package io.quorate.runtime.node;
 
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.Input;
@@ -62,6 +65,7 @@ public final class Node {
   public final NodeId self;
   public final LogNames names = new LogNames();
   public final NodeOptions options;
+  public final MemoryAccounts memory;
   public final Ports ports;
   public final Ports.Log log;
 
@@ -108,12 +112,23 @@ public final class Node {
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
   private long now;
 
+  /// A node without groups, with [its own accounts][#accountsFor].
+  public Node(NodeId self, NodeOptions options, Ports ports, RecoveredState recovery) {
+    this(self, options, accountsFor(options), ports, recovery);
+  }
+
   /// A node without groups.
   ///
   /// @param recovery what this node's log held
-  public Node(NodeId self, NodeOptions options, Ports ports, RecoveredState recovery) {
+  public Node(
+      NodeId self,
+      NodeOptions options,
+      MemoryAccounts memory,
+      Ports ports,
+      RecoveredState recovery) {
     this.self = self;
     this.options = options;
+    this.memory = memory;
     this.ports = ports;
     this.log = ports.log();
     this.events = ports.events();
@@ -138,6 +153,16 @@ public final class Node {
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }
+  }
+
+  /// The accounts of a node that is not part of a server. Its options limit commands and the log;
+  /// the other accounts have no limit in practice. Groups that have little open get a quarter more
+  /// than [NodeOptions#requestBytesMax].
+  public static MemoryAccounts accountsFor(NodeOptions options) {
+    return new MemoryAccounts(
+        MemoryTable.ofHeap(Long.MAX_VALUE)
+            .with(Share.COMMANDS, options.requestBytesMax() + options.requestBytesMax() / 4)
+            .with(Share.LOG, options.snapshots().memoryBytesMax()));
   }
 
   /// The id of a command that this run of the process proposes or forwards.
