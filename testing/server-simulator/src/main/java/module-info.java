@@ -5,6 +5,7 @@ module io.quorate.serversimulator {
   requires transitive io.quorate.simulator;
   requires io.quorate.api;
   requires io.quorate.grpc;
+  requires io.quorate.memory;
   requires io.quorate.server;
   requires io.quorate.workloads;
   requires io.quorate.zookeeper;

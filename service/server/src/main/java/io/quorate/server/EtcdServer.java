@@ -116,6 +116,7 @@ public final class EtcdServer implements AutoCloseable {
             new NodeScheduler(live),
             node.options().requestTimeout(),
             () -> newId(random),
+            accounts,
             bounds.bytes(Share.RESIDENT),
             bounds.bytes(Share.CACHES),
             StoreOptions.ofProcess());

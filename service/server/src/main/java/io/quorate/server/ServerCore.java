@@ -6,6 +6,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
@@ -113,6 +114,7 @@ public final class ServerCore {
       Scheduler scheduler,
       Duration requestTimeout,
       LongSupplier newIds,
+      MemoryAccounts accounts,
       long storeBytesMax,
       long pageBytes,
       StoreOptions files) {
@@ -132,7 +134,8 @@ public final class ServerCore {
             options.engine(),
             Quota.of(options.quotaBytes()));
     this.keyspaces =
-        new HostedKeyspaces(node, clusterId, state, cluster, defaultEntry, memory, scheduler);
+        new HostedKeyspaces(
+            node, clusterId, state, cluster, defaultEntry, memory, accounts, scheduler);
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =
         new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());

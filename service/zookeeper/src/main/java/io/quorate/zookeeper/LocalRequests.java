@@ -81,7 +81,8 @@ final class LocalRequests {
     Optional<LongRead> read =
         answers.stream().allMatch(Optional::isPresent)
             ? Optional.empty()
-            : Optional.of(clients.keyspace().longReads().begin(store, () -> !connection.isOpen()));
+            : Optional.of(
+                clients.keyspace().views().newRead(() -> !connection.isOpen()).begin(store));
     return new Begun(answers, zxid, read);
   }
 

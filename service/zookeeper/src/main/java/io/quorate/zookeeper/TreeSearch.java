@@ -61,7 +61,7 @@ final class TreeSearch<T> {
 
   private Optional<LongRead> begin(KvStore store) {
     return task.canFind(store)
-        ? Optional.of(keyspace.longReads().begin(store, () -> false))
+        ? Optional.of(keyspace.views().newRead(() -> false).begin(store))
         : Optional.empty();
   }
 

@@ -20,7 +20,7 @@ final class BackupRead implements AutoCloseable {
   /// Begins to read, in place of an earlier read. Called by a query.
   void begin(Keyspace keyspace, KvStore store) {
     end();
-    read = keyspace.longReads().begin(store, () -> isOver);
+    read = keyspace.views().newRead(() -> isOver).begin(store);
   }
 
   /// @throws io.grpc.StatusRuntimeException if the backup is not wanted any more

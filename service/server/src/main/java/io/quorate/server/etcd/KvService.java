@@ -29,7 +29,7 @@ import io.quorate.kv.RequestCheck;
 import io.quorate.kv.ResponseSize;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.LongReadReply;
+import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.keyspace.ReadOptions;
 import io.quorate.server.keyspace.WriteCheck;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -124,11 +124,13 @@ final class KvService {
       readKey(request, whole, reply);
       return;
     }
-    LongReadReply<Object> reading = new LongReadReply<>(keyspace, reply);
+    LongRead read = keyspace.views().newRead(reply::isAbandoned);
+    OpenCall reading = read.endingWith(reply);
     readFromView(
         request,
         request.serializable(),
         view -> view.range(request),
+        read,
         reading,
         (result, repeat) -> {
           switch (result) {
@@ -139,14 +141,13 @@ final class KvService {
                         (header, _) ->
                             isStream
                                 ? Optional.of(
-                                    RangeInParts.asStream(
-                                        reading.read(), response, header, workers.large()))
-                                : RangeInParts.asMessage(
-                                    reading.read(), response, header, workers.large()))
+                                    RangeInParts.asStream(read, response, header, workers.large()))
+                                : RangeInParts.asMessage(read, response, header, workers.large()))
                     .get()
                     .ifPresentOrElse(reply::answer, () -> reading.fail(Errors.ANSWER_TOO_LARGE));
             case KvResponse.Range response ->
-                answers.readLong(response, reading, answerTo(request, response, whole), repeat);
+                answers.readLong(
+                    response, reply, answerTo(request, response, whole), repeat, read::end);
             case KvError error -> reading.fail(Errors.of(error));
           }
         });
@@ -239,17 +240,23 @@ final class KvService {
               ResponseMapper.txn(keyspace.header(response.revision()), (KvResponse.Txn) response));
       return;
     }
-    LongReadReply<TxnResponse> reading = new LongReadReply<>(keyspace, reply);
+    LongRead read = keyspace.views().newRead(reply::isAbandoned);
+    OpenCall reading = read.endingWith(reply);
     readFromView(
         request,
         request.isSerializable(),
         view -> view.read(request),
+        read,
         reading,
         (result, repeat) -> {
           switch (result) {
             case KvResponse.Txn response ->
                 answers.readLong(
-                    response, reading, answerTo(request, response, ResponseMapper::txn), repeat);
+                    response,
+                    reply,
+                    answerTo(request, response, ResponseMapper::txn),
+                    repeat,
+                    read::end);
             case KvError error -> reading.fail(Errors.of(error));
           }
         });
@@ -352,7 +359,8 @@ final class KvService {
       KvOperation request,
       boolean serializable,
       Function<KvView, A> question,
-      LongReadReply<?> reply,
+      LongRead held,
+      OpenCall reply,
       BiConsumer<A, Optional<LongConsumer>> answer) {
     keyspace
         .requests()
@@ -360,7 +368,7 @@ final class KvService {
             options,
             request,
             serializable,
-            reply::begin,
+            held::begin,
             reply,
             read -> {
               Runnable again = () -> answer.accept(question.apply(read.view()), Optional.empty());

@@ -12,6 +12,7 @@ import io.quorate.api.etcd.MoveLeaderRequest;
 import io.quorate.api.etcd.MoveLeaderResponse;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.StatusResponse;
+import io.quorate.kv.HashResult;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvHash;
 import io.quorate.kv.KvStore;
@@ -23,9 +24,10 @@ import io.quorate.server.cluster.Membership;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.LongReadReply;
+import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
@@ -163,19 +165,22 @@ final class MaintenanceService {
   /// Hashes the keys of this replica only.
   private <A> void hash(
       Keyspace keyspace, long revision, Reply<A> client, Function<KvHash, A> answer) {
-    LongReadReply<A> reply = new LongReadReply<>(keyspace, client);
+    LongRead held = keyspace.views().newRead(client::isAbandoned);
+    OpenCall reply = held.endingWith(client);
     keyspace
         .requests()
         .read(
             Consistency.SERIALIZABLE,
-            reply::begin,
+            held::begin,
             reply,
             read ->
                 reply.answerBy(
                     workers.hashes(),
                     () -> {
-                      switch (read.view().hash(revision)) {
-                        case KvHash hash -> reply.answer(answer.apply(hash));
+                      HashResult result = read.view().hash(revision);
+                      read.end();
+                      switch (result) {
+                        case KvHash hash -> client.answer(answer.apply(hash));
                         case KvError error -> reply.fail(Errors.of(error));
                       }
                     }));

@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
 import io.quorate.runtime.Consistency;
@@ -58,6 +59,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final StoreMemory memory;
+  private final MemoryAccounts accounts;
   private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
   private final Scheduler scheduler;
   private final Participants participants = new ForTransactions();
@@ -89,12 +91,14 @@ public final class HostedKeyspaces implements Keyspaces {
       Group<ClusterState, ClusterAnswer> cluster,
       KeyspaceEntry defaultEntry,
       StoreMemory memory,
+      MemoryAccounts accounts,
       Scheduler scheduler) {
     this.node = node;
     this.clusterId = clusterId;
     this.state = state;
     this.cluster = cluster;
     this.memory = memory;
+    this.accounts = accounts;
     this.scheduler = scheduler;
     this.sessionIds = new SessionIds(scheduler);
     this.hosted = Map.of(DEFAULT, host(defaultEntry));
@@ -258,7 +262,7 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// Metrics of all keyspaces.
   public KeyspaceMetrics metrics() {
-    return new KeyspaceMetrics(() -> new TreeMap<>(hosted), memory);
+    return new KeyspaceMetrics(() -> new TreeMap<>(hosted), memory, accounts);
   }
 
   /// The keyspaces that have reached their quota, and whether all together have reached the memory
@@ -404,7 +408,13 @@ public final class HostedKeyspaces implements Keyspaces {
 
   private Keyspace host(KeyspaceEntry entry) {
     return Keyspace.host(
-        node, cluster.status().engine().self(), clusterId, entry, memory, scheduler::execute);
+        node,
+        cluster.status().engine().self(),
+        clusterId,
+        entry,
+        memory,
+        accounts,
+        scheduler::execute);
   }
 
   /// Runs the action after the current step of the node, when this server follows the catalogue.

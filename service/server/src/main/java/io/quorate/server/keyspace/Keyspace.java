@@ -2,6 +2,8 @@ package io.quorate.server.keyspace;
 
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.kv.Command;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Divergence;
@@ -37,6 +39,7 @@ public final class Keyspace {
   private final long clusterId;
   private final KvGroup keys;
   private final LocalKeys local;
+  private final OpenViews views;
   private final KeyspaceSize size;
   private final Participant participant;
   private final KeyspaceLeases leases;
@@ -56,6 +59,7 @@ public final class Keyspace {
       long clusterId,
       KvGroup keys,
       LocalKeys local,
+      OpenViews views,
       LongSupplier now,
       Executor nodeThread) {
     this.entry = entry;
@@ -64,6 +68,7 @@ public final class Keyspace {
     this.deletions = new KeptDeletions(keys);
     this.ownHistory = new OwnHistory(keys, entry.quota(), local.memory());
     this.local = local;
+    this.views = views;
     this.size = new KeyspaceSize(entry, keys, local.memory(), now);
     ReadReservations reservations = new ReadReservations(keys, now);
     this.participant =
@@ -95,16 +100,18 @@ public final class Keyspace {
       long clusterId,
       KeyspaceEntry entry,
       StoreMemory memory,
+      MemoryAccounts accounts,
       Executor nodeThread) {
     Configuration founders =
         entry.founders().isMember(self) ? entry.founders() : Configuration.UNKNOWN;
-    LocalKeys local = new LocalKeys(memory, node::now);
+    OpenViews views = new OpenViews(accounts.of(Share.VIEWS));
+    LocalKeys local = new LocalKeys(memory, views, node::now);
     KvGroup keys =
         KvGroup.host(
             local.stateMachine().withSessions(),
             sessions ->
                 node.host(entry.group(), EngineKind.of(entry.engine()), founders, sessions));
-    return new Keyspace(entry, clusterId, keys, local, node::now, nodeThread);
+    return new Keyspace(entry, clusterId, keys, local, views, node::now, nodeThread);
   }
 
   /// What the catalogue says about this keyspace.
@@ -161,8 +168,8 @@ public final class Keyspace {
   }
 
   /// The reads for which the keys must stay as they are.
-  public LongReads longReads() {
-    return local.longReads();
+  public OpenViews views() {
+    return views;
   }
 
   /// The changes for watchers, as applied by this node.

@@ -1,5 +1,7 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Share;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
@@ -14,11 +16,14 @@ public final class KeyspaceMetrics implements MetricSource {
 
   private final Supplier<Map<String, Keyspace>> keyspaces;
   private final StoreMemory memory;
+  private final MemoryAccounts accounts;
 
   /// @param keyspaces all keyspaces that this node hosts, by name
-  public KeyspaceMetrics(Supplier<Map<String, Keyspace>> keyspaces, StoreMemory memory) {
+  public KeyspaceMetrics(
+      Supplier<Map<String, Keyspace>> keyspaces, StoreMemory memory, MemoryAccounts accounts) {
     this.keyspaces = keyspaces;
     this.memory = memory;
+    this.accounts = accounts;
   }
 
   @Override
@@ -30,7 +35,7 @@ public final class KeyspaceMetrics implements MetricSource {
         "Limit for the memory of all keys, which depends on the heap; -1 for no limit.");
     text.gauge(
         "quorate_keys_views_bytes",
-        memory.views(),
+        accounts.of(Share.VIEWS).bytes(),
         "Memory that keys take in addition, because long reads and copies need them as they were.");
     Map<String, Keyspace> all = keyspaces.get();
     text.family(

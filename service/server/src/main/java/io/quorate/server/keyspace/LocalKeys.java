@@ -17,17 +17,16 @@ final class LocalKeys implements KvStateMachine.Listener {
   private static final long SLOW_APPLY_NANOS = 100_000_000;
 
   private final KvCounters counts = new KvCounters();
-  private final LongReads longReads = new LongReads();
+  private final OpenViews views;
   private final ChangeFeed changes = new ChangeFeed(new KvStore().changes());
   private final StoreMemory memory;
   private final LongSupplier now;
   private long applyingSince;
   private KeyspaceListener listener = new KeyspaceListener() {};
 
-  /// The bytes last reported to `memory`, of the keys and of views.
+  /// The bytes last reported to `memory`.
   private long reportedBytes;
 
-  private long reportedViewBytes;
   private long reportedChangedBytes;
 
   /// The state machine and its gathered changes, as last reported.
@@ -36,7 +35,8 @@ final class LocalKeys implements KvStateMachine.Listener {
   private long reportedUnwritten;
 
   /// @param memory shared by all keyspaces of the server
-  LocalKeys(StoreMemory memory, LongSupplier now) {
+  LocalKeys(StoreMemory memory, OpenViews views, LongSupplier now) {
+    this.views = views;
     this.memory = memory;
     this.now = now;
   }
@@ -48,10 +48,6 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   KvCounters counts() {
     return counts;
-  }
-
-  LongReads longReads() {
-    return longReads;
   }
 
   ChangeFeed changes() {
@@ -84,7 +80,7 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
-    longReads.removeOver(keys.store());
+    views.removeOver(keys.store());
     reportUnwritten(keys);
     reportMemory(keys);
     if (hasOutcomes) {
@@ -96,12 +92,12 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onLoading() {
-    longReads.endAll();
+    views.endAll();
   }
 
   @Override
   public void onLoaded(KvStateMachine keys) {
-    longReads.clear();
+    views.clear();
     reportMemory(keys);
     changes.publish(keys.store().changes());
     listener.onLoaded(keys.store());
@@ -109,8 +105,8 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   /// Called when the keys are not used any more: reports that they take no memory.
   void release() {
-    longReads.endAll();
-    reportMemory(0, 0);
+    views.clear();
+    reportMemory(0);
     reportChanged(0);
     memory.unwritten(this, 0);
     changes.end();
@@ -135,14 +131,8 @@ final class LocalKeys implements KvStateMachine.Listener {
     // Little is not counted: it would make writes fail instead of wait.
     long held = memory.isWorthWaitingFor(keys.heldBySnapshot()) ? keys.heldBySnapshot() : 0;
     reportChanged(store.memoryUntilSnapshot() + held);
-    reportMemory(store.memoryInUse() + held, store.memoryOfViews());
-    if (reportedViewBytes > 0) {
-      long bytesMax = memory.readBytesMax(store.readers().memory());
-      if (store.readers().memory() > bytesMax) {
-        longReads.limit(store, bytesMax);
-        reportMemory(store.memoryInUse() + held, store.memoryOfViews());
-      }
-    }
+    reportMemory(store.memoryInUse() + held);
+    views.charge(store);
   }
 
   private void reportChanged(long bytes) {
@@ -152,14 +142,10 @@ final class LocalKeys implements KvStateMachine.Listener {
     }
   }
 
-  private void reportMemory(long bytes, long viewBytes) {
+  private void reportMemory(long bytes) {
     if (bytes != reportedBytes) {
       memory.add(bytes - reportedBytes);
       reportedBytes = bytes;
-    }
-    if (viewBytes != reportedViewBytes) {
-      memory.addViews(viewBytes - reportedViewBytes);
-      reportedViewBytes = viewBytes;
     }
   }
 }

@@ -1,28 +1,70 @@
 package io.quorate.server.keyspace;
 
+import io.grpc.Status;
 import io.quorate.kv.KvResponse;
+import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
+import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.ReadEndedException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A read that takes long, or waits for long, and needs the same view of the keys all the time.
-/// What changes meanwhile stays in memory. If that becomes too much, [LongReads] ends the read.
+/// What changes meanwhile stays in memory. [OpenViews] counts that memory, and ends the read if it
+/// becomes too much.
 ///
 /// Thread-safe.
 public final class LongRead {
-  private final long number;
+  private final OpenViews views;
   private final BooleanSupplier isAbandoned;
+
+  /// The number of its view; -1 before the read begins.
+  private volatile long number = -1;
 
   /// Null when the read is over, so that a task that waits does not keep the keys.
   private volatile @Nullable KvView view;
 
   private volatile KvResponse.@Nullable Range result;
 
-  LongRead(KvView view, BooleanSupplier isAbandoned) {
-    this.number = view.number();
+  LongRead(OpenViews views, BooleanSupplier isAbandoned) {
+    this.views = views;
     this.isAbandoned = isAbandoned;
-    this.view = view.cancelledWhen(this::isCancelled);
+  }
+
+  /// Takes the present view of the store, and returns this read. To be called by a query.
+  public LongRead begin(KvStore store) {
+    views.hold(this, store);
+    return this;
+  }
+
+  boolean hasBegun() {
+    return number >= 0;
+  }
+
+  void setView(KvView held) {
+    number = held.number();
+    view = held.cancelledWhen(this::isCancelled);
+  }
+
+  /// Returns the same call, whose failure also ends this read.
+  public OpenCall endingWith(OpenCall call) {
+    return new OpenCall() {
+      @Override
+      public void fail(Status status) {
+        end();
+        call.fail(status);
+      }
+
+      @Override
+      public Object client() {
+        return call.client();
+      }
+
+      @Override
+      public boolean isAbandoned() {
+        return call.isAbandoned();
+      }
+    };
   }
 
   /// The number of its view.

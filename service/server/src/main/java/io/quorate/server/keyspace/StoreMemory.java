@@ -27,7 +27,6 @@ public final class StoreMemory {
   private final StoreOptions files;
   private final AtomicLong inUse = new AtomicLong();
   private final AtomicLong changed = new AtomicLong();
-  private final AtomicLong views = new AtomicLong();
 
   /// The changes that keyspaces have gathered, and their sum. Owned by the node's thread.
   private final Map<LocalKeys, Long> unwritten = new LinkedHashMap<>();
@@ -84,27 +83,6 @@ public final class StoreMemory {
         each.flushSoon();
       }
     }
-  }
-
-  /// What views keep in memory in addition to the keys, because keys have changed since.
-  long views() {
-    return views.get();
-  }
-
-  void addViews(long bytes) {
-    views.addAndGet(bytes);
-  }
-
-  /// How much the long reads of a keyspace may hold: what keys and other views leave of twice the
-  /// limit for keys. The keys count with a quarter more, because nodes of a tree are rarely full.
-  ///
-  /// @param held what these reads hold now
-  long readBytesMax(long held) {
-    if (limit.equals(Quota.NONE)) {
-      return Long.MAX_VALUE;
-    }
-    long keys = inUse.get() + inUse.get() / 4;
-    return Math.max(limit.bytes() / 5, 2 * limit.bytes() - keys - (views.get() - held));
   }
 
   /// So much more of [#inUse] is freed by the next snapshots.

@@ -11,6 +11,7 @@ import io.quorate.kv.StorageGrowth;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -38,12 +39,13 @@ public record WriteCheck(
       submission.accept(request);
       return;
     }
-    LongReadReply<?> estimate = new LongReadReply<>(keyspace, reply);
+    LongRead held = keyspace.views().newRead(reply::isAbandoned);
+    OpenCall estimate = held.endingWith(reply);
     keyspace
         .requests()
         .read(
             Consistency.SERIALIZABLE,
-            estimate::begin,
+            held::begin,
             estimate,
             read ->
                 estimate.answerBy(
@@ -60,7 +62,7 @@ public record WriteCheck(
                         estimate.fail(Errors.withoutEffect(Errors.of(KvError.VALUE_LOST)));
                       } else {
                         Command command = isAlone() ? decided(request, view) : request;
-                        estimate.end();
+                        read.end();
                         submission.accept(command);
                       }
                     }));

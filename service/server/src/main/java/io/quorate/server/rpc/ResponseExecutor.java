@@ -61,16 +61,23 @@ public final class ResponseExecutor {
   ///
   /// @param repeat reads again when there is memory for so many bytes; empty if it is reserved
   public <A> void readLong(
-      KvResponse response, Reply<A> reply, Supplier<A> answer, Optional<LongConsumer> repeat) {
+      KvResponse response,
+      Reply<A> reply,
+      Supplier<A> answer,
+      Optional<LongConsumer> repeat,
+      Runnable endRead) {
     long bytes = bytes(response, reply);
     if (bytes > limits.builtBytesMax()) {
+      endRead.run();
       reply.fail(Errors.ANSWER_TOO_LARGE);
       return;
     }
     if (repeat.isPresent() && !memory.isSmall(bytes)) {
       repeat.get().accept(bytes);
     } else if (!reply.isAbandoned()) {
-      reply.answerLarge(answer.get());
+      A built = answer.get();
+      endRead.run();
+      reply.answerLarge(built);
     }
   }
 

@@ -11,8 +11,9 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
 import io.quorate.server.keyspace.LongRead;
-import io.quorate.server.keyspace.LongReads;
+import io.quorate.server.keyspace.OpenViews;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,7 @@ class RangeInPartsTest {
     for (String key : List.of("a", "b", "c", "d")) {
       var _ = store.apply(new Command.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes])));
     }
-    LongRead read = new LongReads().begin(store, () -> false);
+    LongRead read = new OpenViews(new Account(1 << 20)).newRead(() -> false).begin(store);
     var result =
         (KvResponse.Range)
             read.view().range(new KvOperation.Range(Bytes.utf8("a"), Bytes.utf8("z")));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.kv.Command;
 import io.quorate.kv.KvCodec;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -221,6 +223,7 @@ class HostedKeyspacesTest {
             EngineName.RAFT,
             Quota.of(0)),
         new StoreMemory(Quota.NONE),
+        new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
         scheduler);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
 import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
@@ -41,6 +43,7 @@ public final class LoneNode {
             EngineName.RAFT,
             quota),
         new StoreMemory(Quota.NONE),
+        new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
         node.handle().loop());
   }
 }

@@ -71,8 +71,9 @@ class ResponseExecutorTest {
   }
 
   private void readLong(KvResponse.Range found, Call call, Supplier<String> answer) {
-    Runnable again = () -> answers.readLong(found, call, answer, Optional.empty());
-    answers.readLong(found, call, answer, Optional.of(bytes -> answers.repeat(again, bytes, call)));
+    Runnable again = () -> answers.readLong(found, call, answer, Optional.empty(), () -> {});
+    answers.readLong(
+        found, call, answer, Optional.of(bytes -> answers.repeat(again, bytes, call)), () -> {});
   }
 
   /// Starts two reads that answer at the same time. Returns the first when its answer is being
@@ -168,7 +169,7 @@ class ResponseExecutorTest {
     var _ = buildLarge();
     Call second = new Call();
     AtomicLong repeated = new AtomicLong();
-    answers.readLong(found(100_000), second, () -> "built", Optional.of(repeated::set));
+    answers.readLong(found(100_000), second, () -> "built", Optional.of(repeated::set), () -> {});
     assertThat(repeated).hasPositiveValue();
     assertThat(second.end).isNotDone();
   }

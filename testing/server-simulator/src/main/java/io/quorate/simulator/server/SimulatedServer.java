@@ -1,5 +1,7 @@
 package io.quorate.simulator.server;
 
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -60,6 +62,7 @@ final class SimulatedServer extends SimulatedScheduler {
             this,
             requestTimeout,
             newIds,
+            new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
             Long.MAX_VALUE,
             files.equals(StoreOptions.DEFAULT) ? PageCache.DEFAULT_BYTES : SMALL_PAGE_BYTES,
             files);

@@ -3,11 +3,13 @@ package io.quorate.server.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
+import io.quorate.memory.Account;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.rpc.ReadEndedException;
 import io.quorate.store.KvStateMachine;
@@ -20,22 +22,24 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// Reads that take long while keys are overwritten. Nodes are counted, not the heap.
-class LongReadsTest {
+class OpenViewsTest {
   private static final int KEYS = 3000;
 
   private final KvStore store = new KvStore();
-  private final LongReads reads = new LongReads();
-
-  private long bytesMax = Long.MAX_VALUE;
+  private Account account = new Account(Long.MAX_VALUE / 2);
+  private OpenViews reads = new OpenViews(account);
+  private final long bytesMax;
 
   /// The limit is one and a half times what a view can hold.
-  LongReadsTest() {
+  OpenViewsTest() {
     overwrite(KEYS);
     LongRead read = begin();
     overwrite(KEYS);
     bytesMax = store.readers().memory() * 3 / 2;
     read.end();
     reads.removeOver(store);
+    account = new Account(bytesMax);
+    reads = new OpenViews(account);
   }
 
   private static Command.Put put(int key) {
@@ -52,13 +56,11 @@ class LongReadsTest {
 
   private void apply(int key) {
     var _ = store.apply(put(key));
-    if (store.readers().memory() > bytesMax) {
-      reads.limit(store, bytesMax);
-    }
+    reads.charge(store);
   }
 
   private LongRead begin() {
-    return reads.begin(store, () -> false);
+    return reads.newRead(() -> false).begin(store);
   }
 
   @Test
@@ -94,7 +96,7 @@ class LongReadsTest {
   void a_read_that_holds_too_much_alone_ends_and_the_others_go_on() {
     LongRead read = begin();
     KvView view = read.view();
-    bytesMax /= 4; // three eighths of a view
+    account.part().add(bytesMax * 3 / 4); // another keyspace leaves three eighths of a view
     for (int key = 0; key < KEYS * 3 / 10; key++) {
       apply(key);
     }
@@ -115,7 +117,7 @@ class LongReadsTest {
     int ended = 0;
     for (int i = 0; i < 50_000; i++) {
       apply(random.nextInt(KEYS));
-      assertThat(store.readers().memory()).isLessThanOrEqualTo(bytesMax);
+      assertThat(account.bytes()).isEqualTo(store.readers().memory()).isLessThanOrEqualTo(bytesMax);
       if (random.nextInt(100) == 0) {
         readers.add(begin());
       }
@@ -134,44 +136,59 @@ class LongReadsTest {
   @Test
   void an_abandoned_read_holds_nothing() {
     boolean[] isAbandoned = new boolean[1];
-    var _ = reads.begin(store, () -> isAbandoned[0]);
+    var _ = reads.newRead(() -> isAbandoned[0]).begin(store);
     overwrite(KEYS);
     isAbandoned[0] = true;
     reads.removeOver(store);
     assertThat(store.readers().memory()).isZero();
   }
 
+  @Test
+  void a_read_whose_call_fails_holds_nothing_even_if_it_began_twice() {
+    LongRead read = begin();
+    overwrite(KEYS / 2);
+    var _ = read.begin(store);
+    overwrite(KEYS / 2);
+
+    read.endingWith(_ -> {}).fail(Status.UNAVAILABLE);
+    reads.removeOver(store);
+    reads.charge(store);
+
+    assertThat(account.bytes()).isZero();
+  }
+
   // ---- in a keyspace
 
   @Test
-  void a_keyspace_ends_reads_when_its_keys_need_the_memory() {
-    StoreMemory memory = new StoreMemory(new Quota(200_000));
-    LocalKeys local = new LocalKeys(memory, () -> 0);
+  void a_keyspace_ends_reads_when_they_overdraw_the_account() {
+    account = new Account(40_000);
+    reads = new OpenViews(account);
+    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), reads, () -> 0);
     KvStateMachine state = local.stateMachine();
     for (int i = 0; i < 1000; i++) {
       var _ = state.apply(1 + i, KvCodec.encode(put(i)));
     }
-    LongRead read = local.longReads().begin(state.store(), () -> false);
+    LongRead read = reads.newRead(() -> false).begin(state.store());
     long most = 0;
     for (int i = 1000; !read.isOver(); i++) {
       var _ = state.apply(1 + i, KvCodec.encode(put(i % 1000)));
-      most = Math.max(most, memory.views());
+      most = Math.max(most, account.bytes());
     }
-    assertThat(most).isBetween(30_000L, 200_000L);
-    assertThat(memory.views()).isZero();
+    assertThat(most).isBetween(30_000L, 40_000L);
+    assertThat(account.bytes()).isZero();
   }
 
   /// Old keys, new keys and what reads hold would not fit into memory together.
   @Test
   void reads_end_when_another_state_is_loaded() throws IOException {
-    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), () -> 0);
+    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), reads, () -> 0);
     KvStateMachine state = local.stateMachine();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.view().writeTo(out);
-    LongRead read = local.longReads().begin(state.store(), () -> false);
+    LongRead read = reads.newRead(() -> false).begin(state.store());
     Runnable loaded = state.load(new ByteArrayInputStream(out.toByteArray()));
     assertThatThrownBy(read::view).isInstanceOf(ReadEndedException.class);
-    LongRead late = local.longReads().begin(state.store(), () -> false);
+    LongRead late = reads.newRead(() -> false).begin(state.store());
     loaded.run();
     assertThatThrownBy(late::view).isInstanceOf(ReadEndedException.class);
   }
