@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// | [#tryAdd] | refuses |
 /// | [#add] | counts anyway, and the root [reclaims][#onOverdraft] memory from its holders |
 ///
-/// Invariant: an account never holds less than 0 bytes. Thread-safe. Only waiting takes a lock.
+/// Invariant: when no change is in progress, an account holds its own bytes and those of its open
+/// parts. Thread-safe. Only waiting takes a lock.
 public final class Account {
-  private static final long CLOSED = Long.MIN_VALUE;
+  /// The count of a closed account. Later changes move it, but never out of the range that
+  /// [#isClosed] recognises.
+  private static final long CLOSED = Long.MIN_VALUE / 2;
 
   private record Waiter(long bytes, Account reservation, Consumer<Account> granted) {}
 
@@ -32,7 +35,10 @@ public final class Account {
   // Only those of the root are used.
   private final Queue<Waiter> waiters;
   private volatile boolean hasWaiters;
-  private volatile Runnable reclaim = () -> {};
+  private volatile @Nullable Runnable reclaim;
+
+  /// Whether a thread is granting reservations. Guarded by `waiters`.
+  private boolean isServing;
 
   /// The root of a tree.
   public Account(long bytesMax) {
@@ -80,15 +86,18 @@ public final class Account {
     if (change < 0) {
       root.serveWaiters();
     } else if (change > 0 && room() < 0) {
-      root.reclaim.run();
+      Runnable action = root.reclaim;
+      if (action != null) {
+        action.run();
+      }
     }
   }
 
   /// As [#add], for a holder that knows its total. Only one thread at a time may use this method.
   public void set(long total) {
-    long change = total - bytes();
-    if (change != 0) {
-      add(change);
+    long before = bytes.get();
+    if (total != before && !isClosed(before)) {
+      add(total - before);
     }
   }
 
@@ -106,7 +115,8 @@ public final class Account {
   /// for more than the limit gets the whole account, so every reservation is granted eventually.
   ///
   /// @param granted gets a part with these bytes and has to [close][#close] it. It runs on the
-  ///   calling thread or on one that releases memory, so it must neither block nor throw
+  ///   calling thread or on one that reserves or releases memory, so it must neither block nor
+  ///   throw
   public void reserve(long wanted, Consumer<Account> granted) {
     synchronized (waiters) {
       waiters.add(new Waiter(Math.min(wanted, bytesMax), part(), granted));
@@ -119,40 +129,58 @@ public final class Account {
   /// threads may not know yet that their holder has ended.
   public void close() {
     long rest = bytes.getAndSet(CLOSED);
-    if (rest > 0 && parent != null) {
+    // The rest is negative if the close of a part has overtaken an addition to that part. The
+    // addition will end here, so the parent has to get the difference now.
+    if (rest != 0 && !isClosed(rest) && parent != null) {
       parent.add(-rest);
     }
   }
 
+  private static boolean isClosed(long count) {
+    return count < CLOSED / 2;
+  }
+
+  /// Changes this account and those above it, up to the first closed one.
   private void count(long change) {
-    for (Account account = this; account != null && account.countHere(change); ) {
+    Account account = this;
+    while (account != null && !isClosed(account.bytes.getAndAdd(change))) {
       account = account.parent;
     }
   }
 
-  /// Returns false if this account is closed.
-  private boolean countHere(long change) {
-    long before = bytes.get();
-    while (before != CLOSED && !bytes.compareAndSet(before, before + change)) {
-      before = bytes.get();
-    }
-    return before != CLOSED;
-  }
-
+  /// Grants the reservations that fit. Only one thread does so at a time, so a reservation that is
+  /// closed as soon as it is granted causes no recursion.
   private void serveWaiters() {
-    while (hasWaiters) {
-      Waiter next = takeWaiter();
-      if (next == null) {
-        return;
+    if (!hasWaiters || !beginServing()) {
+      return;
+    }
+    for (Waiter next = takeWaiter(); next != null; next = takeWaiter()) {
+      try {
+        next.granted.accept(next.reservation);
+      } catch (RuntimeException | Error e) {
+        synchronized (waiters) {
+          isServing = false;
+        }
+        next.reservation.close();
+        throw e;
       }
-      next.granted.accept(next.reservation);
     }
   }
 
+  private boolean beginServing() {
+    synchronized (waiters) {
+      boolean wasServing = isServing;
+      isServing = true;
+      return !wasServing;
+    }
+  }
+
+  /// Charges the first reservation if it fits. Otherwise the calling thread stops serving.
   private @Nullable Waiter takeWaiter() {
     synchronized (waiters) {
       Waiter next = waiters.peek();
       if (next == null || next.bytes > room()) {
+        isServing = false;
         return null;
       }
       waiters.remove();

@@ -1,10 +1,13 @@
 package io.quorate.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +54,67 @@ class AccountTest {
     assertThat(root.bytes()).isEqualTo(100);
     root.part().add(1);
     assertThat(root.bytes()).isOne();
+  }
+
+  @Test
+  void a_part_that_released_more_than_it_added_leaves_no_debt() {
+    Account part = root.part();
+    part.add(-30);
+    part.close();
+    root.add(10);
+    assertThat(root.bytes()).isEqualTo(10);
+  }
+
+  @Test
+  void accounts_that_are_closed_during_changes_leave_nothing_behind() throws InterruptedException {
+    root.add(50);
+    AtomicReference<Account> current = new AtomicReference<>(root.part());
+    Thread adding =
+        Thread.ofPlatform()
+            .start(() -> {
+              while (!Thread.currentThread().isInterrupted()) {
+                current.get().add(7);
+              }
+            });
+    for (int i = 0; i < 100_000; i++) {
+      Account connection = root.part();
+      current.getAndSet(connection.part()).close();
+      current.get().close();
+      connection.close();
+    }
+    adding.interrupt();
+    adding.join();
+    assertThat(root.bytes()).isEqualTo(50);
+  }
+
+  @Test
+  void a_long_queue_of_reservations_that_are_closed_at_once_needs_no_stack() {
+    root.add(100);
+    AtomicInteger granted = new AtomicInteger();
+    for (int i = 0; i < 100_000; i++) {
+      root.reserve(
+          100,
+          reservation -> {
+            granted.incrementAndGet();
+            reservation.close();
+          });
+    }
+    root.add(-100);
+    assertThat(granted).hasValue(100_000);
+  }
+
+  @Test
+  void a_holder_that_throws_loses_its_reservation_and_does_not_block_the_queue() {
+    List<Account> granted = new ArrayList<>();
+    root.add(100);
+    root.reserve(
+        100,
+        _ -> {
+          throw new IllegalStateException("a defect");
+        });
+    root.reserve(100, granted::add);
+    assertThatThrownBy(() -> root.add(-100)).hasMessage("a defect");
+    assertThat(granted).hasSize(1);
   }
 
   @Test
