@@ -1,4 +1,4 @@
-/// HTTP/2 and gRPC for the ports of a server, and the memory that their connections use.
+/// HTTP/2 and gRPC for the ports of a server.
 @org.jspecify.annotations.NullMarked
 module io.quorate.grpc {
   requires static transitive org.jspecify;
@@ -16,7 +16,5 @@ module io.quorate.grpc {
   exports io.quorate.grpc to
       io.quorate.server;
   exports io.quorate.grpc.memory to
-      io.quorate.server,
-      io.quorate.serversimulator,
-      io.quorate.zookeeper;
+      io.quorate.server;
 }

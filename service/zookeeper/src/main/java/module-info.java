@@ -3,7 +3,7 @@
 module io.quorate.zookeeper {
   requires static transitive org.jspecify;
   requires transitive io.quorate.server;
-  requires transitive io.quorate.grpc;
+  requires transitive io.quorate.memory;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

@@ -4,7 +4,6 @@ module io.quorate.serversimulator {
   requires static transitive org.jspecify;
   requires transitive io.quorate.simulator;
   requires io.quorate.api;
-  requires io.quorate.grpc;
   requires io.quorate.memory;
   requires io.quorate.server;
   requires io.quorate.workloads;

@@ -3,8 +3,7 @@ package io.quorate.grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
-import io.quorate.grpc.memory.ConnectionMemory;
-import io.quorate.grpc.memory.MemoryReservation;
+import io.quorate.memory.Account;
 import org.jspecify.annotations.Nullable;
 
 /// Counts a gRPC call, and adds the memory that it uses to that of its connection.
@@ -32,12 +31,13 @@ final class CallTracer implements CallConnection {
 
   /// Thread-safe, because the answer may be sent by another thread while the call is being
   /// cancelled.
-  private final MemoryReservation reservation;
+  private final Account memory;
 
-  private final ConnectionMemory memory;
+  /// The part of the connection's account for large answers that are not sent yet.
+  private final Account unsentAnswers;
 
-  /// A large answer that the client has not received yet.
-  private volatile @Nullable MemoryReservation unsent;
+  /// This call's part of [#unsentAnswers], if it has a large answer.
+  private volatile @Nullable Account unsent;
 
   private volatile boolean closed;
 
@@ -59,16 +59,21 @@ final class CallTracer implements CallConnection {
 
   /// Begins a call.
   ///
-  /// @param memory of its connection
+  /// @param connection the account of its connection
+  /// @param unsentAnswers the part of that account for large answers that are not sent yet
   /// @param headerBytes of its request; the call keeps them as bytes and as text
   CallTracer(
-      CallCounter counts, MethodDescriptor<?, ?> method, ConnectionMemory memory, int headerBytes) {
+      CallCounter counts,
+      MethodDescriptor<?, ?> method,
+      Account connection,
+      Account unsentAnswers,
+      int headerBytes) {
     this.counts = counts;
     this.method = counts.started(method);
     this.unary = method.getType() == MethodType.UNARY;
-    this.memory = memory;
-    this.reservation = new MemoryReservation(memory::add);
-    reservation.add(CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
+    this.memory = connection.part();
+    this.unsentAnswers = unsentAnswers;
+    memory.add(CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
   }
 
   @Override
@@ -77,7 +82,7 @@ final class CallTracer implements CallConnection {
       unread = 0;
     }
     if (unread != unreadReserved) {
-      reservation.add(unread - unreadReserved);
+      memory.add(unread - unreadReserved);
       unreadReserved = unread;
     }
     return unread < UNREAD_BYTES;
@@ -90,13 +95,12 @@ final class CallTracer implements CallConnection {
 
   @Override
   public boolean hold(long bytes) {
-    return memory.hold(reservation, bytes);
+    return ClientHeadroom.hold(memory, bytes);
   }
 
   /// A [LongAnswer] begins, which holds so much until the call ends.
   void beginsLongAnswer(long bytes) {
     method.sent();
-    reservation.add(bytes);
     awaitSent(bytes);
   }
 
@@ -106,17 +110,17 @@ final class CallTracer implements CallConnection {
 
   @Override
   public Object identity() {
-    return memory;
+    return unsentAnswers;
   }
 
   @Override
   public boolean hasRoomFor(long bytes) {
-    return memory.hasRoomFor(bytes);
+    return ClientHeadroom.hasRoomFor(memory, bytes);
   }
 
   @Override
   public boolean isMemoryExceeded() {
-    return memory.isExceeded();
+    return memory.room() < 0;
   }
 
   private synchronized void addUnread(long bytes) {
@@ -127,7 +131,7 @@ final class CallTracer implements CallConnection {
   void arrived(long bytes) {
     arrived += bytes + PART_BYTES;
     if (arrived > SMALL_BYTES) {
-      reservation.add(arrived);
+      memory.add(arrived);
       arrivedReserved += arrived;
       arrived = 0;
     }
@@ -140,7 +144,7 @@ final class CallTracer implements CallConnection {
     arrived = 0;
     expansion = -bytes;
     if (!unary && arrivedReserved > 0) {
-      reservation.add(-arrivedReserved);
+      memory.add(-arrivedReserved);
       arrivedReserved = 0;
     }
   }
@@ -149,7 +153,7 @@ final class CallTracer implements CallConnection {
   void decompressed(long bytes) {
     expansion += bytes;
     if (unary && expansion > SMALL_BYTES) {
-      reservation.add(expansion);
+      memory.add(expansion);
       expansion = 0;
     }
   }
@@ -159,32 +163,32 @@ final class CallTracer implements CallConnection {
     counts.sent(bytes);
     method.sent();
     if (unary && bytes > SMALL_BYTES) {
-      reservation.add(bytes);
       awaitSent(bytes);
     } else if (!unary) {
       addUnread(bytes);
     }
   }
 
-  /// Another thread may close the call at the same time. Whichever of the two comes second ends the
-  /// reservation.
-  private void awaitSent(long bytes) {
-    MemoryReservation answer = new MemoryReservation(memory::addUnsent);
+  /// Another thread may close the call at the same time. Whichever of the two comes second closes
+  /// the answer's account.
+  private synchronized void awaitSent(long bytes) {
+    Account known = unsent;
+    Account answer = known == null ? unsentAnswers.part() : known;
     unsent = answer;
     answer.add(bytes);
     if (closed) {
-      answer.end();
+      answer.close();
     }
   }
 
   /// The call has ended.
   void ended(Status status) {
     method.handled(status, System.nanoTime() - startedAt);
-    reservation.end();
+    memory.close();
     closed = true;
-    MemoryReservation answer = unsent;
+    Account answer = unsent;
     if (answer != null) {
-      answer.end();
+      answer.close();
     }
   }
 }

@@ -26,7 +26,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.grpc.http2.Http2Session;
 import io.quorate.grpc.http2.RequestHeaders;
 import io.quorate.grpc.http2.Stream;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,9 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
   private final GrpcConnections server;
   private final LoopTasks tasks;
-  private final ConnectionMemory memory;
+  private final Account memory;
+  private final Account unfinishedHeaders;
+  private final Account unsentAnswers;
   private final PingRule pings;
 
   @SuppressWarnings("NullAway.Init") // Netty sets it before it calls anything else
@@ -75,20 +77,24 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   /// Whether it has carried pages or JSON, whose clients do not know gRPC's rule for pings.
   private boolean hasPages;
 
-  /// The memory that is counted for unfinished headers.
-  private long headerMemory;
-
   private @Nullable ScheduledFuture<?> shutdown;
   private @Nullable ScheduledFuture<?> prefaceCheck;
 
   /// Why calls end without an answer.
   private Status reasonToCancel = CANCELLED;
 
-  GrpcConnection(PingRule pings, GrpcConnections server, LoopTasks tasks, ConnectionMemory memory) {
+  GrpcConnection(PingRule pings, GrpcConnections server, LoopTasks tasks, Account memory) {
     this.pings = pings;
     this.server = server;
     this.tasks = tasks;
     this.memory = memory;
+    this.unfinishedHeaders = memory.part();
+    this.unsentAnswers = memory.part();
+  }
+
+  /// The account of the large answers that are ready but not sent yet.
+  Account unsentAnswers() {
+    return unsentAnswers;
   }
 
   @Override
@@ -124,11 +130,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   @Override
   protected void decode(ChannelHandlerContext sender, ByteBuf in, List<Object> out) {
     session.read(in);
-    long bytes = 2L * session.unfinishedHeaderBytes(); // their buffer grows in steps
-    if (bytes != headerMemory) {
-      memory.add(bytes - headerMemory);
-      headerMemory = bytes;
-    }
+    unfinishedHeaders.set(2L * session.unfinishedHeaderBytes()); // their buffer grows in steps
   }
 
   private void limitReading() {
@@ -278,7 +280,8 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
             : server.limits().messageBytesMax();
     Long timeoutNanos = metadata.get(GrpcUtil.TIMEOUT_KEY);
     CallTracer tracer =
-        new CallTracer(server.counts(), method.getMethodDescriptor(), memory, headerBytes);
+        new CallTracer(
+            server.counts(), method.getMethodDescriptor(), memory, unsentAnswers, headerBytes);
     GrpcCall<Q, A> call =
         new GrpcCall<>(
             this,

@@ -8,8 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.quorate.grpc.memory.ClientMemory;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,11 +20,10 @@ import java.util.function.Function;
 public final class GrpcConnections implements AutoCloseable {
   private final GrpcMethods methods;
   private final GrpcLimits limits;
-  private final ClientMemory memory;
   private final CallCounter counts;
   private final Function<Channel, Attributes> attributes;
   private final boolean isSecure;
-  private final BiConsumer<ChannelPipeline, ConnectionMemory> pages;
+  private final BiConsumer<ChannelPipeline, Account> pages;
   private final Map<EventLoop, LoopTasks> tasks = new ConcurrentHashMap<>();
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
@@ -37,15 +35,13 @@ public final class GrpcConnections implements AutoCloseable {
   public GrpcConnections(
       GrpcMethods methods,
       GrpcLimits limits,
-      ClientMemory memory,
       CallCounter counts,
       Function<Channel, Attributes> attributes,
       boolean isSecure,
-      BiConsumer<ChannelPipeline, ConnectionMemory> pages) {
+      BiConsumer<ChannelPipeline, Account> pages) {
     this.pages = pages;
     this.methods = methods;
     this.limits = limits;
-    this.memory = memory;
     this.counts = counts;
     this.attributes = attributes;
     this.isSecure = isSecure;
@@ -59,7 +55,7 @@ public final class GrpcConnections implements AutoCloseable {
     return limits;
   }
 
-  BiConsumer<ChannelPipeline, ConnectionMemory> pages() {
+  BiConsumer<ChannelPipeline, Account> pages() {
     return pages;
   }
 
@@ -72,19 +68,18 @@ public final class GrpcConnections implements AutoCloseable {
   }
 
   /// Adds the handlers for HTTP/2 to the end of a connection's pipeline.
-  public void take(ChannelPipeline pipeline) {
+  ///
+  /// @param memory the account of the connection
+  public void take(ChannelPipeline pipeline, Account memory) {
     Channel channel = pipeline.channel();
     open.add(channel);
-    ConnectionMemory connectionMemory = memory.forConnection(channel);
     PingRule pings = new PingRule(limits.pingIntervalMin(isSecure), isSecure);
     GrpcConnection connection =
         new GrpcConnection(
-            pings,
-            this,
-            tasks.computeIfAbsent(channel.eventLoop(), LoopTasks::new),
-            connectionMemory);
+            pings, this, tasks.computeIfAbsent(channel.eventLoop(), LoopTasks::new), memory);
     pipeline.addLast(
-        new StalledClientHandler(limits.stallTimeout(), connectionMemory, connection::dataFrames),
+        new StalledClientHandler(
+            limits.stallTimeout(), connection.unsentAnswers(), connection::dataFrames),
         connection);
     if (isDraining) {
       connection.shutDown();

@@ -30,8 +30,7 @@ import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.grpc.http2.RequestHeaders;
 import io.quorate.grpc.http2.Stream;
-import io.quorate.grpc.memory.ConnectionMemory;
-import io.quorate.grpc.memory.MemoryReservation;
+import io.quorate.memory.Account;
 import java.net.SocketAddress;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AlreadyConnectedException;
@@ -57,7 +56,7 @@ public final class HttpStream extends AbstractChannel implements Stream.Listener
   private final ChannelConfig config = new DefaultChannelConfig(this).setAutoRead(false);
   private final Stream stream;
   private final boolean isHead;
-  private final MemoryReservation memory;
+  private final Account memory;
   private final ArrayDeque<HttpObject> arrived = new ArrayDeque<>();
   private final ArrayDeque<Write> writes = new ArrayDeque<>();
   private long written;
@@ -67,11 +66,11 @@ public final class HttpStream extends AbstractChannel implements Stream.Listener
   private boolean isAnswered;
   private volatile boolean isOpen = true;
 
-  private HttpStream(Channel connection, Stream stream, boolean isHead, ConnectionMemory memory) {
+  private HttpStream(Channel connection, Stream stream, boolean isHead, Account memory) {
     super(connection);
     this.stream = stream;
     this.isHead = isHead;
-    this.memory = new MemoryReservation(memory::add);
+    this.memory = memory.part();
   }
 
   /// @param handlers adds those that answer the request
@@ -80,8 +79,8 @@ public final class HttpStream extends AbstractChannel implements Stream.Listener
       Channel connection,
       Stream stream,
       RequestHeaders headers,
-      ConnectionMemory memory,
-      BiConsumer<ChannelPipeline, ConnectionMemory> handlers) {
+      Account memory,
+      BiConsumer<ChannelPipeline, Account> handlers) {
     HttpRequest request = request(headers);
     HttpStream channel =
         new HttpStream(connection, stream, request.method().equals(HttpMethod.HEAD), memory);
@@ -197,7 +196,7 @@ public final class HttpStream extends AbstractChannel implements Stream.Listener
   @Override
   protected void doClose() {
     isOpen = false;
-    memory.end();
+    memory.close();
     arrived.clear();
     if (!isAnswered) {
       stream.cancel();

@@ -3,7 +3,7 @@ package io.quorate.grpc;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -23,7 +23,7 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
   private static final int CHECKS = 2;
 
   private final Duration stallTimeout;
-  private final ConnectionMemory memory;
+  private final Account unsentAnswers;
   private final LongSupplier dataFrames;
   private @Nullable ScheduledFuture<?> writeTimeout;
   private @Nullable ScheduledFuture<?> periodicCheck;
@@ -33,11 +33,11 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
 
   private long checkedFrames;
 
-  /// @param memory knows whether answers are waiting
+  /// @param unsentAnswers holds the large answers that are waiting
   /// @param dataFrames grows while data are sent
-  StalledClientHandler(Duration stallTimeout, ConnectionMemory memory, LongSupplier dataFrames) {
+  StalledClientHandler(Duration stallTimeout, Account unsentAnswers, LongSupplier dataFrames) {
     this.stallTimeout = stallTimeout;
-    this.memory = memory;
+    this.unsentAnswers = unsentAnswers;
     this.dataFrames = dataFrames;
   }
 
@@ -52,7 +52,7 @@ final class StalledClientHandler extends ChannelInboundHandlerAdapter {
 
   private void check(ChannelHandlerContext context) {
     long frames = dataFrames.getAsLong();
-    stalledChecks = frames > checkedFrames || !memory.hasUnsent() ? 0 : stalledChecks + 1;
+    stalledChecks = frames > checkedFrames || unsentAnswers.bytes() == 0 ? 0 : stalledChecks + 1;
     checkedFrames = frames;
     if (stalledChecks == CHECKS) {
       closeStalled(context);

@@ -5,7 +5,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
@@ -151,9 +150,14 @@ public final class EtcdServer implements AutoCloseable {
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
     this.alarms = core.alarms(this::shortages);
-    ClientMemory memory = new ClientMemory(bounds.bytes(Share.CLIENTS));
     this.ports =
-        new ServerPorts(options, bounds, clientLoops, handle.loop().transport(), tls, memory);
+        new ServerPorts(
+            options,
+            bounds,
+            clientLoops,
+            handle.loop().transport(),
+            tls,
+            accounts.of(Share.CLIENTS));
     this.services =
         core.services(
             bounds.bytes(Share.CLIENTS),
@@ -165,7 +169,7 @@ public final class EtcdServer implements AutoCloseable {
             logins,
             workers);
     try {
-      openPorts(memory, bounds);
+      openPorts(bounds);
     } catch (IOException | RuntimeException e) {
       ports.close();
       stopThreads();
@@ -202,7 +206,7 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  private void openPorts(ClientMemory memory, ServerLimits bounds) throws IOException {
+  private void openPorts(ServerLimits bounds) throws IOException {
     CallCounts calls =
         new CallCounts(
             services.methods().stream().<MethodDescriptor<?, ?>>map(ApiMethod::method).toList());
@@ -210,13 +214,13 @@ public final class EtcdServer implements AutoCloseable {
         text ->
             text.gauge(
                 "quorate_client_held_bytes",
-                memory.held(),
+                accounts.of(Share.CLIENTS).bytes(),
                 "Estimated memory that client connections use.");
     List<MetricSource> sources =
         new ArrayList<>(List.of(calls, held, ports.limit(), services.watches().metrics()));
     List<Page> monitoring = new ArrayList<>();
     if (options.zooKeeper().isPresent()) {
-      ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), memory, bounds);
+      ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), bounds);
       sources.add(port);
       monitoring.addAll(port.pages());
     }
@@ -233,15 +237,15 @@ public final class EtcdServer implements AutoCloseable {
     ports.openForMonitoring(monitoring);
   }
 
-  private ProtocolPort openForZooKeeper(
-      ZooKeeperOptions given, ClientMemory memory, ServerLimits bounds) throws IOException {
+  private ProtocolPort openForZooKeeper(ZooKeeperOptions given, ServerLimits bounds)
+      throws IOException {
     ProtocolPort port =
         ServiceLoader.load(ProtocolPort.ZooKeeperProvider.class, EtcdServer.class.getClassLoader())
             .findFirst()
             .orElseThrow(() ->
                 new FlagException(
                     "--zookeeper-listen needs the library io.quorate:quorate-zookeeper; add it to the dependencies"))
-            .create(given, core.portHost(bounds, workers.reads(), memory));
+            .create(given, core.portHost(bounds, workers.reads()));
     for (HostPort address : given.listen()) {
       ports.openForOthers(address, port::accept);
     }

@@ -4,7 +4,6 @@ import io.grpc.Attributes;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.kv.KvStore;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.protocol.Configuration;
@@ -326,12 +325,10 @@ public final class ServerCore {
   /// What a port for another protocol needs of this server.
   ///
   /// @param readers executes reads that may take long
-  /// @param clientMemory accounts for the memory of the connections
   @SuppressWarnings("exports") // for our own modules
-  public ProtocolPort.Host portHost(
-      ServerLimits bounds, Executor readers, ClientMemory clientMemory) {
+  public ProtocolPort.Host portHost(ServerLimits bounds, Executor readers) {
     return new ProtocolPort.Host(
-        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers, clientMemory);
+        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers);
   }
 
   /// The interceptors that process each call before the services. The last one does so first.

@@ -9,9 +9,9 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
+import io.quorate.memory.Account;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private final PortContext port;
   private final Channel channel;
-  private final ConnectionMemory memory;
+  private final Account memory;
   private final Outbox outbox;
   private final RequestQueue waiting = new RequestQueue();
   private final InetAddress host;
@@ -70,7 +70,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private volatile long heard;
 
-  ClientConnection(PortContext port, Channel channel, ConnectionMemory memory) {
+  ClientConnection(PortContext port, Channel channel, Account memory) {
     this.port = port;
     this.channel = channel;
     this.heard = port.scheduler().nanoTime();

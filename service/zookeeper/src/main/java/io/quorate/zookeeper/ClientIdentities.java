@@ -1,8 +1,8 @@
 package io.quorate.zookeeper;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
 import io.quorate.kv.tree.Identity;
+import io.quorate.memory.Account;
 import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ZooKeeperAccess;
 import java.net.InetAddress;
@@ -36,7 +36,7 @@ final class ClientIdentities {
   private static final int IDENTITY_BYTES = 100;
 
   private final ZooKeeperAccess access;
-  private final ConnectionMemory memory;
+  private final Account memory;
   private volatile List<Identity> all;
   private @Nullable SaslLogin login;
 
@@ -49,7 +49,7 @@ final class ClientIdentities {
     }
   }
 
-  ClientIdentities(ZooKeeperAccess access, InetAddress client, ConnectionMemory memory) {
+  ClientIdentities(ZooKeeperAccess access, InetAddress client, Account memory) {
     this.access = access;
     this.memory = memory;
     Identity address = new Identity(IP, client.getHostAddress());

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,12 +21,11 @@ final class FrameDecoder extends ByteToMessageDecoder {
   /// third of a second for so many.
   private static final int SET_WATCHES_BYTES_MAX = 16 << 20;
 
-  private final ConnectionMemory memory;
   private final int bytesMax;
   private boolean isFirst = true;
 
   /// The bytes of a frame that has arrived in part.
-  private int held;
+  private final Account partialFrame;
 
   /// The rest of a frame that is too long.
   private long skipped;
@@ -37,8 +36,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
   /// A frame that cannot be from a client of ZooKeeper. Everything after it is skipped.
   record Invalid(int length) {}
 
-  FrameDecoder(ConnectionMemory memory, int bytesMax) {
-    this.memory = memory;
+  FrameDecoder(Account memory, int bytesMax) {
+    this.partialFrame = memory.part();
     this.bytesMax = bytesMax;
   }
 
@@ -66,14 +65,14 @@ final class FrameDecoder extends ByteToMessageDecoder {
     } else if (length > bytesMax && !mayBeLong(length, in)) {
       refuse(length, in, out);
     } else if (in.readableBytes() - Integer.BYTES >= length) {
-      hold(0);
+      partialFrame.set(0);
       in.skipBytes(Integer.BYTES);
       byte[] frame = new byte[length];
       in.readBytes(frame);
       isFirst = false;
       out.add(Bytes.wrap(frame));
     } else {
-      hold(in.readableBytes());
+      partialFrame.set(in.readableBytes());
     }
   }
 
@@ -81,13 +80,6 @@ final class FrameDecoder extends ByteToMessageDecoder {
     return length <= SET_WATCHES_BYTES_MAX
         && in.readableBytes() >= Integer.BYTES + HEADER_BYTES
         && Operation.setsWatches(in.getInt(in.readerIndex() + HEADER_BYTES));
-  }
-
-  private void hold(int bytes) {
-    if (bytes != held) {
-      memory.add(bytes - held);
-      held = bytes;
-    }
   }
 
   private void refuse(int length, ByteBuf in, List<Object> out) {

@@ -3,7 +3,7 @@ package io.quorate.zookeeper;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -22,13 +22,13 @@ final class Outbox {
   private record Event(long zxid, Bytes frame) {}
 
   private final Channel channel;
-  private final ConnectionMemory memory;
+  private final Account memory;
 
   private final Queue<Event> held = new ArrayDeque<>();
   private boolean isHolding;
   private long zxid;
 
-  Outbox(Channel channel, ConnectionMemory memory) {
+  Outbox(Channel channel, Account memory) {
     this.channel = channel;
     this.memory = memory;
   }

@@ -1,8 +1,7 @@
 package io.quorate.zookeeper;
 
 import io.netty.channel.Channel;
-import io.quorate.grpc.memory.ClientMemory;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -17,7 +16,6 @@ public final class ZooKeeperPort implements ProtocolPort {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperPort.class);
 
   private final ZooKeeperOptions options;
-  private final ClientMemory memory;
   private final TreeHost host;
   private final PortContext context;
   private final PortFigures figures;
@@ -37,7 +35,6 @@ public final class ZooKeeperPort implements ProtocolPort {
 
   public ZooKeeperPort(ZooKeeperOptions options, Host server) {
     this.options = options;
-    this.memory = server.memory();
     this.host = new TreeHost(options, server);
     this.context =
         new PortContext(
@@ -54,13 +51,12 @@ public final class ZooKeeperPort implements ProtocolPort {
   }
 
   @Override
-  public void accept(Channel channel) {
-    ConnectionMemory used = memory.forConnection(channel);
-    ClientConnection connection = new ClientConnection(context, channel, used);
+  public void accept(Channel channel, Account memory) {
+    ClientConnection connection = new ClientConnection(context, channel, memory);
     if (connections.add(connection)) {
       channel
           .pipeline()
-          .addLast(new FrameDecoder(used, options.frameBytesMax()), pages, connection);
+          .addLast(new FrameDecoder(memory, options.frameBytesMax()), pages, connection);
     } else {
       String client = connection.host().getHostAddress();
       context

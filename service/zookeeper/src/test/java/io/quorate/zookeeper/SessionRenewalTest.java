@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.TestServer;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -69,8 +69,7 @@ class SessionRenewalTest {
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),
             scheduler,
             Runnable::run);
-    return new ClientConnection(
-        port, channel, new ClientMemory(Long.MAX_VALUE).forConnection(channel));
+    return new ClientConnection(port, channel, new Account(Long.MAX_VALUE));
   }
 
   /// Lets a client be heard all the time for a minute.

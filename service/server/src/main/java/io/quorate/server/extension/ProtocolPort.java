@@ -1,7 +1,7 @@
 package io.quorate.server.extension;
 
 import io.netty.channel.Channel;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;
@@ -20,7 +20,9 @@ public interface ProtocolPort extends MetricSource {
   Duration TICK = Duration.ofMillis(500);
 
   /// Adds the handlers of a new connection.
-  void accept(Channel channel);
+  ///
+  /// @param memory the account of the connection, which ends with it
+  void accept(Channel channel, Account memory);
 
   /// Does regular work, on the node's thread.
   void tick();
@@ -32,15 +34,13 @@ public interface ProtocolPort extends MetricSource {
   ///
   /// @param leaderTimeout a member that has known no leader for so long counts as cut off
   /// @param readers executes reads of values that are not in memory
-  /// @param memory accounts for the memory of the connections
   record Host(
       ServerOptions options,
       ServerLimits bounds,
       HostedKeyspaces keyspaces,
       Duration leaderTimeout,
       Scheduler scheduler,
-      Executor readers,
-      ClientMemory memory) {}
+      Executor readers) {}
 
   /// Creates the port for ZooKeeper's clients. The server finds it with [java.util.ServiceLoader].
   interface ZooKeeperProvider {

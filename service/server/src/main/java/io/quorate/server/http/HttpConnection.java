@@ -18,9 +18,9 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.ClientHeadroom;
 import io.quorate.grpc.HttpStream;
-import io.quorate.grpc.memory.ConnectionMemory;
-import io.quorate.grpc.memory.MemoryReservation;
+import io.quorate.memory.Account;
 import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.metadata.KeyspaceSelector;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int IDLE_FACTOR = 2;
 
   private final HttpLimits limits;
-  private final ConnectionMemory memory;
+  private final Account memory;
   private final ClientTimeout timeout;
   private final ResponseWriter writer;
   private final Origins origins;
@@ -95,8 +95,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /// The beginning of the next request, if the client has sent it before the end of the response.
   private @Nullable HttpObject early;
 
-  HttpConnection(
-      HttpLimits limits, ConnectionMemory memory, Origins origins, RequestHandler handler) {
+  HttpConnection(HttpLimits limits, Account memory, Origins origins, RequestHandler handler) {
     this.limits = limits;
     this.memory = memory;
     this.timeout = new ClientTimeout(limits.stallTimeout());
@@ -292,9 +291,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final class Exchange implements Responder {
     private final ChannelHandlerContext context;
     private final long number;
-    private final MemoryReservation reservation;
+    private final Account reservation;
 
-    Exchange(ChannelHandlerContext context, long number, MemoryReservation reservation) {
+    Exchange(ChannelHandlerContext context, long number, Account reservation) {
       this.context = context;
       this.number = number;
       this.reservation = reservation;
@@ -333,7 +332,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public boolean hold(long bytes) {
-      return memory.hold(reservation, bytes);
+      return ClientHeadroom.hold(reservation, bytes);
     }
 
     @Override

@@ -1,32 +1,39 @@
 package io.quorate.server.http;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.quorate.grpc.memory.ClientMemory;
-import io.quorate.grpc.memory.ConnectionMemory;
+import io.quorate.memory.Account;
 import java.time.Duration;
+import java.util.Map;
 
 /// All connections of a port that use HTTP/1.1, and the pages and JSON for those with HTTP/2.
 public final class HttpConnections implements AutoCloseable {
 
+  /// A decoder has its bytes in two buffers that grow in steps, or in one of them and in texts.
+  private static final int DECODER_COPIES = 3;
+
+  /// The limit for connections allows for headers of this size.
+  private static final int FREE_HEAD_BYTES = 4 << 10;
+
   private final HttpLimits limits;
-  private final ClientMemory memory;
   private final Origins origins;
   private final PageRouter pages;
   private final HttpDecoderConfig decoding;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-  /// @param memory accounts for the memory of the connections
   /// @param origins the web pages that may use the server
-  public HttpConnections(
-      HttpLimits limits, ClientMemory memory, Origins origins, PageRouter pages) {
+  public HttpConnections(HttpLimits limits, Origins origins, PageRouter pages) {
     this.limits = limits;
-    this.memory = memory;
     this.origins = origins;
     this.pages = pages;
     this.decoding =
@@ -39,22 +46,55 @@ public final class HttpConnections implements AutoCloseable {
   ///
   /// A single read may return many requests. They wait in the [FlowControlHandler] until
   /// [HttpConnection] asks for the next one; until then nothing more is read.
-  public void take(ChannelPipeline pipeline) {
+  ///
+  /// @param memory the account of the connection
+  public void take(ChannelPipeline pipeline, Account memory) {
     open.add(pipeline.channel());
     pipeline.channel().config().setAutoRead(false);
-    ConnectionMemory own = memory.forConnection(pipeline.channel());
-    UndecodedBytes undecoded = new UndecodedBytes(own);
+    Account decoder = memory.part();
     pipeline.addLast(
-        undecoded.beforeDecoder(),
+        chargeReads(decoder),
         new HttpServerCodec(decoding),
-        undecoded.afterDecoder(),
+        releaseDecoded(decoder),
         new WebSocketBridge(pages, origins, limits.bodyBytesMax()),
         new FlowControlHandler(),
-        new HttpConnection(limits, own, origins, pages));
+        new HttpConnection(limits, memory, origins, pages));
+  }
+
+  /// Charges the bytes that enter the decoder, which keeps incomplete headers and frames.
+  private static ChannelHandler chargeReads(Account decoder) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object message) {
+        decoder.add((long) DECODER_COPIES * ((ByteBuf) message).readableBytes());
+        context.fireChannelRead(message);
+      }
+    };
+  }
+
+  /// Releases these bytes when a message leaves the decoder, except for the buffer that the decoder
+  /// keeps for the longest headers.
+  private static ChannelHandler releaseDecoded(Account decoder) {
+    return new ChannelInboundHandlerAdapter() {
+      private long longestHead = FREE_HEAD_BYTES;
+
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof HttpRequest request) {
+          long head = request.uri().length();
+          for (Map.Entry<String, String> header : request.headers()) {
+            head += header.getKey().length() + header.getValue().length();
+          }
+          longestHead = Math.max(longestHead, head);
+        }
+        decoder.set(DECODER_COPIES * (longestHead - FREE_HEAD_BYTES));
+        context.fireChannelRead(message);
+      }
+    };
   }
 
   /// Adds the handler of a stream of HTTP/2, which is treated like a connection with one request.
-  public void takeStream(ChannelPipeline stream, ConnectionMemory ofConnection) {
+  public void takeStream(ChannelPipeline stream, Account ofConnection) {
     stream.addLast(new HttpConnection(limits, ofConnection, origins, pages));
   }
 

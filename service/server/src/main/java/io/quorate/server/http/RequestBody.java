@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
-import io.quorate.grpc.memory.MemoryReservation;
+import io.quorate.grpc.ClientHeadroom;
+import io.quorate.memory.Account;
 import java.util.Optional;
 
 /// What has arrived of the current request's body and was not handled yet. Its memory counts as
@@ -13,26 +13,26 @@ import java.util.Optional;
 final class RequestBody {
   private static final int SHORT_BYTES = 64 << 10;
 
-  private final ConnectionMemory memory;
+  private final Account memory;
   private final ByteBuf content = Unpooled.buffer(0);
   private JsonObjects objects = new JsonObjects();
 
   /// Memory of the current request and its response.
-  private MemoryReservation reservation;
+  private Account reservation;
 
-  RequestBody(ConnectionMemory memory) {
+  RequestBody(Account memory) {
     this.memory = memory;
-    this.reservation = new MemoryReservation(memory::add);
+    this.reservation = memory.part();
   }
 
-  MemoryReservation reservation() {
+  Account reservation() {
     return reservation;
   }
 
   /// Ends the request, and begins the next one.
   void restart() {
-    reservation.end();
-    reservation = new MemoryReservation(memory::add);
+    reservation.close();
+    reservation = memory.part();
     objects = new JsonObjects();
   }
 
@@ -51,7 +51,7 @@ final class RequestBody {
   boolean hasRoomFor(int bytes) {
     return bytes <= content.writableBytes()
         || length() + bytes <= SHORT_BYTES
-        || memory.hasRoomFor(Math.max(content.capacity(), bytes));
+        || ClientHeadroom.hasRoomFor(memory, Math.max(content.capacity(), bytes));
   }
 
   void append(HttpContent part) {

@@ -5,8 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ConnectionMemory;
-import java.util.concurrent.atomic.AtomicLong;
+import io.quorate.memory.Account;
 
 /// A response whose parts are sent as soon as they exist. Its length is not known, so each part is
 /// a chunk of HTTP.
@@ -15,25 +14,24 @@ final class StreamedResponse implements ResponseStream {
   private static final int UNSENT_BYTES = 1 << 20;
 
   private final ChannelHandlerContext context;
-  private final ConnectionMemory memory;
   private final ClientTimeout timeout;
   private final Runnable onReady;
   private final Runnable onClose;
   private final Runnable onReceived;
-  private final AtomicLong unsent = new AtomicLong();
+  private final Account unsent;
 
   /// @param onReady see [Responder#stream]
   /// @param onClose see [Responder#stream]
   /// @param onReceived called when the client has received everything
   StreamedResponse(
       ChannelHandlerContext context,
-      ConnectionMemory memory,
+      Account memory,
       ClientTimeout timeout,
       Runnable onReady,
       Runnable onClose,
       Runnable onReceived) {
     this.context = context;
-    this.memory = memory;
+    this.unsent = memory.part();
     this.timeout = timeout;
     this.onReady = onReady;
     this.onClose = onClose;
@@ -47,13 +45,12 @@ final class StreamedResponse implements ResponseStream {
 
   @Override
   public boolean isReady() {
-    return unsent.get() < UNSENT_BYTES;
+    return unsent.bytes() < UNSENT_BYTES;
   }
 
   @Override
   public void send(Bytes part) {
-    unsent.addAndGet(part.length());
-    memory.add(part.length());
+    unsent.add(part.length());
     context.executor().execute(() -> write(part));
   }
 
@@ -67,8 +64,8 @@ final class StreamedResponse implements ResponseStream {
   }
 
   private void sent(int length) {
-    memory.add(-length);
-    long rest = unsent.addAndGet(-length);
+    unsent.add(-length);
+    long rest = unsent.bytes();
     timeout.cancel();
     if (rest > 0) {
       timeout.start(context);

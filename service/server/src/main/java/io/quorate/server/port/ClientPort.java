@@ -8,7 +8,6 @@ import io.netty.channel.EventLoopGroup;
 import io.quorate.grpc.GrpcConnections;
 import io.quorate.grpc.GrpcLimits;
 import io.quorate.grpc.GrpcMethods;
-import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
@@ -65,14 +64,12 @@ public final class ClientPort implements ServerPort {
 
   /// Opens the port.
   ///
-  /// @param memory accounts for the memory of the connections
   /// @param http handles the requests that are no calls of gRPC
   /// @throws IOException if the port cannot listen on its address
   static ClientPort open(
       Listener listener,
       EventLoopGroup loops,
       GrpcLimits limits,
-      ClientMemory memory,
       CallCounts calls,
       GrpcMethods methods,
       HttpConnections http)
@@ -81,7 +78,6 @@ public final class ClientPort implements ServerPort {
         new GrpcConnections(
             methods,
             limits,
-            memory,
             calls,
             CredentialsMetadata::attributes,
             listener.tls().isPresent(),

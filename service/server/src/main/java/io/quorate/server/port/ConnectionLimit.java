@@ -7,6 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.util.AttributeKey;
+import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.net.FailedAccepts;
 import io.quorate.server.metrics.MetricSource;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
 /// A single host can use at most three quarters of the connections. A client that leaks connections
 /// therefore does not block clients on other hosts.
 ///
+/// Each accepted connection gets a [part][#accountOf] of the clients' account until it is closed.
+///
 /// Can be shared by several ports, whose connections need different amounts of memory: each
 /// connection takes a share of the [whole][#WHOLE], which is smaller where there can be more.
 /// Thread-safe.
@@ -36,6 +40,10 @@ public final class ConnectionLimit implements MetricSource {
   private static final long WHOLE = 1L << 60;
   private static final long HOST_MAX = WHOLE - WHOLE / 4;
 
+  private static final AttributeKey<Account> ACCOUNT =
+      AttributeKey.valueOf(ConnectionLimit.class, "account");
+
+  private final Account clients;
   private final ConnectionLog failures = new ConnectionLog(LOG, System::nanoTime);
   private final int connectionsMax;
   private final Map<InetAddress, Long> byHost = new HashMap<>();
@@ -49,8 +57,27 @@ public final class ConnectionLimit implements MetricSource {
   private boolean isReached;
 
   /// @param connectionsMax how many connections of most ports there can be
-  ConnectionLimit(int connectionsMax) {
+  /// @param clients the account of all clients
+  ConnectionLimit(int connectionsMax, Account clients) {
     this.connectionsMax = connectionsMax;
+    this.clients = clients;
+  }
+
+  /// The account of a connection that an [Entrance] has accepted.
+  static Account accountOf(Channel connection) {
+    return connection.attr(ACCOUNT).get();
+  }
+
+  /// A copy of the set of open connections.
+  synchronized List<Channel> connections() {
+    return List.copyOf(connections);
+  }
+
+  /// Closes a connection without a graceful shutdown of its protocol or of TLS.
+  static void abort(Channel connection) {
+    connection
+        .eventLoop()
+        .execute(() -> connection.unsafe().close(connection.unsafe().voidPromise()));
   }
 
   /// Returns what accepts the connections of a port.
@@ -102,16 +129,12 @@ public final class ConnectionLimit implements MetricSource {
   /// Breaks all connections, now and in future. Their handlers cannot send anything before, not
   /// even a farewell of their protocol.
   public void cut() {
-    for (Channel connection : cutNewConnections()) {
-      connection
-          .eventLoop()
-          .execute(() -> connection.unsafe().close(connection.unsafe().voidPromise()));
-    }
+    cutNewConnections().forEach(ConnectionLimit::abort);
   }
 
   private synchronized List<Channel> cutNewConnections() {
     isCut = true;
-    return List.copyOf(connections);
+    return connections();
   }
 
   private synchronized boolean enter(InetAddress host, Channel connection, long share) {
@@ -134,6 +157,7 @@ public final class ConnectionLimit implements MetricSource {
       }
       return false;
     }
+    connection.attr(ACCOUNT).set(clients.part());
     connections.add(connection);
     taken += share;
     byHost.put(host, ofHost + share);
@@ -145,6 +169,7 @@ public final class ConnectionLimit implements MetricSource {
   }
 
   private synchronized void leave(InetAddress host, Channel connection, long share) {
+    accountOf(connection).close();
     connections.remove(connection);
     taken -= share;
     byHost.computeIfPresent(host, (_, part) -> part == share ? null : part - share);

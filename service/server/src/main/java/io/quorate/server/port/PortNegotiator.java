@@ -73,13 +73,13 @@ final class PortNegotiator extends ChannelInitializer<Channel> {
           return;
         }
         if (in.getByte(in.readerIndex() + i) != HTTP2[i]) {
-          http.take(context.pipeline());
+          http.take(context.pipeline(), ConnectionLimit.accountOf(context.channel()));
           context.pipeline().remove(this);
           return;
         }
       }
 
-      grpc.take(context.pipeline());
+      grpc.take(context.pipeline(), ConnectionLimit.accountOf(context.channel()));
       context.pipeline().remove(this);
     }
 

@@ -5,7 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.grpc.GrpcMethods;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
 import io.quorate.server.flags.Addresses;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// The ports for clients and monitoring.
@@ -40,20 +41,20 @@ public final class ServerPorts implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Transport transport;
   private final Optional<TlsHandshakes> tls;
-  private final ClientMemory memory;
   private final ConnectionLimit limit;
+  private final ConnectionLimit monitoring;
   private final List<ServerPort> forClients = new ArrayList<>();
   private final List<ServerPort> forMonitoring = new ArrayList<>();
 
   /// @param loops event loops for all ports
-  /// @param memory accounts for the memory of client connections
+  /// @param memory the account of all clients
   public ServerPorts(
       ServerOptions options,
       ServerLimits bounds,
       EventLoopGroup loops,
       Transport transport,
       ServerTls tls,
-      ClientMemory memory) {
+      Account memory) {
     this.options = options;
     this.bounds = bounds;
     this.loops = loops;
@@ -61,8 +62,9 @@ public final class ServerPorts implements AutoCloseable {
     this.tls =
         tls.clients()
             .map(contexts -> new TlsHandshakes(contexts, options.logins().byCertificate()));
-    this.memory = memory;
-    this.limit = new ConnectionLimit(bounds.connectionsMax());
+    this.limit = new ConnectionLimit(bounds.connectionsMax(), memory);
+    this.monitoring = new ConnectionLimit(MONITORING_CONNECTIONS_MAX, memory);
+    memory.onOverdraft(new ConnectionEviction(memory.bytesMax(), List.of(limit, monitoring)));
   }
 
   /// The limit for client connections.
@@ -116,7 +118,6 @@ public final class ServerPorts implements AutoCloseable {
                 listener,
                 loops,
                 ClientPort.limits(options, bounds),
-                memory,
                 calls,
                 methods,
                 connections(pages)));
@@ -127,7 +128,6 @@ public final class ServerPorts implements AutoCloseable {
   ///
   /// @throws IOException if a port cannot listen on its address
   public void openForMonitoring(List<Page> pages) throws IOException {
-    ConnectionLimit monitoring = new ConnectionLimit(MONITORING_CONNECTIONS_MAX);
     for (ServerUrl url : options.addresses().listenMonitoring()) {
       open(
           url,
@@ -139,9 +139,10 @@ public final class ServerPorts implements AutoCloseable {
 
   /// Opens a port for clients of another protocol, whose connections need less memory without TLS.
   ///
-  /// @param accept adds the handlers of a new connection
+  /// @param accept adds the handlers of a new connection, and gets its account
   /// @throws IOException if the port cannot listen on the address
-  public void openForOthers(HostPort address, Consumer<Channel> accept) throws IOException {
+  public void openForOthers(HostPort address, BiConsumer<Channel, Account> accept)
+      throws IOException {
     open(
         new HttpUrl(address.tls(), address.host(), address.port()),
         limit.entrance(address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax()),
@@ -155,7 +156,6 @@ public final class ServerPorts implements AutoCloseable {
         listener,
         loops,
         ClientPort.limits(options, bounds),
-        memory,
         new CallCounts(List.of()),
         new GrpcMethods(List.of(), List.of()),
         connections(new PageRouter(pages)));
@@ -197,7 +197,7 @@ public final class ServerPorts implements AutoCloseable {
   private HttpConnections connections(PageRouter pages) {
     HttpLimits limits =
         HttpLimits.forMessages(ClientPort.messageBytesMax(options), bounds.stallTimeout());
-    return new HttpConnections(limits, memory, new Origins(options.origins()), pages);
+    return new HttpConnections(limits, new Origins(options.origins()), pages);
   }
 
   /// Stops accepting calls from clients, and waits for open ones for a limited time.

@@ -9,8 +9,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.quorate.memory.Account;
 import java.io.IOException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /// A port for a protocol whose clients go to another server when their connection ends.
 final class TcpPort implements ServerPort {
@@ -22,7 +23,8 @@ final class TcpPort implements ServerPort {
   ///
   /// @param accept adds the handlers of a new connection
   /// @throws IOException if the port cannot listen on its address
-  TcpPort(Listener listener, EventLoopGroup loops, Consumer<Channel> accept) throws IOException {
+  TcpPort(Listener listener, EventLoopGroup loops, BiConsumer<Channel, Account> accept)
+      throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -33,7 +35,7 @@ final class TcpPort implements ServerPort {
                   @Override
                   protected void initChannel(Channel channel) {
                     connections.add(channel);
-                    accept.accept(channel);
+                    accept.accept(channel, ConnectionLimit.accountOf(channel));
                     listener.tls().ifPresent(tls -> tls.protect(channel));
                   }
                 })

@@ -18,7 +18,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,18 +30,20 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class HttpConnectionTest {
-  private final ClientMemory memory = new ClientMemory(1 << 20);
+  private final Account memory = new Account(1 << 20);
   private final EmbeddedChannel client = new EmbeddedChannel();
   private final List<Responder> replies = new ArrayList<>();
   private Optional<Error> failure = Optional.empty();
 
   HttpConnectionTest() {
+    Account connection = memory.part();
+    client.closeFuture().addListener(_ -> connection.close());
     client
         .pipeline()
         .addLast(
             new HttpConnection(
                 HttpLimits.forMessages(1000, Duration.ofMinutes(1)),
-                memory.forConnection(client),
+                connection,
                 new Origins(List.of("https://ui.example")),
                 (_, reply) -> {
                   replies.add(reply);
@@ -82,7 +84,7 @@ class HttpConnectionTest {
     reply();
     assertThat(answered()).isEqualTo(HttpResponseStatus.OK);
     assertThat(answered()).isEqualTo(HttpResponseStatus.OK);
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test
@@ -110,7 +112,7 @@ class HttpConnectionTest {
 
   @Test
   void a_body_that_exceeds_the_memory_limit_is_refused() {
-    memory.forConnection(new EmbeddedChannel()).add(1_000_000);
+    memory.part().add(1_000_000);
     receive(
         new DefaultFullHttpRequest(
             HttpVersion.HTTP_1_1, HttpMethod.POST, "/", Unpooled.wrappedBuffer(new byte[100_000])));
@@ -123,10 +125,10 @@ class HttpConnectionTest {
     ask();
     Responder responder = replies.removeFirst();
     responder.accept(Response.text(HttpResponseStatus.OK, "x".repeat(1000)));
-    assertThat(memory.held()).isEqualTo(1000);
+    assertThat(memory.bytes()).isEqualTo(1000);
     assertThat(responder.isClosed()).isFalse();
     var _ = client.close();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
     assertThat(responder.isClosed()).isTrue();
   }
 
@@ -154,7 +156,7 @@ class HttpConnectionTest {
     var _ = client.close();
     reply();
     assertThat(client.outboundMessages()).isEmpty();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
     assertThat(client.runScheduledPendingTasks()).as("no alarm is set").isEqualTo(-1);
   }
 

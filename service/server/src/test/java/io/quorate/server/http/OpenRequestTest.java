@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// A client that writes JSON objects into a request, one by one.
 class OpenRequestTest implements RequestHandler {
-  private final ClientMemory memory = new ClientMemory(1 << 20);
+  private final Account memory = new Account(1 << 20);
   private final EmbeddedChannel client = new EmbeddedChannel();
   private final List<String> received = new ArrayList<>();
   private ResponseStream answers;
@@ -54,7 +54,7 @@ class OpenRequestTest implements RequestHandler {
         .addLast(
             new HttpConnection(
                 HttpLimits.forMessages(1000, Duration.ofMinutes(1)),
-                memory.forConnection(client),
+                memory.part(),
                 new Origins(List.of()),
                 this));
     DefaultHttpRequest head =
@@ -94,7 +94,7 @@ class OpenRequestTest implements RequestHandler {
     client.runScheduledPendingTasks();
     assertThat(received).containsExactly("{}", "closed");
     assertThat(client.isOpen()).isFalse();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test
@@ -104,6 +104,6 @@ class OpenRequestTest implements RequestHandler {
       write("{\"a\":\"" + "x".repeat(200));
     }
     assertThat(client.isOpen()).isFalse();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
   }
 }

@@ -19,7 +19,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.grpc.GrpcLimits;
 import io.quorate.grpc.GrpcMethods;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
@@ -60,11 +60,14 @@ class ClientPortTest {
 
   @BeforeEach
   void open() throws IOException {
-    ClientMemory memory = new ClientMemory(Long.MAX_VALUE / 2);
+    ConnectionLimit limit = new ConnectionLimit(10_000, new Account(Long.MAX_VALUE));
     Duration time = Duration.ofSeconds(20);
     port =
         ClientPort.open(
-            new ServerPort.Listener(address, NioServerSocketChannel::new, Optional.empty()),
+            new ServerPort.Listener(
+                address,
+                limit.entrance(10_000).listening(NioServerSocketChannel.class),
+                Optional.empty()),
             LOOPS,
             new GrpcLimits(
                 100_000,
@@ -75,12 +78,10 @@ class ClientPortTest {
                 CALLS_MAX,
                 time,
                 time),
-            memory,
             new CallCounts(List.of()),
             new GrpcMethods(List.of(service()), List.of()),
             new HttpConnections(
                 HttpLimits.forMessages(100_000, time),
-                memory,
                 new Origins(List.of()),
                 new PageRouter(List.of())));
   }

@@ -3,6 +3,7 @@ package io.quorate.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.memory.Account;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.process.ServerLimits;
 import java.net.InetSocketAddress;
@@ -10,7 +11,7 @@ import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
-  private final ConnectionLimit limit = new ConnectionLimit(8);
+  private final ConnectionLimit limit = new ConnectionLimit(8, new Account(1 << 20));
   private final EmbeddedChannel listening = new EmbeddedChannel(limit.entrance(8));
 
   private static EmbeddedChannel connection(int host) {

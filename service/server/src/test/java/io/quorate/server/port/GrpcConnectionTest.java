@@ -17,7 +17,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.quorate.grpc.GrpcConnections;
 import io.quorate.grpc.GrpcLimits;
 import io.quorate.grpc.GrpcMethods;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.server.http.HttpLimits;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricsText;
@@ -62,12 +62,11 @@ class GrpcConnectionTest {
     new GrpcConnections(
             new GrpcMethods(List.of(service), List.of()),
             new GrpcLimits(1_000, HttpLimits.HEADER_BYTES_MAX, time, time, time, 1000, time, time),
-            new ClientMemory(1 << 20),
             counts,
             _ -> Attributes.EMPTY,
             false,
             (_, _) -> {})
-        .take(channel.pipeline());
+        .take(channel.pipeline(), new Account(1 << 20));
   }
 
   @AfterEach

@@ -21,7 +21,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.quorate.grpc.GrpcLimits;
 import io.quorate.grpc.GrpcMethods;
-import io.quorate.grpc.memory.ClientMemory;
+import io.quorate.memory.Account;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
@@ -95,17 +95,18 @@ class PortDifferentialTest {
   }
 
   private static ClientPort openPort(InetSocketAddress address) throws IOException {
-    ClientMemory memory = new ClientMemory(Long.MAX_VALUE / 2);
+    ConnectionLimit limit = new ConnectionLimit(10_000, new Account(Long.MAX_VALUE));
     return ClientPort.open(
-        new ServerPort.Listener(address, NioServerSocketChannel::new, Optional.empty()),
+        new ServerPort.Listener(
+            address,
+            limit.entrance(10_000).listening(NioServerSocketChannel.class),
+            Optional.empty()),
         LOOPS,
         LIMITS,
-        memory,
         new CallCounts(List.of()),
         new GrpcMethods(List.of(service()), List.of()),
         new HttpConnections(
             HttpLimits.forMessages(MESSAGE_BYTES_MAX, Duration.ofSeconds(20)),
-            memory,
             new Origins(List.of()),
             new PageRouter(List.of())));
   }

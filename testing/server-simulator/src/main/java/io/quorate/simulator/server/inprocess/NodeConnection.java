@@ -10,6 +10,7 @@ import io.netty.util.concurrent.Ticker;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.NodeStat;
 import io.quorate.kv.tree.TreeError;
+import io.quorate.memory.Account;
 import io.quorate.zookeeper.MalformedRecordException;
 import io.quorate.zookeeper.Operation;
 import io.quorate.zookeeper.RecordReader;
@@ -50,7 +51,7 @@ public final class NodeConnection {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel opened) {
-                    port.accept(opened);
+                    port.accept(opened, new Account(Long.MAX_VALUE));
                   }
                 })
             .build();

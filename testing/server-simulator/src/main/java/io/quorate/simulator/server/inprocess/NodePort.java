@@ -1,6 +1,5 @@
 package io.quorate.simulator.server.inprocess;
 
-import io.quorate.grpc.memory.ClientMemory;
 import io.quorate.server.ServerCore;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
@@ -20,8 +19,7 @@ public final class NodePort {
   public NodePort(ServerCore core, Executor readers) {
     this.port =
         new ZooKeeperPort(
-            ZooKeeperOptions.defaults(),
-            core.portHost(ServerLimits.ofProcess(), readers, new ClientMemory(Long.MAX_VALUE)));
+            ZooKeeperOptions.defaults(), core.portHost(ServerLimits.ofProcess(), readers));
   }
 
   public void tick() {

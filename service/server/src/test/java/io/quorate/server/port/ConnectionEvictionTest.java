@@ -1,18 +1,30 @@
-package io.quorate.grpc.memory;
+package io.quorate.server.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ClientMemoryTest {
-  private final ClientMemory memory = new ClientMemory(100);
+class ConnectionEvictionTest {
+  private final Account memory = new Account(100);
+  private final ConnectionLimit clients = new ConnectionLimit(100, memory);
+  private final ConnectionLimit monitoring = new ConnectionLimit(100, memory);
   private final EmbeddedChannel first = new EmbeddedChannel();
   private final EmbeddedChannel second = new EmbeddedChannel();
-  private final ConnectionMemory firstShare = memory.forConnection(first);
-  private final ConnectionMemory secondShare = memory.forConnection(second);
+  private final Account firstShare = accept(clients, first);
+  private final Account secondShare = accept(monitoring, second);
+
+  ConnectionEvictionTest() {
+    memory.onOverdraft(new ConnectionEviction(memory.bytesMax(), List.of(clients, monitoring)));
+  }
+
+  private static Account accept(ConnectionLimit limit, EmbeddedChannel connection) {
+    new EmbeddedChannel(limit.entrance(100)).writeInbound(connection);
+    return ConnectionLimit.accountOf(connection);
+  }
 
   private boolean isOpen(EmbeddedChannel connection) {
     connection.runPendingTasks();
@@ -24,7 +36,7 @@ class ClientMemoryTest {
     firstShare.add(90);
     firstShare.add(-90);
     secondShare.add(90);
-    assertThat(memory.held()).isEqualTo(90);
+    assertThat(memory.bytes()).isEqualTo(90);
     assertThat(isOpen(first)).isTrue();
     assertThat(isOpen(second)).isTrue();
   }
@@ -41,10 +53,10 @@ class ClientMemoryTest {
   void the_largest_connection_is_closed_if_any_exceeds_the_limit() {
     firstShare.add(80);
     secondShare.add(21);
-    assertThat(secondShare.isExceeded()).as("until the other one is closed").isTrue();
+    assertThat(secondShare.room()).as("until the other one is closed").isNegative();
     assertThat(isOpen(first)).isFalse();
     assertThat(isOpen(second)).isTrue();
-    assertThat(secondShare.isExceeded()).isFalse();
+    assertThat(secondShare.room()).isPositive();
   }
 
   @Test
@@ -62,18 +74,18 @@ class ClientMemoryTest {
     List<EmbeddedChannel> connections = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       connections.add(new EmbeddedChannel());
-      memory.forConnection(connections.getLast()).add(20);
+      accept(clients, connections.getLast()).add(20);
     }
     firstShare.add(1);
     assertThat(connections.stream().filter(this::isOpen)).hasSize(3);
-    assertThat(firstShare.hasRoomFor(20)).isTrue();
+    assertThat(firstShare.room()).isGreaterThanOrEqualTo(25);
   }
 
   @Test
   void as_many_connections_as_necessary_are_closed() {
     firstShare.add(60);
     secondShare.add(10);
-    ConnectionMemory third = memory.forConnection(new EmbeddedChannel());
+    Account third = accept(clients, new EmbeddedChannel());
     third.add(150);
     assertThat(isOpen(first)).isTrue();
     firstShare.add(100);
@@ -85,10 +97,10 @@ class ClientMemoryTest {
   void memory_added_to_a_closed_connection_does_not_count() {
     firstShare.add(60);
     var _ = first.close();
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
     firstShare.add(90);
     firstShare.add(-20);
-    assertThat(memory.held()).isZero();
+    assertThat(memory.bytes()).isZero();
   }
 
   @Test

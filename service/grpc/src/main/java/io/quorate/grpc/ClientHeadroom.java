@@ -1,0 +1,49 @@
+package io.quorate.grpc;
+
+import io.quorate.memory.Account;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The levels of the clients' account at which a call is refused with an error. They are below the
+/// limit, at which the server closes connections.
+public final class ClientHeadroom {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientHeadroom.class);
+
+  /// Each call may hold this much, whatever the other calls hold.
+  private static final long CALL_BYTES = 64 << 10;
+
+  private static final long WARNING_NANOS = 1_000_000_000;
+  private static final AtomicLong NEXT_WARNING = new AtomicLong(System.nanoTime());
+
+  private ClientHeadroom() {}
+
+  /// Whether an eighth of the account stays free with these additional bytes.
+  public static boolean hasRoomFor(Account account, long bytes) {
+    return account.room() - bytes >= account.bytesMax() / 8;
+  }
+
+  /// Charges a call for memory that stays as long as its client wants, such as that of a watcher.
+  /// Half of the account stays free for requests.
+  ///
+  /// @param bytes negative to release memory
+  /// @return false if there is no room; nothing is charged then
+  public static boolean hold(Account call, long bytes) {
+    if (bytes > 0
+        && call.bytes() + bytes > CALL_BYTES
+        && call.room() - bytes < call.bytesMax() / 2) {
+      warn(call.bytesMax());
+      return false;
+    }
+    call.add(bytes);
+    return true;
+  }
+
+  private static void warn(long bytesMax) {
+    long now = System.nanoTime();
+    long due = NEXT_WARNING.get();
+    if (now - due >= 0 && NEXT_WARNING.compareAndSet(due, now + WARNING_NANOS)) {
+      LOG.warn("clients use more than half of their {} bytes: refusing further watchers", bytesMax);
+    }
+  }
+}
