@@ -165,7 +165,7 @@ public record Swarm(
         millis,
         settings.isPresent()
             ? bounds.withEngine(engine)
-            : bounds.withEngine(engine).withQuorums(drawn),
+            : bounds.withEngine(engine).withQuorums(drawn).withUpgrade(upgrade(random)),
         faults,
         groups);
   }
@@ -178,7 +178,10 @@ public record Swarm(
     int founders = founders(seed);
     int size = nodes.orElse(Math.max(2, founders + shape.nextInt(SPARE_SERVERS_MOST + 1)));
     EngineName drawn = shape.nextInt(3) == 0 ? EngineName.MULTI_PAXOS : engine;
-    Settings bounds = settings.orElseGet(() -> serverSettings(kind, shape)).withEngine(drawn);
+    Settings bounds =
+        settings
+            .orElseGet(() -> serverSettings(kind, shape).withUpgrade(upgrade(random)))
+            .withEngine(drawn);
     SplittableRandom chance = random.next("times of servers");
     // The clients of files send several times as many requests as others.
     int shortening = kind == Workload.Kind.FILES ? 2 : 1;
@@ -295,6 +298,15 @@ public record Swarm(
             2000 << random.nextInt(6)),
         random.nextInt(3) == 0 ? FaultKind.DRIFT_PER_MILLE_MAX : 0,
         random.nextBoolean());
+  }
+
+  /// Half of the runs raise the cluster version at their start, and a quarter never.
+  private static Settings.Upgrade upgrade(RandomStreams random) {
+    return switch (random.next("upgrade").nextInt(4)) {
+      case 0 -> Settings.Upgrade.PINNED;
+      case 1 -> Settings.Upgrade.AFTER_RESTART;
+      default -> Settings.Upgrade.AT_START;
+    };
   }
 
   /// Mostly majorities. Otherwise any number of acceptors is enough to choose a value, and a new

@@ -15,6 +15,7 @@ import io.quorate.simulator.fault.MemberFault;
 import io.quorate.simulator.fault.NetworkFault;
 import io.quorate.simulator.fault.ProcessFault;
 import io.quorate.simulator.fault.ScheduledFault;
+import io.quorate.simulator.world.Settings;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -26,8 +27,10 @@ import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The trace file of a run, as lines of JSON. The first line contains the scenario, which
 /// determines the run; the others list its events. `docs/testing.md` describes them.
@@ -154,7 +157,13 @@ public final class TraceFile {
 
   private static <T> T parse(int number, String line, Class<T> type) {
     try {
-      return MAPPER.readValue(line, type);
+      JsonNode tree = MAPPER.readTree(line);
+      // Earlier releases did not write this setting.
+      if (tree.at("/scenario/settings") instanceof ObjectNode settings
+          && !settings.has("upgrade")) {
+        settings.put("upgrade", Settings.Upgrade.NONE.name());
+      }
+      return MAPPER.treeToValue(tree, type);
     } catch (JacksonException e) {
       Throwable root = e;
       while (root.getCause() != null) {

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// They are lost if the receiver has a new disk, because no peer has connected to it yet.
 ///
 /// A frame can also be lost while its connection stays open, which TCP rules out. Protocols have to
-/// cope with that. Only the exchange of versions relies on TCP: it happens once for each
-/// connection. So a connection that loses a part of it closes.
+/// cope with that. Only the exchange of versions relies on TCP: no message of it is repeated on the
+/// same connection. So a connection that loses a part of it closes.
 public final class Network {
   private static final long REDIAL_NANOS = 50_000_000;
   private static final int FRAME_BYTES_MAX = 64 << 20;
@@ -312,11 +312,14 @@ public final class Network {
 
   private void lose(Connection connection, Frame frame) {
     addTrace(Kind.LOST, connection, frame);
-    if (connection.isOpen()
-        && frame.messages.stream().anyMatch(PeerMessage.Version.class::isInstance)) {
+    if (connection.isOpen() && frame.messages.stream().anyMatch(Network::isAboutVersions)) {
       close(connection);
       dialLater(connection);
     }
+  }
+
+  private static boolean isAboutVersions(PeerMessage message) {
+    return message instanceof PeerMessage.Version || message instanceof PeerMessage.VersionReport;
   }
 
   private byte[] corrupted(byte[] bytes) {

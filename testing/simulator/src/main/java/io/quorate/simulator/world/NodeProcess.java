@@ -13,6 +13,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.Ports;
@@ -29,8 +30,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -55,6 +58,9 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   private final RecoveredLog recovered;
   private final Optional<Application> application;
   private final GroupRegistry registry;
+  private final ClusterVersions versions;
+  private final StoredVersion versionAtStart;
+  private final boolean isPinned;
   private final Map<Long, HostedReplica> hosted = new TreeMap<>();
   private final List<Runnable> exitListeners = new ArrayList<>();
 
@@ -89,7 +95,8 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
       RecoveredState recovery,
       RecoveredLog recovered,
       Optional<Application> application,
-      GroupRegistry registry) {
+      GroupRegistry registry,
+      ClusterVersions versions) {
     this.machine = machine;
     this.settings = settings;
     this.groups = groups;
@@ -99,6 +106,9 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     this.recovered = recovered;
     this.application = application;
     this.registry = registry;
+    this.versions = versions;
+    this.versionAtStart = recovery.version();
+    this.isPinned = versions.pinsNextProcess(machine.id());
     work.attach(this);
     Ports ports = new Ports(network, log, snapshots, work, random, this::scheduleRun);
     this.alarm =
@@ -111,13 +121,20 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   /// groups.
   void start() {
     machine.memberships().all().forEach(recovered::restore);
+    versions.onStart(machine, versionAtStart);
+    if (isPinned) {
+      node.upgrade.pin(ClusterVersion.INITIAL);
+    }
     if (application.isPresent()) {
       application.get().start(this);
-      return;
+    } else {
+      host(groups.getFirst());
+      if (groups.size() > 1) {
+        groupsChanged();
+      }
     }
-    host(groups.getFirst());
-    if (groups.size() > 1) {
-      groupsChanged();
+    if (versions.areNegotiated()) {
+      node.upgrade.start();
     }
   }
 
@@ -372,6 +389,9 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   private void durable(long ticket) {
+    if (!log.durableVersion().equals(StoredVersion.INITIAL)) {
+      versions.onDurable(id(), log.durableVersion());
+    }
     node.durable(ticket);
   }
 
@@ -385,13 +405,31 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   private void run() {
     runScheduled = false;
     long now = machine.time();
+    Set<NodeId> members = versions.mayRise() ? members() : Set.of();
     long deadline = node.run(now);
+    if (versions.mayRise()) {
+      List<NodeId> throughout = members().stream().filter(members::contains).toList();
+      versions.onReached(id(), log.submittedVersion().reached(), throughout);
+    }
     immediateRuns = deadline <= now ? immediateRuns + 1 : 0;
     if (immediateRuns > IMMEDIATE_RUNS_MAX) {
       throw DOES_NOT_SPIN.broken("node %s runs forever at the same time %d".formatted(id(), now));
     }
     hosted.values().forEach(HostedReplica::checkStatus);
     alarm.set(deadline);
+  }
+
+  /// The members of all hosted groups.
+  private Set<NodeId> members() {
+    Set<NodeId> members = new TreeSet<>();
+    hosted
+        .values()
+        .forEach(each -> members.addAll(each.status().engine().configuration().members()));
+    return members;
+  }
+
+  boolean isPinned() {
+    return isPinned;
   }
 
   /// Ends the process. In an orderly exit the node answers open requests; otherwise they get no

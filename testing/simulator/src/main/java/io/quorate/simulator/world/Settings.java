@@ -19,13 +19,27 @@ import java.util.concurrent.Executor;
 /// @param quorums of Multi-Paxos
 /// @param leaseDriftPerMille the clock drift that read leases allow for; 0 disables leases
 /// @param quiesces whether idle groups quiesce
+/// @param upgrade when the cluster version rises
 public record Settings(
     EngineName engine,
     Quorums quorums,
     Times times,
     Sizes sizes,
     int leaseDriftPerMille,
-    boolean quiesces) {
+    boolean quiesces,
+    Upgrade upgrade) {
+  /// When the cluster version rises from 0.4 to the latest one.
+  public enum Upgrade {
+    /// The nodes do not negotiate it, so it stays. Whole servers take this as [#AT_START].
+    NONE,
+    /// As soon as all members are connected.
+    AT_START,
+    /// The first process of node 1 is pinned to 0.4.
+    AFTER_RESTART,
+    /// All processes are pinned to 0.4.
+    PINNED
+  }
+
   /// @param electionMillis the election timeout
   /// @param heartbeatMillis the heartbeat interval
   /// @param requestMillis the request timeout
@@ -86,19 +100,35 @@ public record Settings(
     }
   }
 
+  /// With [Upgrade#NONE].
+  public Settings(
+      EngineName engine,
+      Quorums quorums,
+      Times times,
+      Sizes sizes,
+      int leaseDriftPerMille,
+      boolean quiesces) {
+    this(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, Upgrade.NONE);
+  }
+
+  /// A copy whose cluster version rises at another time.
+  public Settings withUpgrade(Upgrade other) {
+    return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, other);
+  }
+
   /// A copy with another engine.
   public Settings withEngine(EngineName other) {
-    return new Settings(other, quorums, times, sizes, leaseDriftPerMille, quiesces);
+    return new Settings(other, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade);
   }
 
   /// A copy with other quorums.
   public Settings withQuorums(Quorums other) {
-    return new Settings(engine, other, times, sizes, leaseDriftPerMille, quiesces);
+    return new Settings(engine, other, times, sizes, leaseDriftPerMille, quiesces, upgrade);
   }
 
   /// A copy with other times.
   public Settings withTimes(Times other) {
-    return new Settings(engine, quorums, other, sizes, leaseDriftPerMille, quiesces);
+    return new Settings(engine, quorums, other, sizes, leaseDriftPerMille, quiesces, upgrade);
   }
 
   public Duration electionTimeout() {

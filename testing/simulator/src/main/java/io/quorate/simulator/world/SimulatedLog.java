@@ -1,5 +1,8 @@
 package io.quorate.simulator.world;
 
+import io.quorate.runtime.codec.NodeRecord;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.node.Ports;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
@@ -14,7 +17,8 @@ final class SimulatedLog implements Ports.Log {
   /// An upper bound for the bytes of a batch beside its records.
   private static final int BATCH_OVERHEAD_MAX = 512;
 
-  private record Submission(long ticket, List<LogRecord> records) {}
+  /// @param version the cluster version in these records or earlier ones of this process
+  private record Submission(long ticket, List<LogRecord> records, StoredVersion version) {}
 
   private final Wal wal;
   private final Machine machine;
@@ -23,6 +27,8 @@ final class SimulatedLog implements Ports.Log {
   private final LongConsumer durable;
   private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
   private List<Submission> batch = List.of();
+  private StoredVersion submittedVersion = StoredVersion.INITIAL;
+  private StoredVersion durableVersion = StoredVersion.INITIAL;
 
   /// @param background creates and deletes segments
   /// @param durable receives the ticket up to which everything is durable
@@ -39,7 +45,13 @@ final class SimulatedLog implements Ports.Log {
   public void write(long ticket, List<LogRecord> records) {
     records.forEach(wal::storedLength);
     records.forEach(machine.memberships()::onSubmit);
-    waiting.add(new Submission(ticket, List.copyOf(records)));
+    for (LogRecord record : records) {
+      if (record.group() < ReplicatedGroup.FIRST
+          && RecordCodec.decode(record) instanceof NodeRecord.Version(var version)) {
+        submittedVersion = version;
+      }
+    }
+    waiting.add(new Submission(ticket, List.copyOf(records), submittedVersion));
     if (batch.isEmpty()) {
       begin();
     }
@@ -73,6 +85,16 @@ final class SimulatedLog implements Ports.Log {
     wal.dropBefore(segment);
   }
 
+  /// The last cluster version that this process has submitted.
+  StoredVersion submittedVersion() {
+    return submittedVersion;
+  }
+
+  /// The last cluster version that this process has made durable.
+  StoredVersion durableVersion() {
+    return durableVersion;
+  }
+
   boolean isBusy() {
     return !batch.isEmpty();
   }
@@ -87,6 +109,7 @@ final class SimulatedLog implements Ports.Log {
     append();
     machine.onPersist(records(batch));
     long ticket = batch.getLast().ticket;
+    durableVersion = batch.getLast().version;
     batch = List.of();
     if (!waiting.isEmpty()) {
       begin();

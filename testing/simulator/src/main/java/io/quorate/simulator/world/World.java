@@ -49,6 +49,7 @@ public final class World {
   private final Observers observers;
   private final Configuration members;
   private final Network network;
+  private final ClusterVersions versions;
   private final List<Machine> machines = new ArrayList<>();
   private final List<ReplicatedGroup> groups = new ArrayList<>();
   private final Optional<Application> application;
@@ -82,6 +83,11 @@ public final class World {
       Optional<Application> application) {
     this.application = application;
     this.settings = settings;
+    boolean isAtStart = application.isPresent() && settings.upgrade() == Settings.Upgrade.NONE;
+    this.versions =
+        new ClusterVersions(
+            isAtStart ? Settings.Upgrade.AT_START : settings.upgrade(),
+            () -> queue.after(0, this::removePins));
     this.streams = new RandomStreams(seed);
     this.trace = new Trace(queue, complete);
     this.observers = new Observers(observers);
@@ -152,6 +158,7 @@ public final class World {
     machines.forEach(Machine::stop);
     groups.clear();
     network.forgetAll();
+    versions.clear();
     machines.forEach(machine ->
         machine.beginAnew(Optional.ofNullable(disks.get(machine.id())).orElseGet(MemoryDisk::new)));
     start();
@@ -367,6 +374,17 @@ public final class World {
 
   // ---- processes
 
+  /// Restarts pinned processes, as an operator does. They were no members when the cluster version
+  /// rose, and would stop when they learn of it.
+  private void removePins() {
+    for (Machine machine : machines) {
+      if (machine.node().filter(NodeProcess::isPinned).isPresent()) {
+        machine.kill();
+        machine.start();
+      }
+    }
+  }
+
   private SimulatedProcess startProcess(Machine machine, BackgroundWork work) {
     Disk disk = work.disk();
     Identity identity =
@@ -422,7 +440,8 @@ public final class World {
           member.onStart(covered, records.getOrDefault(group, List.of()));
         },
         application,
-        this::registerGroup);
+        this::registerGroup,
+        versions);
   }
 
   private RebuildProcess newRebuild(Machine machine, BackgroundWork work, Damage damage)

@@ -120,6 +120,7 @@ final class DefectScenarios {
             Math.max(sizes.segmentBytes(), clients * SEGMENT_BYTES_PER_CLIENT),
             numbers.get("snapshot")),
         numbers.get("lease"),
-        numbers.is("quiesces"));
+        numbers.is("quiesces"),
+        numbers.is("upgrade") ? Settings.Upgrade.AT_START : Settings.Upgrade.NONE);
   }
 }

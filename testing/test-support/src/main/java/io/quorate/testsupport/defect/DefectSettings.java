@@ -30,6 +30,7 @@ import java.util.TreeMap;
 /// | `quiesces` | 1 to let idle groups quiesce | 0 |
 /// | `sessions` | 1 for clients that all read at the consistency level whose rule has to find the defect | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
+/// | `upgrade` | 1 to raise the cluster version | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster; the fault is a `BroadcastSimulation.Focus` | 0 |
 /// | `servers` | a workload of whole servers, or `leases`, for a test in `server-simulator` | none |
 ///
@@ -64,6 +65,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("quiesces", 0),
           Map.entry("sessions", 0),
           Map.entry("tree", 0),
+          Map.entry("upgrade", 0),
           Map.entry("zab", 0));
 
   private static final String NONE = "usual";
