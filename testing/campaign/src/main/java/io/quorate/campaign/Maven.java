@@ -1,6 +1,7 @@
 package io.quorate.campaign;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,12 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs Maven in a checkout, and appends its output to a log.
 ///
 /// @param timeLimit after which a run is killed, so that a test that hangs cannot stop the campaign
 record Maven(Path root, Path log, Duration timeLimit) {
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
+
+  /// As in `folder/module/target/failsafe-reports/failsafe-summary.xml`.
+  private static final int SUMMARY_DEPTH = 5;
 
   /// Reports how far a run has come.
   @FunctionalInterface
@@ -39,6 +44,7 @@ record Maven(Path root, Path log, Duration timeLimit) {
   /// @return why Maven failed, if it did
   Optional<String> test(List<TestClass> classes, List<String> options, Progress progress)
       throws IOException, InterruptedException {
+    deleteSummaries();
     List<String> arguments =
         new ArrayList<>(List.of("--fail-at-end", "-Dmaven.main.skip", "test-compile"));
     arguments.addAll(List.of("surefire:test", "failsafe:integration-test", "failsafe:verify"));
@@ -47,6 +53,16 @@ record Maven(Path root, Path log, Duration timeLimit) {
     arguments.add("-Dit.test=" + files(classes, true));
     arguments.addAll(options);
     return run(arguments, progress);
+  }
+
+  /// The goal `failsafe:verify` would find the failure of an earlier run in a module's summary.
+  private void deleteSummaries() throws IOException {
+    try (Stream<Path> summaries =
+        Files.find(root, SUMMARY_DEPTH, (file, _) -> file.endsWith("failsafe-summary.xml"))) {
+      for (Path summary : summaries.toList()) {
+        Files.delete(summary);
+      }
+    }
   }
 
   private static List<String> modules(List<TestClass> classes) {
