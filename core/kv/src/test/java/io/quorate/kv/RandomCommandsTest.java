@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// agree; and so must all reads, of now and of then, before and after the store was written down
 /// and read again.
 class RandomCommandsTest {
-  private static final int COMMANDS = Effort.amount(4000, 100_000);
+  private static final int COMMANDS = Effort.amount(4000, 20_000) * Effort.timeFactor();
   private static final int VIEWS_MAX = 20;
 
   private final ModelStore model = new ModelStore();

@@ -3,17 +3,34 @@ package io.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.fault.ProcessFault;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
 import io.quorate.testsupport.SlowTest;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
+  /// Five nodes and eight clients for five seconds: enough to shrink each of them.
+  private static final Swarm SHORT_RUNS =
+      new Swarm(
+          Optional.of(5),
+          Optional.of(8),
+          Optional.of(100),
+          Optional.empty(),
+          Optional.of(5_000L),
+          Optional.empty(),
+          Optional.of(500),
+          EngineName.RAFT,
+          EnumSet.allOf(FaultKind.class),
+          Optional.of(0));
+
   /// A rule that does not hold: a node that was killed once is never killed again.
   private static final class NobodyDiesTwice implements Observer {
     private static final Rule RULE = Rule.of(NobodyDiesTwice.class);
@@ -55,24 +72,21 @@ class ShrinkerTest {
     int[] tries = {0};
     SimulationResult smallest =
         Shrinker.shrink(
-            runner.apply(Swarm.of(EngineName.RAFT).scenario(1)),
-            runner,
-            () -> ++tries[0] < 1000,
-            _ -> {});
+            runner.apply(SHORT_RUNS.scenario(1)), runner, () -> ++tries[0] < 1000, _ -> {});
     assertThat(smallest.scenario().durationMillis()).isEqualTo(1);
     assertThat(tries[0]).isLessThan(1000);
   }
 
   @Test
   void a_run_that_does_not_fail_stays_as_it_is() {
-    SimulationResult fine = Simulation.run(Swarm.of(EngineName.RAFT).scenario(1));
+    SimulationResult fine = Simulation.run(SHORT_RUNS.scenario(1));
     assertThat(Shrinker.shrink(fine, Simulation::run, () -> true, _ -> {})).isSameAs(fine);
   }
 
   /// Of a node that the smallest cluster has, too.
   private static SimulationResult firstFailure() {
     for (long seed = 1; ; seed++) {
-      SimulationResult run = run(Swarm.of(EngineName.RAFT).scenario(seed));
+      SimulationResult run = run(SHORT_RUNS.scenario(seed));
       if (run.failure().isPresent()
           && run.failure().get().message().matches("node [123] .*")
           && run.scenario().faults().stream()

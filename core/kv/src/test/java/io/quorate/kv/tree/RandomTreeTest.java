@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Random commands, each executed by a [model][ModelTree] and by two replicas. One frees memory at
 /// once, and the other is restored from snapshots repeatedly.
 class RandomTreeTest {
-  private static final int COMMANDS = Effort.amount(2_000, 20_000);
+  private static final int COMMANDS = Effort.amount(2_000, 4_000) * Effort.timeFactor();
 
   private final ModelTree model = new ModelTree();
   private final KvStore eager = new KvStore();

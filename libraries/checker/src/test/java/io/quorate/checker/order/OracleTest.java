@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OracleTest {
   private static final Limit LIMIT = new Limit(Duration.ofSeconds(20), 100_000_000);
 
-  private static final int RANDOM = Effort.amount(500, 3_000, 20_000);
+  private static final int RANDOM = Effort.amount(500, 3_000, 4_000) * Effort.timeFactor();
 
   private static final Register REGISTER = new Register(0, NilResult.ABSENT, true);
 

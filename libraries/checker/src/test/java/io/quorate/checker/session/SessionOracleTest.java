@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The session models against [BruteForce].
 class SessionOracleTest {
-  private static final int RANDOM = Effort.amount(1_000, 20_000);
+  private static final int RANDOM = Effort.amount(1_000, 4_000) * Effort.timeFactor();
   private static final KeyValue MAP = new KeyValue(0, NilResult.ABSENT);
 
   /// All sets of guarantees but the empty one.

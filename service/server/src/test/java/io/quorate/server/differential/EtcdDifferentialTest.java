@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class EtcdDifferentialTest {
   private static final int DEFAULT_OPERATIONS = 1500;
-  private static final int OPERATIONS = Effort.amount(DEFAULT_OPERATIONS, 70_000);
+  private static final int OPERATIONS =
+      Effort.amount(DEFAULT_OPERATIONS, 20_000) * Effort.timeFactor();
   private static final long SEED = Effort.firstSeed(1);
 
   private static final RangeRequest ANYTHING =

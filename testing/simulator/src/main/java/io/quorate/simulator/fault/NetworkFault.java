@@ -171,15 +171,16 @@ public sealed interface NetworkFault extends Fault {
     private void isolate(World world, Machine leader, int left) {
       if (left > 0 && !world.isHealed()) {
         Links.around((int) leader.id().value(), world).forEach(world.network()::cut);
-        long patience = world.settings().electionTimeout().toNanos() * TIMEOUTS_MAX;
-        awaitSuccessor(world, leader, left, patience);
+        long remainingNanos = world.settings().electionTimeout().toNanos() * TIMEOUTS_MAX;
+        awaitSuccessor(world, leader, left, remainingNanos);
       }
     }
 
-    private void awaitSuccessor(World world, Machine former, int left, long patience) {
+    private void awaitSuccessor(World world, Machine former, int left, long remainingNanos) {
       Optional<Machine> successor = world.leader().filter(leader -> leader != former);
-      if (successor.isEmpty() && patience > 0 && !world.isHealed()) {
-        world.after(CHECK_NANOS, () -> awaitSuccessor(world, former, left, patience - CHECK_NANOS));
+      if (successor.isEmpty() && remainingNanos > 0 && !world.isHealed()) {
+        world.after(
+            CHECK_NANOS, () -> awaitSuccessor(world, former, left, remainingNanos - CHECK_NANOS));
         return;
       }
       world.after(
