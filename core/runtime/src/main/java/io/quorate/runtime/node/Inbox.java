@@ -101,8 +101,9 @@ public final class Inbox {
       case PeerMessage.Forward forward -> replica.requests.commands.forwarded(from, forward);
       case PeerMessage.ForwardRefused refusal -> replica.requests.commands.refusedByLeader(refusal);
       case PeerMessage.SnapshotRequest request -> replica.snapshots.sender().asked(from, request);
-      case PeerMessage.SnapshotBlock block -> replica.snapshots.arrived(from, block);
-      case PeerMessage.SnapshotUnavailable answer -> replica.snapshots.unavailable(from, answer);
+      case PeerMessage.SnapshotBlock block -> replica.snapshots.receiver().arrived(from, block);
+      case PeerMessage.SnapshotUnavailable answer ->
+          replica.snapshots.receiver().unavailable(from, answer);
       case PeerMessage.StateChecksum checksum -> replica.consistency.receive(from, checksum);
       case PeerMessage.WakeRequest _ -> replica.input(new Input.Connected(from));
       case PeerMessage.ChangeCheckRequest request ->

@@ -334,8 +334,7 @@ public final class AppliedState<S extends StateMachine<R>, R> {
       snapshots.cannotBegin();
       return;
     }
-    snapshots.endSupersededFetch();
-    if (snapshots.isDue()) {
+    if (snapshots.claimTurn()) {
       engine
           .snapshotHead(appliedIndex)
           .map(head ->

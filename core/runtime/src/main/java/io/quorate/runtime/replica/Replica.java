@@ -368,7 +368,8 @@ public final class Replica<S extends StateMachine<R>, R> {
       case Event.ReadConfirmed(var number, var index) -> requests.reads.confirmed(number, index);
       case Event.ReadRefused(var number) -> requests.reads.refused(number);
       case Event.Refused(var contents) -> requests.commands.refusedByEngine(contents);
-      case Event.SnapshotNeeded(var source, var atLeast) -> snapshots.needed(source, atLeast, now);
+      case Event.SnapshotNeeded(var source, var atLeast) ->
+          snapshots.receiver().needed(source, atLeast, now);
       case Event.SnapshotInstalled(var head) -> state.install(head, fetched.orElseThrow());
       case Event.MembersInForce(var index, var configuration) -> {
         node.events.accept(new NodeEvent.MembersChanged(group, index, configuration));
@@ -470,7 +471,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// leader of a quiescent group does not look for new members, and a node without a vote cannot
   /// wake the group by an election. So this sends a request.
   public void connected(NodeId peer) {
-    snapshots.connected(peer);
+    snapshots.receiver().connected(peer);
     if (!leader.isKnown() && !engine.status().configuration().isVoter(node.self)) {
       node.outbox.send(peer, new PeerMessage.WakeRequest(group));
     }

@@ -58,8 +58,7 @@ public final class PartSender {
           boolean isFinal =
               found.isPresent()
                   && (!found.get().isEmpty()
-                      || (hasGivenUp(request.question(), applied)
-                          && search.saysLacking(takenBefore)));
+                      || (giveUp(request.question(), applied) && search.saysLacking(takenBefore)));
           answer(from, request, isFinal ? applied : 0, found.orElse(Bytes.EMPTY));
         });
   }
@@ -77,11 +76,16 @@ public final class PartSender {
     node.outbox.send(to, new StatePart(replica.group, request.number(), applied, part));
   }
 
-  private boolean hasGivenUp(Bytes text, long applied) {
+  /// Begins to make it durable that this replica lacks a part.
+  ///
+  /// @return whether that is durable already
+  private boolean giveUp(Bytes text, long applied) {
     Question question = Question.of(text);
     if (missed.size() >= QUESTIONS_MAX && !missed.containsKey(question)) {
       missed.remove(missed.keySet().iterator().next());
     }
-    return snapshots.covers(missed.computeIfAbsent(question, _ -> applied));
+    long missedAt = missed.computeIfAbsent(question, _ -> applied);
+    snapshots.cover(missedAt);
+    return snapshots.covers(missedAt);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class SnapshotSender {
       needsCompleteSnapshot(from, request.atLeast());
       long applied = replica.state.appliedIndex();
       if (applied >= request.atLeast() && applied > snapshots.index()) {
-        snapshots.want();
+        snapshots.requestForMember(Format.PRESENT_FILES);
       }
       node.outbox.send(from, request.refusal());
     }
@@ -118,7 +119,7 @@ public final class SnapshotSender {
       return;
     }
     if (node.versions.of(from) >= PeerMessage.Version.STATE_FILES) {
-      snapshots.wantInFormerFormat();
+      snapshots.requestForMember(Format.FORMER_FILES);
       return;
     }
     long firstAskedAt = unreadableSince.computeIfAbsent(from, _ -> node.now());
@@ -126,7 +127,7 @@ public final class SnapshotSender {
     if (node.versions.isBefore(PeerMessage.Version.STATE_FILES, from)
         || node.now() - firstAskedAt > timeout) {
       unreadableSince.remove(from);
-      snapshots.wantComplete();
+      snapshots.requestForMember(Format.COMPLETE);
     }
   }
 
@@ -171,7 +172,7 @@ public final class SnapshotSender {
       Optional<String> name = Optional.of(file.get().name());
       replica.betweenCommands(() -> replica.stateMachine.checkFiles(name));
     } else if (!snapshots.isTaking() && files.newest().equals(Optional.of(damaged))) {
-      snapshots.want();
+      snapshots.requestForMember(Format.PRESENT_FILES);
     }
   }
 

@@ -1,8 +1,6 @@
 package io.quorate.runtime.snapshot;
 
-import io.quorate.protocol.Engine;
 import io.quorate.protocol.Input;
-import io.quorate.protocol.NodeId;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
@@ -11,50 +9,43 @@ import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
+import io.quorate.runtime.snapshot.SnapshotPolicy.Reason;
+import io.quorate.runtime.snapshot.SnapshotPolicy.Taking;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.Snapshot;
-import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The snapshots of one replica: when it takes one, and when it fetches another member's
-/// ([SnapshotFetch]). [SnapshotSender] sends them to other members.
+/// The snapshots of one replica. This class takes them when the [SnapshotPolicy] says so.
+/// [SnapshotSender] sends them to other members, and [SnapshotReceiver] fetches theirs.
 ///
 /// A snapshot is a view of the state between two commands, which another thread writes to a file.
 /// It is not written before everything that it covers is durable in this node's own log.
 ///
 /// Owned by the node's thread.
-public final class Snapshots implements SnapshotFetch.Client {
+public final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
-
-  /// A snapshot may keep so much on the disk that the state does not need.
-  private static final long UNNEEDED_BYTES_MAX = 64 << 20;
-
-  /// When to try again to replace a snapshot that keeps too much, if there was no room.
-  private static final long REPLACE_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Replica<?, ?> replica;
   private final Node node;
-  private final SnapshotStore store;
   private final SnapshotOptions options;
-
+  private final SnapshotPolicy policy;
+  private final SnapshotPolicy.Situation situation = new ReplicaSituation();
   private final SnapshotFiles files;
   private final StateParts parts;
   private final GroupStateFiles stateFiles;
   private final SnapshotSender sender;
-  private Optional<SnapshotFetch> fetch = Optional.empty();
-  private long bytesSince;
-  private long commandsSince;
+  private final SnapshotReceiver receiver;
+
+  /// The last snapshot that was taken in [Format#FORMER_FILES].
+  private Optional<Snapshot> inFormerFormat = Optional.empty();
 
   /// About how much memory the entries take that were applied since the node's start and are still
   /// in the log.
@@ -63,56 +54,28 @@ public final class Snapshots implements SnapshotFetch.Client {
   /// How much of that the last snapshot covers.
   private long heldBefore;
 
-  /// The node's log is too long because of this group.
-  private boolean demanded;
-
-  /// A member needs a newer snapshot than there is, or one that is not damaged.
-  private boolean wanted;
-
-  /// How often the state machine has [requested][StateFiles#requestSnapshot] a snapshot, and how
-  /// many of these requests the newest one has met.
-  private int requests;
-
-  private int metRequests;
-
-  /// A member needs a snapshot without state files.
-  private boolean wantedByOldMember;
-
-  /// A member needs a snapshot whose state files have their former format, and the last such one.
-  private boolean wantedInFormerFormat;
-
-  private Optional<Snapshot> inFormerFormat = Optional.empty();
-
-  /// The last snapshot could not be written, and the state machine waits for one.
-  private boolean isToRepeat;
-
-  private boolean taking;
-
-  /// The snapshot that is being taken will replace the whole log, because members that are added
-  /// may not know the commands there.
-  private boolean replacesLog;
-
-  /// Not before this time, a snapshot is taken only to free space.
-  private long replaceAt;
-
-  /// The node has dropped the group. Snapshots that are still being written are not needed.
-  private boolean dropped;
-
-  /// When a snapshot may be fetched again after a failure.
-  private long fetchAgainAt;
-
-  /// How many sources were stuck since the last snapshot was fetched.
-  private int fetchTimeouts;
-
   public Snapshots(Replica<?, ?> replica, Node node, Optional<Snapshot> newest) {
     this.replica = replica;
     this.node = node;
-    this.store = node.ports.snapshots();
     this.options = node.options.snapshots();
-    this.files = new SnapshotFiles(replica.group, node, newest, () -> taking || fetch.isPresent());
+    this.policy = new SnapshotPolicy(options);
+    this.files = new SnapshotFiles(replica.group, node, newest, this::isBeingWritten);
     this.parts = new StateParts(replica, node, this);
     this.stateFiles = new GroupStateFiles(replica, node, files, parts, this);
     this.sender = new SnapshotSender(replica, node, this, files, stateFiles);
+    this.receiver = new SnapshotReceiver(replica, node, this, files);
+  }
+
+  private boolean isBeingWritten() {
+    return policy.isTaking() || receiver.isFetching();
+  }
+
+  public SnapshotSender sender() {
+    return sender;
+  }
+
+  public SnapshotReceiver receiver() {
+    return receiver;
   }
 
   /// The files of the state machine.
@@ -147,16 +110,29 @@ public final class Snapshots implements SnapshotFetch.Client {
     return files.newest().isPresent() ? files.newest().get().bytes() : 0;
   }
 
-  /// What a member has to fetch that needs the last snapshot.
-  private long bytesToFetch() {
-    return files.totalBytes();
+  /// See [StateMachine#load].
+  public Runnable load(InputStream content, List<StateFile.Part> parts) throws IOException {
+    Runnable state = replica.stateMachine.load(content, parts);
+    return () -> {
+      parts.forEach(part -> files.use(part.file()));
+      state.run();
+    };
   }
 
-  // ---- taking them
+  /// When [#due] has something to do next.
+  public long nextDeadline() {
+    return Math.min(receiver.nextDeadline(), parts.nextDeadline());
+  }
+
+  public void due(long now) {
+    receiver.due(now);
+    parts.due(now);
+  }
+
+  // ---- reasons for a snapshot
 
   public void applied(long commandBytes) {
-    bytesSince += commandBytes;
-    commandsSince++;
+    policy.applied(commandBytes);
     long memory = commandBytes + SnapshotOptions.ENTRY_OVERHEAD;
     held += memory;
     node.compaction.grows(memory);
@@ -164,70 +140,13 @@ public final class Snapshots implements SnapshotFetch.Client {
 
   /// About how much memory the log takes that no snapshot under way will free.
   public long bytesHeld() {
-    return taking ? held - heldBefore : held;
+    return isTaking() ? held - heldBefore : held;
   }
 
   /// The log has dropped the entries that the last snapshot covers, except for so many bytes.
   private void released(long keptBytes) {
     held -= Math.max(0, heldBefore - keptBytes);
     heldBefore = 0;
-  }
-
-  /// Ends the fetch of a snapshot that covers no more than is applied: the replica could continue
-  /// by the log after all.
-  public void endSupersededFetch() {
-    if (fetch.filter(current -> current.isSuperseded(replica.state.appliedIndex())).isPresent()) {
-      endFetch();
-    }
-  }
-
-  /// Whether to take a snapshot now. Not while another member's snapshot of the same index is being
-  /// stored, since both would be the same file.
-  public boolean isDue() {
-    long appliedIndex = replica.state.appliedIndex();
-    boolean isDue =
-        !taking
-            && !dropped
-            && fetch.filter(current -> current.index() == appliedIndex).isEmpty()
-            && (((wanted || keepsMuch() || isToTakeAgain()) && appliedIndex >= index())
-                || (appliedIndex > index() && (demanded || isLogLong())));
-    if (!isDue) {
-      node.snapshotTurns.withdraw(this);
-    }
-    return isDue && node.snapshotTurns.mayBegin(this);
-  }
-
-  /// The state machine is executing a command on another thread. Other groups do not wait for it.
-  public void cannotBegin() {
-    node.snapshotTurns.cannotBegin(this);
-  }
-
-  /// The engine cannot tell yet with what a snapshot of the present state begins.
-  public void postpone() {
-    node.snapshotTurns.withdraw(this);
-  }
-
-  /// Whether to replace the newest snapshot because it names much that the state does not need any
-  /// more, for example after a compaction. An idle group would keep that forever.
-  private boolean keepsMuch() {
-    return isWorthFreeing(files.unneededBytes())
-        && node.now() - replaceAt >= 0
-        && !isBeingFetched();
-  }
-
-  /// A minute after a requested snapshot has failed, or one was taken in the former format: a start
-  /// from that needs much memory.
-  private boolean isToTakeAgain() {
-    return (isToRepeat || files.newest().filter(this::isInFormerFormat).isPresent())
-        && node.now() - replaceAt >= 0
-        && !isBeingFetched();
-  }
-
-  /// Whether so many bytes are worth a snapshot, or the loss of the older one.
-  private boolean isWorthFreeing(long bytes) {
-    return bytes > 0
-        && (node.log.full()
-            || bytes >= Math.min(UNNEEDED_BYTES_MAX, Math.max(bytes(), bytesToFetch() / 4)));
   }
 
   /// The disk is full: frees the state files that only snapshots keep. Only other members may need
@@ -238,27 +157,12 @@ public final class Snapshots implements SnapshotFetch.Client {
     if (files.bytesOfPrevious() > 0) {
       files.makeRoom();
     }
-    replaceAt = node.now();
-    boolean isDue = keepsMuch();
+    policy.retryNow(node.now());
+    boolean isDue = policy.applies(Reason.DISK_SPACE, situation);
     if (isDue) {
       replica.requestStep();
     }
     return isDue;
-  }
-
-  /// It is this group's turn.
-  void requestStep() {
-    replica.requestStep();
-  }
-
-  /// Whether the log is long enough for the next snapshot. While a member fetches the last one, the
-  /// next waits: the log that follows the last snapshot would be deleted, and the member would have
-  /// to start again. It waits for as many more bytes of log as the member has to fetch. If the log
-  /// grows more slowly than the snapshot is sent, that is enough.
-  private boolean isLogLong() {
-    long bytes = options.bytesAfter(bytes());
-    return (bytesSince >= bytes || commandsSince >= options.everyCommands())
-        && (bytesSince >= bytes + bytesToFetch() || !isBeingFetched());
   }
 
   /// Whether a member may need the log that follows the last snapshot: it is fetching that snapshot
@@ -280,7 +184,7 @@ public final class Snapshots implements SnapshotFetch.Client {
     }
     long covered = index();
     if (replica.state.appliedIndex() > covered) {
-      demanded = true;
+      policy.requestForNodeLog();
     } else if (replica.state.appliedIndex() == covered && covered > 0) {
       heldBefore = held;
       released(0);
@@ -289,22 +193,53 @@ public final class Snapshots implements SnapshotFetch.Client {
     replica.requestStep();
   }
 
+  /// See [StateFiles#requestSnapshot].
+  void request() {
+    policy.requestForStateMachine();
+    replica.requestStep();
+  }
+
+  /// Takes a snapshot as soon as possible, for a member that can read this format.
+  void requestForMember(Format format) {
+    policy.requestForMember(format);
+    replica.requestStep();
+  }
+
+  /// The other members have left. The newest snapshot may have no copy, so another takes its place.
+  public void othersHaveLeft() {
+    if (files.newest().filter(SnapshotContent::isLong).isPresent()) {
+      requestForMember(Format.PRESENT_FILES);
+    }
+  }
+
+  /// Whether members can be added only after a snapshot: they would get commands with the log that
+  /// their release may not know.
+  public boolean mustPrecedeNewMembers() {
+    return policy.mustPrecedeNewMembers(situation);
+  }
+
+  // ---- values that are given up
+
   /// Whether a start begins with the state after this entry or a later one, and with what the state
-  /// machine has requested a snapshot for. If not, that will soon be so. Not while another member's
-  /// snapshot arrives, which may have what is missing here, and not while a new member could get
-  /// that with the log.
+  /// machine has requested a snapshot for. Not while another member's snapshot arrives, which may
+  /// have a value that is missing here, and not while a new member could get that value with the
+  /// log.
   boolean covers(long index) {
-    endFetchIf(current -> current.isStuck(node.now()));
+    return index() >= index
+        && policy.meetsStateMachine()
+        && receiver.arrivingIndex() == 0
+        && !keepsFirstEntry();
+  }
+
+  /// Does what is needed for [#covers] to become true soon.
+  void cover(long index) {
+    receiver.endStuckFetch();
     dropFirstEntry();
     if (index() < index) {
       shortenLog();
-    } else if (metRequests < requests && !taking) {
-      want();
+    } else if (!policy.meetsStateMachine() && !isTaking()) {
+      request();
     }
-    return index() >= index
-        && metRequests == requests
-        && fetch.filter(current -> current.index() > 0).isEmpty()
-        && !keepsFirstEntry();
   }
 
   /// Makes new members begin with a snapshot. With the whole log they would get values that the
@@ -322,155 +257,113 @@ public final class Snapshots implements SnapshotFetch.Client {
         && replica.engine.status().baseIndex() == 0;
   }
 
-  void request() {
-    requests++;
-    want();
+  // ---- taking a snapshot
+
+  /// Queues this group for a snapshot if one is due, and otherwise removes it from the queue.
+  ///
+  /// @return whether its turn has come; the caller then has to [#take] or [#postpone] the snapshot
+  public boolean claimTurn() {
+    receiver.endSupersededFetch();
+    boolean wasWaiting = policy.isWaiting();
+    policy.update(situation);
+    if (policy.isWaiting() && !isDropped()) {
+      return node.snapshotTurns.mayBegin(this);
+    }
+    if (wasWaiting) {
+      postpone();
+    }
+    return false;
   }
 
-  /// Takes a snapshot as soon as possible.
-  void want() {
-    wanted = true;
+  /// The state machine is executing a command on another thread. Other groups do not wait for it.
+  public void cannotBegin() {
+    node.snapshotTurns.cannotBegin(this);
+  }
+
+  /// Gives up the turn, for example because the engine cannot describe a snapshot of the present
+  /// state yet.
+  public void postpone() {
+    policy.withdraw();
+    node.snapshotTurns.withdraw(this);
+  }
+
+  /// It is this group's turn.
+  void requestStep() {
     replica.requestStep();
   }
 
-  /// As [#want], for a member that cannot read state files.
-  void wantComplete() {
-    wantedByOldMember = true;
-    want();
-  }
-
-  /// As [#want], for a member that cannot read the present format of state files.
-  void wantInFormerFormat() {
-    wantedInFormerFormat = true;
-    want();
+  boolean isTaking() {
+    return policy.isTaking();
   }
 
   boolean isInFormerFormat(Snapshot snapshot) {
     return inFormerFormat.equals(Optional.of(snapshot));
   }
 
-  boolean isTaking() {
-    return taking;
-  }
-
-  /// Sends this replica's snapshots to other members.
-  public SnapshotSender sender() {
-    return sender;
-  }
-
   public void take(SnapshotMetadata facts, StateMachine.View view) {
-    int met = requests;
-    replacesLog = wanted && hasNoOthers();
-    boolean keepsNothing = demanded || replacesLog;
-    // The state machine may need snapshots far more often than a member can fetch one.
-    boolean isForState = requests > metRequests && !isLogLong();
-    boolean hasWaited = demanded || (isBeingFetched() && !isForState);
-    isToRepeat = false;
-    boolean complete = wantedByOldMember || hasOldMember();
-    taking = true;
-    demanded = false;
-    wanted = false;
-    wantedByOldMember = false;
-    boolean isFormer = wantedInFormerFormat && !complete;
-    wantedInFormerFormat = false;
-    bytesSince = 0;
-    commandsSince = 0;
+    Taking taking = policy.begin(situation);
     heldBefore = held;
     node.snapshotTurns.begin(this);
     node.writes.whenDurable(() -> {
-      if (dropped) {
-        ended();
-        return;
+      if (isDropped()) {
+        policy.failed(node.now());
+        node.snapshotTurns.end();
+      } else {
+        node.background(() -> write(facts, view, taking.format()), done -> ended(taking, done));
       }
-      node.background(
-          () -> write(facts, view, complete, isFormer),
-          written -> {
-            ended();
-            if (isFormer) {
-              inFormerFormat = written;
-              replaceAt = node.now() + REPLACE_AGAIN_NANOS;
-            }
-            if (!hasWaited) {
-              sender.beingSent().ifPresent(files::keep);
-            }
-            written.ifPresentOrElse(
-                snapshot -> taken(snapshot, met, keepsNothing, hasWaited), this::notTaken);
-          });
     });
-  }
-
-  private void ended() {
-    taking = false;
-    replacesLog = false;
-    node.snapshotTurns.end();
-  }
-
-  /// The other members have left. The newest snapshot may have no copy, so another takes its place.
-  public void othersHaveLeft() {
-    if (files.newest().filter(SnapshotContent::isLong).isPresent()) {
-      want();
-    }
-  }
-
-  /// Whether members can be added only after a snapshot: they would get commands with the log that
-  /// their release may not know.
-  public boolean mustPrecedeNewMembers() {
-    return replacesLog || (wanted && hasNoOthers());
-  }
-
-  /// Whether no member can ever need what a snapshot covers of the log. Members that are added
-  /// later start from the snapshot. So they need not understand commands that their release does
-  /// not know.
-  private boolean hasNoOthers() {
-    return replica.members.members().size() == 1;
-  }
-
-  /// Whether a member of the group cannot read snapshots that need state files.
-  private boolean hasOldMember() {
-    return replica.members.members().stream()
-        .anyMatch(member -> node.versions.isBefore(PeerMessage.Version.STATE_FILES, member));
   }
 
   /// Returns nothing if the disk is full, or a state file is damaged. The log stays as it is, and
   /// the next attempt comes in its time.
-  ///
-  /// @param complete whether the snapshot must not need state files
-  private Optional<Snapshot> write(
-      SnapshotMetadata facts, StateMachine.View view, boolean complete, boolean isFormer)
+  private Optional<Snapshot> write(SnapshotMetadata facts, StateMachine.View view, Format format)
       throws IOException {
     try {
       return Optional.of(
           SnapshotContent.write(
-              store, replica.group, facts, isFormer ? view.inFormerFormat() : view, complete));
+              node.ports.snapshots(),
+              replica.group,
+              facts,
+              format == Format.FORMER_FILES ? view.inFormerFormat() : view,
+              format == Format.COMPLETE));
     } catch (DiskFullException | DamagedSnapshotException e) {
       LOG.warn("cannot write a snapshot of {}: {}", node.names.of(replica.group), e.getMessage());
       return Optional.empty();
     }
   }
 
-  private void notTaken() {
-    isToRepeat = metRequests < requests;
-    replaceAt = node.now() + REPLACE_AGAIN_NANOS;
-    files.makeRoom();
-    replica.requestStep(); // the state machine has memory again
+  private void ended(Taking taking, Optional<Snapshot> written) {
+    node.snapshotTurns.end();
+    if (taking.format() == Format.FORMER_FILES) {
+      inFormerFormat = written;
+    }
+    if (!taking.overridesFetch()) {
+      sender.beingSent().ifPresent(files::keep);
+    }
+    if (written.isPresent()) {
+      taken(taking, written.get());
+    } else {
+      policy.failed(node.now());
+      files.makeRoom();
+      replica.requestStep(); // the state machine has memory again
+    }
   }
 
-  /// @param met as for [#keeps]
-  /// @param hasWaited whether it was taken although a member was fetching the one before. If a
-  ///   member has begun with that only since then, it will need the log that follows
-  private void taken(Snapshot snapshot, int met, boolean keepsNothing, boolean hasWaited) {
-    if (!keeps(snapshot, met)) {
+  private void taken(Taking taking, Snapshot snapshot) {
+    policy.written(snapshot.index() >= index(), node.now());
+    add(snapshot);
+    if (isDropped()) {
       return;
     }
     node.events.accept(
         new NodeEvent.SnapshotTaken(replica.group, snapshot.index(), snapshot.bytes()));
-    if (!isBeingFetched() && isWorthFreeing(files.bytesOfPrevious())) {
+    if (!isBeingFetched() && SnapshotPolicy.isWorthFreeing(files.bytesOfPrevious(), situation)) {
       files.makeRoom();
     }
-    if (hasWaited || !isBeingFetched()) {
-      released(keepsNothing ? 0 : options.keptBytes());
+    if (taking.overridesFetch() || !isBeingFetched()) {
+      released(taking.keepsNoEntries() ? 0 : options.keptBytes());
       replica.input(
-          keepsNothing
+          taking.keepsNoEntries()
               ? new Input.Snapshotted(snapshot.index(), 0, 0)
               : new Input.Snapshotted(
                   snapshot.index(), options.keptCommands(), options.keptBytes()));
@@ -479,149 +372,97 @@ public final class Snapshots implements SnapshotFetch.Client {
     }
   }
 
-  /// Whether a complete snapshot is needed. If the group was dropped the file is deleted, but only
-  /// after the drop is durable: it may have replaced a snapshot from which the log continues.
+  /// Takes over another member's snapshot, which is durable here.
   ///
-  /// @param met how many requests of the state machine the snapshot meets. They count only if it is
-  ///   the newest one, with which a start begins
-  private boolean keeps(Snapshot snapshot, int met) {
-    files.add(snapshot);
-    if (files.newest().equals(Optional.of(snapshot))) {
-      metRequests = met;
+  /// @return whether the replica still needs it
+  boolean received(Snapshot snapshot) {
+    if (snapshot.index() >= index()) {
+      policy.received();
     }
-    if (dropped) {
+    add(snapshot);
+    return !isDropped();
+  }
+
+  /// If the group was dropped the snapshot is deleted, but only after the drop is durable: it may
+  /// have replaced a snapshot from which the log continues.
+  private void add(Snapshot snapshot) {
+    files.add(snapshot);
+    if (isDropped()) {
       node.writes.whenDurable(files::deleteAll);
     }
-    return !dropped;
+  }
+
+  private boolean isDropped() {
+    return !node.replicas.hosts(replica);
   }
 
   /// The node has dropped the group and is writing that down. All files of the group are deleted.
   public void drop() {
-    dropped = true;
-    node.snapshotTurns.withdraw(this);
-    endFetch();
+    postpone();
+    receiver.endFetch();
     node.writes.whenDurable(files::deleteAll);
   }
 
-  // ---- fetching one
-
-  /// The replica's log ends too early to be continued, so it needs a snapshot.
-  public void needed(NodeId source, long atLeast, long now) {
-    if (dropped) {
-      return;
+  private final class ReplicaSituation implements SnapshotPolicy.Situation {
+    @Override
+    public long now() {
+      return node.now();
     }
-    endFetchIf(current -> !current.isFrom(source) && current.isStuck(now));
-    if (fetch.isEmpty() && now - fetchAgainAt >= 0) {
-      LOG.info(
-          "{}: fetching a snapshot that reaches {} from {}",
-          node.names.of(replica.group),
-          atLeast,
-          node.names.of(source));
-      fetch =
-          Optional.of(
-              new SnapshotFetch(
-                  this,
-                  store,
-                  node.options,
-                  node.fetchRateLimit,
-                  source,
-                  atLeast,
-                  fetchTimeouts,
-                  now));
+
+    @Override
+    public long appliedIndex() {
+      return replica.state.appliedIndex();
     }
-    fetch.ifPresent(current -> current.askAgain(now));
-  }
 
-  public void connected(NodeId peer) {
-    fetch.filter(current -> current.isFrom(peer)).ifPresent(SnapshotFetch::reconnected);
-  }
-
-  public void arrived(NodeId from, PeerMessage.SnapshotBlock block) {
-    fetch.filter(current -> current.isFrom(from)).ifPresent(current -> current.arrived(block));
-  }
-
-  public void unavailable(NodeId from, PeerMessage.SnapshotUnavailable answer) {
-    fetch
-        .filter(current -> current.isFrom(from) && current.waitsFor(answer.index()))
-        .ifPresent(_ -> interruptFetch());
-  }
-
-  /// Ends a fetch from a source that does not answer.
-  private void endFetchIf(Predicate<SnapshotFetch> isInVain) {
-    if (fetch.filter(isInVain).isPresent()) {
-      fetchTimeouts++;
-      interruptFetch();
+    @Override
+    public long snapshotIndex() {
+      return index();
     }
-  }
 
-  /// The leader will name a source again.
-  private void interruptFetch() {
-    fetch.ifPresent(SnapshotFetch::interrupt);
-    fetch = Optional.empty();
-    files.deleteUnneeded();
-  }
-
-  private void endFetch() {
-    fetch.ifPresent(SnapshotFetch::abandon);
-    fetch = Optional.empty();
-    files.deleteUnneeded();
-  }
-
-  /// When [#due] has something to do next.
-  public long nextDeadline() {
-    long ofFetch = fetch.isPresent() ? fetch.get().nextDeadline() : Long.MAX_VALUE;
-    return Math.min(ofFetch, parts.nextDeadline());
-  }
-
-  public void due(long now) {
-    fetch.ifPresent(current -> current.due(now));
-    parts.due(now);
-  }
-
-  @Override
-  public long group() {
-    return replica.group;
-  }
-
-  @Override
-  public void send(NodeId to, PeerMessage message) {
-    node.outbox.send(to, message);
-  }
-
-  @Override
-  public <T> void background(Callable<T> work, Consumer<T> done) {
-    node.background(work, done);
-  }
-
-  @Override
-  public Runnable load(InputStream content, List<StateFile.Part> parts) throws IOException {
-    Runnable state = replica.stateMachine.load(content, parts);
-    return () -> {
-      parts.forEach(part -> files.use(part.file()));
-      state.run();
-    };
-  }
-
-  /// The replica may keep its own state. Then this snapshot can have what is missing there for
-  /// good, so [#covers] needs another one, even if nothing was requested since the start.
-  @Override
-  public void fetched(Snapshot snapshot, SnapshotMetadata facts, Runnable state) {
-    Optional<Engine.Epoch> sourceEpoch = fetch.flatMap(SnapshotFetch::sourceEpoch);
-    fetch = Optional.empty();
-    fetchTimeouts = 0;
-    if (keeps(snapshot, -1)) {
-      LOG.info("{}: got a snapshot at {}", node.names.of(replica.group), snapshot.index());
-      replica.fetched(facts, state, sourceEpoch);
+    @Override
+    public long snapshotBytes() {
+      return bytes();
     }
-  }
 
-  /// The leader names a source with every heartbeat. If the disk is full, for example, each attempt
-  /// would cost that source a part of the snapshot. So the next attempt waits.
-  @Override
-  public void failed(String why) {
-    fetchAgainAt = node.now() + SnapshotFetch.sourceTimeoutNanos(node.options);
-    LOG.warn("{}: cannot fetch a snapshot: {}", node.names.of(replica.group), why);
-    fetch = Optional.empty();
-    files.makeRoom();
+    @Override
+    public long bytesToFetch() {
+      return files.totalBytes();
+    }
+
+    @Override
+    public long unneededBytes() {
+      return files.unneededBytes();
+    }
+
+    @Override
+    public boolean isNewestInFormerFormat() {
+      return inFormerFormat.isPresent() && inFormerFormat.equals(files.newest());
+    }
+
+    @Override
+    public boolean isDiskFull() {
+      return node.log.full();
+    }
+
+    @Override
+    public boolean isBeingFetched() {
+      return Snapshots.this.isBeingFetched();
+    }
+
+    @Override
+    public boolean isReceivingAppliedIndex() {
+      return receiver.isFetching() && receiver.arrivingIndex() == appliedIndex();
+    }
+
+    @Override
+    public boolean isOnlyMember() {
+      return replica.members.members().size() == 1;
+    }
+
+    @Override
+    public boolean hasMemberWithoutStateFiles() {
+      return replica.members.members().stream()
+          .anyMatch(member -> node.versions.isBefore(PeerMessage.Version.STATE_FILES, member));
+    }
   }
 }

@@ -128,10 +128,13 @@ public final class StateParts {
                 member, new PeerMessage.StatePartRequest(replica.group, number, question));
         case SearchEffect.NextQuestion _ -> carryOut(search.ask(question(), situation()));
         case SearchEffect.FetchState(var member, var atLeast) ->
-            snapshots.needed(member, atLeast, node.now());
+            snapshots.receiver().needed(member, atLeast, node.now());
         case SearchEffect.GiveUp(var index) -> {
-          boolean isDurable = missing.orElseThrow().isMissingForGood() && snapshots.covers(index);
-          carryOut(search.givenUp(isDurable, situation()));
+          boolean isGivenUp = missing.orElseThrow().isMissingForGood();
+          if (isGivenUp) {
+            snapshots.cover(index);
+          }
+          carryOut(search.givenUp(isGivenUp && snapshots.covers(index), situation()));
         }
         case SearchEffect.Lost(var since) -> missing.orElseThrow().lost(since);
         case SearchEffect.NotFound(var silent, var undecided) -> {
