@@ -7,7 +7,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterOutcome;
 import io.quorate.runtime.register.RegisterReplica;
-import io.quorate.runtime.request.OpenRequests;
 import io.quorate.runtime.request.RegisterRequest;
 import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
@@ -24,7 +23,7 @@ import org.apiguardian.api.API;
 @API(status = STABLE)
 public final class Registers {
   private final RequestQueue requests;
-  private final OpenRequests open = new OpenRequests();
+  private final RequestQueue.GroupPart open;
   private final Duration timeout;
   private final RegisterReplica replica;
 
@@ -33,6 +32,7 @@ public final class Registers {
   @SuppressWarnings("exports") // only a node can call it
   public Registers(RequestQueue requests, Duration timeout, RegisterReplica replica) {
     this.requests = requests;
+    this.open = requests.newGroupPart();
     this.timeout = timeout;
     this.replica = replica;
   }

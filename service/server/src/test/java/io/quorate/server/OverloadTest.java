@@ -43,7 +43,7 @@ class OverloadTest {
             REQUESTS_MAX,
             CONNECTIONS_MAX,
             CONNECTIONS_MAX,
-            usual.memory().with(Share.COMMANDS, 16 << 20));
+            usual.memory().with(Share.COMMANDS, 20 << 20));
     server = TestServer.withoutQuorum(folder, few);
   }
 

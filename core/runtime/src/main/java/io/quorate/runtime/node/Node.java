@@ -135,7 +135,11 @@ public final class Node {
     this.recovery = recovery;
     this.origin = ports.random().nextLong() & ~1L;
     this.requests =
-        new RequestQueue(options.requestsMax(), options.requestBytesMax(), ports.wakeUp());
+        new RequestQueue(
+            options.requestsMax(),
+            memory.of(Share.COMMANDS),
+            options.requestBytesMax(),
+            ports.wakeUp());
     this.writes = new Writes(log, options.requestBytesMax());
     this.disk = new DiskState(log, writes, options.engineOptions().electionTimeout(), events);
     this.upgrade = new ClusterUpgrade(this);

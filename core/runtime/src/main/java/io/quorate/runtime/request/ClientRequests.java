@@ -31,7 +31,7 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
   public ClientRequests(Replica<S, R> replica, Node node) {
     this.replica = replica;
     this.node = node;
-    OpenRequests open = new OpenRequests();
+    RequestQueue.GroupPart open = node.requests.newGroupPart();
     this.commands = new Commands<>(replica, node, pending, open);
     this.reads = new ReadQueue<>(node.origin);
     this.queries = new Queries<>(replica, node, reads, open);

@@ -55,7 +55,7 @@ public final class Commands<R> {
   private final Replica<?, ?> replica;
   private final Node node;
   private final PendingRequests pending;
-  private final OpenRequests open;
+  private final RequestQueue.GroupPart open;
   private final KnownLeader leader;
   private final StateMachine<R> stateMachine;
   private final ArrayDeque<PendingCommand<R>> waiting = new ArrayDeque<>();
@@ -86,7 +86,7 @@ public final class Commands<R> {
   private record Forwarder(NodeId node, long lastSequence) {}
 
   /// @param open counts the requests of the replica
-  Commands(Replica<?, R> replica, Node node, PendingRequests pending, OpenRequests open) {
+  Commands(Replica<?, R> replica, Node node, PendingRequests pending, RequestQueue.GroupPart open) {
     this.replica = replica;
     this.node = node;
     this.pending = pending;
@@ -111,7 +111,7 @@ public final class Commands<R> {
     node.requests.submit(new PendingCommand<>(this, client, payload, idempotent, reply));
   }
 
-  OpenRequests open() {
+  RequestQueue.GroupPart open() {
     return open;
   }
 

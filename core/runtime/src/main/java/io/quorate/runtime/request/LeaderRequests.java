@@ -36,21 +36,21 @@ public final class LeaderRequests {
   private final Replica<?, ?> replica;
   private final Node node;
   private final PendingRequests pending;
-  private final OpenRequests open;
+  private final RequestQueue.GroupPart open;
 
   /// What the engine gets with the next step.
   private final List<LeaderRequest<?>> forNextStep = new ArrayList<>();
 
   /// @param open counts the requests of the replica
   public LeaderRequests(
-      Replica<?, ?> replica, Node node, PendingRequests pending, OpenRequests open) {
+      Replica<?, ?> replica, Node node, PendingRequests pending, RequestQueue.GroupPart open) {
     this.replica = replica;
     this.node = node;
     this.pending = pending;
     this.open = open;
   }
 
-  OpenRequests open() {
+  RequestQueue.GroupPart open() {
     return open;
   }
 

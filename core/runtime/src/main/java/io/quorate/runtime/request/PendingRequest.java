@@ -8,11 +8,11 @@ import io.quorate.runtime.Outcome.Reason;
 /// @param <T> the result
 abstract class PendingRequest<T> implements Request {
   private final int bytes;
-  private final OpenRequests ofGroup;
+  private final RequestQueue.GroupPart ofGroup;
   private long deadline;
   private long epoch;
 
-  PendingRequest(int bytes, OpenRequests ofGroup) {
+  PendingRequest(int bytes, RequestQueue.GroupPart ofGroup) {
     this.bytes = bytes;
     this.ofGroup = ofGroup;
   }
@@ -23,7 +23,7 @@ abstract class PendingRequest<T> implements Request {
   }
 
   @Override
-  public final OpenRequests ofGroup() {
+  public final RequestQueue.GroupPart ofGroup() {
     return ofGroup;
   }
 

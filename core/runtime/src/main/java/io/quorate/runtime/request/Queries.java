@@ -23,14 +23,14 @@ public final class Queries<S extends StateMachine<?>> {
   private final Node node;
   private final ReadQueue<S> reads;
   private final S stateMachine;
-  private final OpenRequests open;
+  private final RequestQueue.GroupPart open;
 
   /// The state is new enough for these, but is just being changed, or does not satisfy their
   /// condition.
   private final List<PendingQuery<S, ?>> awaiting = new ArrayList<>();
 
   /// @param open counts the requests of the replica
-  Queries(Replica<S, ?> replica, Node node, ReadQueue<S> reads, OpenRequests open) {
+  Queries(Replica<S, ?> replica, Node node, ReadQueue<S> reads, RequestQueue.GroupPart open) {
     this.replica = replica;
     this.node = node;
     this.reads = reads;
@@ -38,7 +38,7 @@ public final class Queries<S extends StateMachine<?>> {
     this.open = open;
   }
 
-  OpenRequests open() {
+  RequestQueue.GroupPart open() {
     return open;
   }
 

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// A client's request to a register.
 public record RegisterRequest(
     RequestQueue requests,
-    OpenRequests ofGroup,
+    RequestQueue.GroupPart ofGroup,
     Duration timeout,
     int bytes,
     Entrance entrance,

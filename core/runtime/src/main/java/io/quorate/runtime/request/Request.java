@@ -12,7 +12,7 @@ public interface Request {
   int bytes();
 
   /// What is open of the same group.
-  OpenRequests ofGroup();
+  RequestQueue.GroupPart ofGroup();
 
   /// Ends the request before it has entered.
   void refuse(Reason reason);

@@ -1,22 +1,43 @@
 package io.quorate.runtime.request;
 
+import io.quorate.memory.Account;
+import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Hands requests from the clients' threads to the node's, and ends them there. Whatever clients
-/// do, the requests that wait for an outcome fit into memory ([RequestLimit]).
+/// do, the requests that wait for an outcome are limited in number, and their commands fit into an
+/// [Account].
+///
+/// A group that cannot go on, for example because it executes a long command, gets more and more
+/// requests. So the last fifth of both limits is only for groups that have little open.
 ///
 /// [#submit] may be called by any thread, everything else on the node's.
 public final class RequestQueue {
   private static final Logger LOG = LoggerFactory.getLogger(RequestQueue.class);
 
-  private final RequestLimit limit;
-  private final long bytesMax;
+  /// A group with at most 1/16 of what a busy group may have open has little open.
+  private static final int LITTLE = 16;
+
+  /// A group's part of the node's open requests.
+  ///
+  /// @param memory holds the bytes of their commands
+  public record GroupPart(Account memory, AtomicInteger requests) {}
+
+  private final Account memory;
+  private final AtomicInteger requests = new AtomicInteger();
+
+  // The limits of the node at which the requests of busy groups are refused.
+  private final int busyRequestsMax;
+  private final long busyBytesMax;
+
+  private final long undecidedBytesMax;
   private final Runnable wakeUp;
   private final MpscAtomicArrayQueue<Request> submitted;
 
@@ -32,28 +53,59 @@ public final class RequestQueue {
   /// decided yet.
   private long undecidedBytes;
 
+  /// @param requestsMax open requests, without those that only groups with little open may add
+  /// @param memory the account of the commands
+  /// @param undecidedBytesMax see [#hasTooMuchUndecided]
   /// @param wakeUp makes the node run soon
-  public RequestQueue(int requestsMax, long bytesMax, Runnable wakeUp) {
-    this.bytesMax = bytesMax;
-    this.limit = new RequestLimit(requestsMax, bytesMax);
+  public RequestQueue(int requestsMax, Account memory, long undecidedBytesMax, Runnable wakeUp) {
+    this.memory = memory;
+    this.busyRequestsMax = requestsMax;
+    this.busyBytesMax = memory.bytesMax() - memory.bytesMax() / 5;
+    this.undecidedBytesMax = undecidedBytesMax;
     this.wakeUp = wakeUp;
     this.submitted = new MpscAtomicArrayQueue<>(requestsMax + requestsMax / 4);
+  }
+
+  /// An empty part for the requests of a new group.
+  public GroupPart newGroupPart() {
+    return new GroupPart(memory.part(), new AtomicInteger());
   }
 
   /// Queues a request, or refuses it at once if there are too many.
   public void submit(Request request) {
     if (stopped) {
       request.refuse(Reason.STOPPED);
-    } else if (!limit.enter(request.bytes(), request.ofGroup())) {
-      request.refuse(Reason.OVERLOADED);
-    } else if (!submitted.offer(request)) {
-      limit.leave(request.bytes(), request.ofGroup());
+    } else if (!charge(request) || !submitted.offer(request)) {
+      left(request);
       request.refuse(Reason.OVERLOADED);
     } else if (stopped) {
       refuseSubmitted(); // the node may have stopped before the request was queued
     } else {
       wakeUp.run();
     }
+  }
+
+  /// Counts a request as open, and returns whether it is within the limits. A request that is not
+  /// has to [leave][#left] again.
+  private boolean charge(Request request) {
+    GroupPart group = request.ofGroup();
+    int bytes = request.bytes();
+    int nodeRequests = requests.incrementAndGet();
+    int groupRequests = group.requests.incrementAndGet();
+    long nodeBytes = 0;
+    if (bytes > 0) {
+      group.memory.add(bytes);
+      nodeBytes = memory.bytes();
+    }
+    // A command of any allowed size must have a chance, even if the account is smaller.
+    boolean isNearlyAlone = nodeBytes - bytes <= busyBytesMax / LITTLE;
+    if (nodeRequests <= busyRequestsMax && (nodeBytes <= busyBytesMax || isNearlyAlone)) {
+      return true;
+    }
+    return groupRequests <= busyRequestsMax / LITTLE
+        && group.memory.bytes() <= busyBytesMax / LITTLE
+        && nodeRequests <= busyRequestsMax + busyRequestsMax / 4
+        && nodeBytes <= memory.bytesMax();
   }
 
   /// Takes all that was submitted until now out of the queue.
@@ -79,12 +131,13 @@ public final class RequestQueue {
 
   /// Clients wait for a command no longer than their requests may take. If disks stall for longer,
   /// or entries do not get through, this keeps the logs from growing with whatever comes meanwhile.
-  /// As with open requests ([RequestLimit]), a quarter more is for groups that have little.
+  /// As with open requests, a quarter more is for groups that have little.
   ///
   /// @param ofGroup bytes of the group that asks
   boolean hasTooMuchUndecided(long ofGroup) {
-    return undecidedBytes >= bytesMax
-        && (ofGroup >= bytesMax / RequestLimit.LITTLE || undecidedBytes >= bytesMax + bytesMax / 4);
+    return undecidedBytes >= undecidedBytesMax
+        && (ofGroup >= undecidedBytesMax / LITTLE
+            || undecidedBytes >= undecidedBytesMax + undecidedBytesMax / 4);
   }
 
   // ---- how requests end
@@ -100,7 +153,14 @@ public final class RequestQueue {
 
   /// A request has ended, and its client is told by the caller.
   void left(Request request) {
-    limit.leave(request.bytes(), request.ofGroup());
+    GroupPart group = request.ofGroup();
+    if (group.requests.decrementAndGet() < 0) {
+      throw new InvariantViolation("more requests have ended than begun");
+    }
+    requests.decrementAndGet();
+    if (request.bytes() > 0) {
+      group.memory.add(-request.bytes());
+    }
   }
 
   /// A callback that throws stops the node, but only at the end of the run: other requests that end

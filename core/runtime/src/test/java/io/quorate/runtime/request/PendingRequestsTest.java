@@ -2,11 +2,13 @@ package io.quorate.runtime.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PendingRequestsTest {
@@ -14,7 +16,7 @@ class PendingRequestsTest {
     final String name;
 
     Named(String name) {
-      super(0, new OpenRequests());
+      super(0, new RequestQueue.GroupPart(new Account(0), new AtomicInteger()));
       this.name = name;
     }
 

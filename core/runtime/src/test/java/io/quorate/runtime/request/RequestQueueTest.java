@@ -3,16 +3,19 @@ package io.quorate.runtime.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.memory.Account;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.Outcome.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestQueueTest {
-  private final RequestQueue queue = new RequestQueue(4, 100, () -> {});
+  private final RequestQueue queue = new RequestQueue(4, new Account(125), 100, () -> {});
   private final List<Reason> refused = new ArrayList<>();
-  private OpenRequests group = new OpenRequests();
+  private final RequestQueue.GroupPart group = queue.newGroupPart();
 
   private class Recorded implements Request {
     @Override
@@ -24,7 +27,7 @@ class RequestQueueTest {
     }
 
     @Override
-    public OpenRequests ofGroup() {
+    public RequestQueue.GroupPart ofGroup() {
       return group;
     }
 
@@ -73,34 +76,69 @@ class RequestQueueTest {
     assertThat(refused).containsExactly(Reason.OVERLOADED);
   }
 
-  /// For example, one keyspace executes a long command, and its clients go on asking.
-  @Test
-  void a_group_with_many_requests_does_not_keep_out_the_others() {
-    RequestLimit limit = new RequestLimit(32, 3200);
-    OpenRequests busy = new OpenRequests();
+  private record Command(int bytes, RequestQueue.GroupPart ofGroup, List<Reason> refused)
+      implements Request {
+    @Override
+    public void enter(long now) {}
+
+    @Override
+    public void refuse(Reason reason) {
+      refused.add(reason);
+    }
+  }
+
+  private boolean admits(RequestQueue queue, int bytes, RequestQueue.GroupPart group) {
+    refused.clear();
+    queue.submit(new Command(bytes, group, refused));
+    return refused.isEmpty();
+  }
+
+  /// For example, one keyspace executes a long command, and its clients go on asking. The first
+  /// case reaches the limit of the number, and the second that of the bytes.
+  @ParameterizedTest
+  @CsvSource({"32, 1000000", "1000, 4000"})
+  void a_group_with_many_requests_does_not_keep_out_the_others(int requestsMax, long bytesMax) {
+    Account memory = new Account(bytesMax);
+    RequestQueue queue = new RequestQueue(requestsMax, memory, bytesMax, () -> {});
+    RequestQueue.GroupPart busy = queue.newGroupPart();
     int taken = 0;
-    while (limit.enter(100, busy)) {
+    while (admits(queue, 100, busy)) {
       taken++;
     }
     assertThat(taken).isEqualTo(32);
-    OpenRequests other = new OpenRequests();
-    assertThat(limit.enter(100, other)).isTrue();
-    assertThat(limit.enter(100, other)).isTrue();
-    assertThat(limit.enter(100, other)).as("it has more than a sixteenth").isFalse();
-    limit.leave(100, other);
-    assertThat(limit.enter(100, other)).isTrue();
+    RequestQueue.GroupPart other = queue.newGroupPart();
+    assertThat(admits(queue, 100, other)).isTrue();
+    assertThat(admits(queue, 100, other)).isTrue();
+    assertThat(admits(queue, 100, other)).as("it has more than a sixteenth").isFalse();
+    queue.left(new Command(100, other, refused));
+    assertThat(admits(queue, 100, other)).isTrue();
     for (int i = 0; i < 6; i++) {
-      assertThat(limit.enter(100, new OpenRequests())).isTrue();
+      assertThat(admits(queue, 100, queue.newGroupPart())).isTrue();
     }
-    assertThat(limit.enter(100, new OpenRequests())).as("all have a quarter more").isFalse();
+    assertThat(admits(queue, 100, queue.newGroupPart())).as("all have a quarter more").isFalse();
+    assertThat(memory.bytes()).isEqualTo(4000);
+  }
+
+  @Test
+  void a_command_that_is_larger_than_the_account_is_admitted_while_little_else_is_open() {
+    Account memory = new Account(4000);
+    RequestQueue queue = new RequestQueue(1000, memory, 4000, () -> {});
+    RequestQueue.GroupPart group = queue.newGroupPart();
+    assertThat(admits(queue, 200, group)).isTrue();
+    assertThat(admits(queue, 1, group)).isTrue();
+    assertThat(admits(queue, 5000, group)).isFalse();
+    queue.left(new Command(1, group, refused));
+    assertThat(admits(queue, 5000, group)).isTrue();
+    assertThat(memory.bytes()).isEqualTo(5200);
+    assertThat(admits(queue, 1, queue.newGroupPart())).isFalse();
+    assertThat(admits(queue, 0, group)).as("a read").isTrue();
   }
 
   @Test
   void a_request_must_not_end_twice() {
-    RequestLimit limit = new RequestLimit(32, 3200);
-    OpenRequests group = new OpenRequests();
-    assertThat(limit.enter(100, group)).isTrue();
-    limit.leave(100, group);
-    assertThatThrownBy(() -> limit.leave(100, group)).isInstanceOf(InvariantViolation.class);
+    Request request = new Recorded();
+    queue.submit(request);
+    queue.left(request);
+    assertThatThrownBy(() -> queue.left(request)).isInstanceOf(InvariantViolation.class);
   }
 }
