@@ -23,6 +23,7 @@ import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
+import io.quorate.memory.Share;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,7 +240,7 @@ class HostileClientsTest {
   @Test
   void a_message_with_very_many_elements_is_refused_before_parsing() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
-    for (int i = 0; i < TestServer.IMPATIENT.parsedBytesMax() / 60; i++) {
+    for (int i = 0; i < TestServer.IMPATIENT.bytes(Share.RESPONSES) / 60; i++) {
       txn.addSuccess(RequestOp.getDefaultInstance());
     }
     assertThatThrownBy(() -> server.kv().txn(txn.build()))
@@ -317,7 +318,7 @@ class HostileClientsTest {
         most = Math.max(most, heldBytes());
       }
       assertThat(open).isFalse();
-      assertThat(most).isLessThan((double) TestServer.IMPATIENT.clientBytesMax() + SLACK_BYTES);
+      assertThat(most).isLessThan((double) TestServer.IMPATIENT.bytes(Share.CLIENTS) + SLACK_BYTES);
     }
   }
 
@@ -378,7 +379,7 @@ class HostileClientsTest {
         most = Math.max(most, heldBytes());
       }
       assertThat(client.readAll()).isNotNull();
-      assertThat(most).isLessThan((double) TestServer.IMPATIENT.clientBytesMax() + SLACK_BYTES);
+      assertThat(most).isLessThan((double) TestServer.IMPATIENT.bytes(Share.CLIENTS) + SLACK_BYTES);
     }
   }
 
