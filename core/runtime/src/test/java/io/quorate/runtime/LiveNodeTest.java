@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Configuration;
@@ -31,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +53,19 @@ class LiveNodeTest {
   private static final Outcome<Integer> STOPPED = new Refused<>(Reason.STOPPED);
 
   @TempDir Path directory;
+
+  @Test
+  void a_command_is_charged_to_the_given_account_until_it_has_an_outcome() {
+    MemoryAccounts memory = new MemoryAccounts(MemoryTable.ofHeap(1 << 30));
+    try (LiveNode node =
+        LiveNode.open(settings(CLUSTER, SELF), Map::of, _ -> Optional.empty(), memory, false)) {
+      var outcome = node.host(GROUP, new Notes()).submit(Bytes.utf8("foo"));
+      assertThat(memory.of(Share.COMMANDS).bytes()).isEqualTo(3);
+      node.start();
+      assertThat(outcome.join()).isEqualTo(new Done<>(1, 2L));
+      assertThat(memory.of(Share.COMMANDS).bytes()).isZero();
+    }
+  }
 
   @Test
   void a_node_recovers_its_state_when_it_is_opened_again() {

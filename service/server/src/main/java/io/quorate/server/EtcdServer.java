@@ -161,7 +161,7 @@ public final class EtcdServer implements AutoCloseable {
     this.services =
         core.services(
             bounds.bytes(Share.CLIENTS),
-            bounds.bytes(Share.COMMANDS),
+            accounts.of(Share.COMMANDS),
             bounds.stallTimeout(),
             live.events(),
             alarms,

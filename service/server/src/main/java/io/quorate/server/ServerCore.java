@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;
@@ -220,7 +221,7 @@ public final class ServerCore {
     NodeEvents events = new NodeEvents(InstantSource.system(), 1, 1);
     return services(
             Integer.MAX_VALUE,
-            Integer.MAX_VALUE,
+            new Account(Integer.MAX_VALUE),
             ServerLimits.STALL_TIMEOUT,
             events,
             alarms(List::of),
@@ -269,7 +270,7 @@ public final class ServerCore {
 
   ClientServices services(
       long answerBytesMax,
-      long waitingBytesMax,
+      Account commands,
       Duration stallTimeout,
       NodeEvents events,
       Alarms alarms,
@@ -292,8 +293,7 @@ public final class ServerCore {
             node::memberVersions);
     SessionIds sessionIds = keyspaces.sessionIds();
     KeyspaceSelector selector = new KeyspaceSelector(keyspaces, sessionIds);
-    AccessGuard access =
-        new AccessGuard(users, logins, keyspaces, waitingBytesMax, workers.answers());
+    AccessGuard access = new AccessGuard(users, logins, keyspaces, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(
             keyspace,

@@ -43,7 +43,7 @@ class OverloadTest {
             REQUESTS_MAX,
             CONNECTIONS_MAX,
             CONNECTIONS_MAX,
-            usual.memory().with(Share.COMMANDS, 20 << 20));
+            usual.memory().with(Share.COMMANDS, 16 << 20));
     server = TestServer.withoutQuorum(folder, few);
   }
 
@@ -76,6 +76,10 @@ class OverloadTest {
   }
 
   private static Ends put(int count, int valueBytes) {
+    return put(server, count, valueBytes);
+  }
+
+  private static Ends put(TestServer server, int count, int valueBytes) {
     Ends ends = new Ends();
     KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(server.channel());
     PutRequest request =
@@ -87,6 +91,17 @@ class OverloadTest {
       Futures.addCallback(kv.put(request), ends, MoreExecutors.directExecutor());
     }
     return ends;
+  }
+
+  @SlowTest
+  @Test
+  void one_request_that_is_larger_than_the_account_may_wait(@TempDir Path folder) {
+    try (TestServer small =
+        TestServer.withoutQuorum(folder, TestServer.TIGHT.with(Share.COMMANDS, 1000))) {
+      Ends ends = put(small, 3, 2000);
+      small.await("all to end", () -> ends.failures.size() == 3);
+      assertThat(ends.tooMany()).isEqualTo(2);
+    }
   }
 
   @SlowTest

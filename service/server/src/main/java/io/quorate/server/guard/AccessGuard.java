@@ -19,6 +19,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.auth.Access;
@@ -45,7 +46,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -55,20 +55,19 @@ public final class AccessGuard {
   private final AuthStore users;
   private final Logins logins;
   private final Keyspaces keyspaces;
-  private final long waitingBytesMax;
   private final Executor threads;
 
   /// The length of all requests that wait for another member.
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final Account waiting;
 
-  /// @param waitingBytesMax limit for the length of all requests that wait for another member
+  /// @param commands the account for the requests that wait for another member
   /// @param threads execute the requests that had to wait
   public AccessGuard(
-      AuthStore users, Logins logins, Keyspaces keyspaces, long waitingBytesMax, Executor threads) {
+      AuthStore users, Logins logins, Keyspaces keyspaces, Account commands, Executor threads) {
     this.users = users;
     this.logins = logins;
     this.keyspaces = keyspaces;
-    this.waitingBytesMax = waitingBytesMax;
+    this.waiting = commands.part();
     this.threads = threads;
   }
 
@@ -143,13 +142,14 @@ public final class AccessGuard {
     private void refresh() {
       isFinal = true;
       int bytes = ((MessageLite) request).getSerializedSize();
-      if (waitingBytes.addAndGet(bytes) > waitingBytesMax) {
-        waitingBytes.addAndGet(-bytes);
+      waiting.add(bytes);
+      if (waiting.room() < 0 && waiting.bytes() > bytes) { // one request of any size may wait
+        waiting.add(-bytes);
         reply.fail(Errors.withoutEffect(error(Reason.OVERLOADED, request)));
         return;
       }
       users.refresh(outcome -> {
-        waitingBytes.addAndGet(-bytes);
+        waiting.add(-bytes);
         call.run(() -> decide(outcome));
       });
     }
