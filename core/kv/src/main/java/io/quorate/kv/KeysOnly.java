@@ -7,8 +7,7 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/// Versions without their values. Each element is created on access: a copy of all keys of a store
-/// would use a large part of the store's own memory.
+/// Versions without their values. Each element is created on access.
 final class KeysOnly extends AbstractList<KeyValue> implements RandomAccess {
   private final List<Version> versions;
   private final ChangeLog.View log;
@@ -33,6 +32,15 @@ final class KeysOnly extends AbstractList<KeyValue> implements RandomAccess {
         newest.revision(),
         newest.version(),
         newest.lease());
+  }
+
+  /// The length of all keys together. Reads no file.
+  long bytes() {
+    long sum = 0;
+    for (Version version : versions) {
+      sum += version.key().length();
+    }
+    return sum;
   }
 
   @Override

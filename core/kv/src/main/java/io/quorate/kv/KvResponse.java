@@ -27,25 +27,11 @@ public sealed interface KvResponse extends KvResult {
       kvs = isInMemory(kvs) ? List.copyOf(kvs) : kvs;
     }
 
-    /// An element of [#kvs] without its value. The newest version of a key needs no file for that.
-    public KeyValue withoutValue(int index) {
-      return kvs instanceof StoredKeyValues stored
-          ? stored.withoutValue(index)
-          : kvs.get(index).withoutValue();
-    }
-
-    /// The length of that value. It needs no file.
-    public int valueLength(int index) {
-      return kvs instanceof StoredKeyValues stored
-          ? stored.valueLength(index)
-          : kvs.get(index).value().length();
-    }
-
     static boolean isInMemory(List<KeyValue> kvs) {
       return !(kvs instanceof StoredKeyValues
           || kvs instanceof KeysOnly
           || kvs instanceof RangeRead.FilteredVersion
-          || kvs instanceof TxnReads.LazyRange);
+          || kvs instanceof RangeCursor);
     }
 
     /// Whether the answer contains its key-values. Otherwise they are read from the store on each

@@ -168,7 +168,7 @@ public final class KvView {
   }
 
   /// Returns the hash over all versions up to `revision`. It equals that of an etcd 3.6 with the
-  /// same history. Takes time and memory proportional to the number of versions.
+  /// same history. Takes constant memory, and time proportional to the number of versions.
   ///
   /// @param revision 0 for the current one
   public HashResult hash(long revision) {

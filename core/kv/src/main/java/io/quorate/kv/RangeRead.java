@@ -4,25 +4,51 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.mvcc.Version;
-import java.util.AbstractList;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 import java.util.List;
+import java.util.ArrayList;
+import java.util.AbstractList;
+import java.util.AbstractSequentialList;
+import java.util.Iterator;
+import java.util.ListIterator;
+import java.util.Comparator;
+import java.util.Collections;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 
-/// Executes a range request.
+/// Executes a range request in constant memory.
 ///
 /// A read at the current revision only looks at the newest version of each key, stops at the limit
 /// and counts in logarithmic time. A read at an earlier revision visits the versions of all keys in
-/// the range. Values are read from the log when the answer is built.
+/// the range. A small result refers to its versions; a large one is a [RangeCursor], of which only
+/// the size is determined here. Values are read from the log when the result is used.
 final class RangeRead {
+  /// A small result keeps at most so many leaves of the key tree in memory.
+  static final int LEAVES_MAX = 64;
+
   private final KvOperation.Range request;
   private final ChangeLog.View log;
   private final long revision;
   private final boolean isCurrent;
-  private final long fetchMax;
-  private final List<Version> fetched = new ArrayList<>();
+  private final long limit;
+
+  /// The versions of the result; null if they are too many.
+  private @Nullable VersionBatch small;
+
+  // Of the result.
+  private int size;
+  private long bytes;
+  private int longest;
+
+  /// The keys in the range, and those of them that were found to pass the filters.
   private long count;
+
+  private long admitted;
+  private @Nullable Version lastAdmitted;
 
   private RangeRead(
       KvOperation.Range request, ChangeLog.View log, long revision, boolean isCurrent) {
@@ -30,15 +56,28 @@ final class RangeRead {
     this.log = log;
     this.revision = revision;
     this.isCurrent = isCurrent;
-    this.fetchMax = fetchMax(request);
+    this.limit =
+        request.limit() > 0 ? Math.min(request.limit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
   }
 
-  /// The answer refers to `keys`, which must not change before it is used.
+  /// A small result refers to `keys`, which must not change before it is used. A large one takes a
+  /// view of them.
   ///
   /// @param current the revision of the newest version in `keys`
   /// @param compacted the revision of the last compaction
   static RangeResult range(
       KeyMap keys, ChangeLog.View log, long current, long compacted, KvOperation.Range request) {
+    return range(keys, log, current, compacted, request, LEAVES_MAX);
+  }
+
+  /// @param leavesMax that a small result may keep in memory; with 0, only an empty one is small
+  static RangeResult range(
+      KeyMap keys,
+      ChangeLog.View log,
+      long current,
+      long compacted,
+      KvOperation.Range request,
+      int leavesMax) {
     if (request.revision() > current) {
       return KvError.FUTURE_REVISION;
     }
@@ -47,9 +86,9 @@ final class RangeRead {
       return KvError.COMPACTED;
     }
     RangeRead read = new RangeRead(request, log, revision, revision == current);
-    return KeyRange.isSingle(request.rangeEnd())
+    return KeyRange.isSingle(request.rangeEnd()) && leavesMax > 0
         ? read.single(keys, current)
-        : read.range(keys, current);
+        : read.range(keys, current, leavesMax);
   }
 
   private KvResponse.Range single(KeyMap keys, long current) {
@@ -61,55 +100,88 @@ final class RangeRead {
     if (request.hasRevisionFilters() && !version.isNewest() && !request.countOnly()) {
       return new KvResponse.Range(current, new FilteredVersion(version, log, request), false, 1);
     }
-    if (request.countOnly() || !isAdmitted(version)) {
+    if (request.countOnly()
+        || (request.hasRevisionFilters() && !request.admits(KeysOnly.of(version)))) {
       return new KvResponse.Range(current, List.of(), false, 1);
     }
     return new KvResponse.Range(current, keyValues(List.of(version)), false, 1);
   }
 
-  private KvResponse.Range range(KeyMap keys, long current) {
-    Bytes end = KeyRange.end(request.rangeEnd());
+  private KvResponse.Range range(KeyMap keys, long current, int leavesMax) {
+    Bytes end =
+        KeyRange.isSingle(request.rangeEnd())
+            ? KeyRange.successor(request.key())
+            : KeyRange.end(request.rangeEnd());
+    RangeScan scan = new RangeScan(keys, log, request, request.key(), end, revision, isCurrent);
+    small = new VersionBatch(leavesMax);
     if (isCurrent) {
       count = keys.count(request.key(), end);
     }
-    if (!isCurrent) {
-      keys.visit(request.key(), end, this::addOld);
-    } else if (count > 0 && !request.countOnly()) {
-      keys.visitLiving(request.key(), end, this::add);
+    if (!isCurrent || (count > 0 && !request.countOnly())) {
+      measure(scan);
     }
-    if (request.countOnly()) {
-      return new KvResponse.Range(current, List.of(), false, count);
+    boolean more = admitted > limit;
+    RangeScan candidates = scan.needsSorting() ? sort(scan, leavesMax) : scan;
+    List<KeyValue> kvs =
+        small == null
+            ? new RangeCursor(candidates.immutable(), size, more, bytes, longest)
+            : keyValues(small.versions());
+    return new KvResponse.Range(current, kvs, more, count);
+  }
+
+  /// Adds the first versions of the scan to the result. At an earlier revision it also counts every
+  /// key, even beyond the limit.
+  private void measure(RangeScan scan) {
+    long admittedMax =
+        request.countOnly() ? 0 : scan.needsSorting() ? fetchMax(request) : limit + 1;
+    scan.visitVisible(version -> {
+      if (admitted < admittedMax && scan.admits(version)) {
+        lastAdmitted = version;
+        if (admitted++ < limit) {
+          add(version, scan);
+        }
+      }
+      if (!isCurrent) {
+        count++;
+      }
+      return !isCurrent || admitted < admittedMax;
+    });
+  }
+
+  private void add(Version version, RangeScan scan) {
+    int length = scan.length(version);
+    size++;
+    bytes += length;
+    longest = Math.max(longest, length);
+    if (small != null && !small.tryAdd(version, length)) {
+      small = null;
     }
-    List<Version> sorted = sorted();
-    boolean more = request.limit() > 0 && sorted.size() > request.limit();
-    List<Version> found = more ? sorted.subList(0, (int) request.limit()) : sorted;
-    return new KvResponse.Range(current, keyValues(found), more, count);
+  }
+
+  /// Replaces the result by the first versions in the order of the sort target, unless it is a
+  /// cursor with the same versions anyway. Returns the scan of the versions that are sorted.
+  private RangeScan sort(RangeScan scan, int leavesMax) {
+    if (lastAdmitted == null) {
+      return scan;
+    }
+    RangeScan candidates = scan.upTo(lastAdmitted.key());
+    if (small == null && admitted == size) {
+      return candidates;
+    }
+    int wanted = size;
+    SortedScan sorted = new SortedScan(candidates, wanted);
+    small = new VersionBatch(leavesMax);
+    size = 0;
+    bytes = 0;
+    longest = 0;
+    while (size < wanted) {
+      add(sorted.next(), scan);
+    }
+    return candidates;
   }
 
   private List<KeyValue> keyValues(List<Version> found) {
     return request.keysOnly() ? new KeysOnly(found, log) : new StoredKeyValues(found, log);
-  }
-
-  /// Counts every key, even beyond the limit.
-  private boolean addOld(Version newest) {
-    Version version = newest.visibleAt(revision);
-    if (version != null) {
-      count++;
-      add(version);
-    }
-    return true;
-  }
-
-  /// Returns whether more keys are needed.
-  private boolean add(Version version) {
-    if (!request.countOnly() && fetched.size() < fetchMax && isAdmitted(version)) {
-      fetched.add(version);
-    }
-    return fetched.size() < fetchMax;
-  }
-
-  private boolean isAdmitted(Version version) {
-    return !request.hasRevisionFilters() || request.admits(KeysOnly.of(version, log));
   }
 
   /// The number of keys, in key order, that are enough: one more than the limit, unless filters or
@@ -123,22 +195,6 @@ final class RangeRead {
     return limited && !ordered && !request.hasRevisionFilters()
         ? request.limit() + 1
         : Integer.MAX_VALUE;
-  }
-
-  private List<Version> sorted() {
-    boolean descend = request.sortOrder() == SortOrder.DESCEND;
-    if (request.sortTarget() == SortTarget.KEY) {
-      return descend ? fetched.reversed() : fetched;
-    }
-    if (request.sortTarget() == SortTarget.VALUE) {
-      return SortedByValue.sort(fetched, log, descend);
-    }
-    List<Sortable> sortable = new ArrayList<>(fetched.size());
-    fetched.forEach(version -> sortable.add(new Sortable(version, KeysOnly.of(version, log))));
-    Comparator<Sortable> ascending =
-        Comparator.comparing(Sortable::kv, request.sortTarget().ascending());
-    sortable.sort(descend ? Collections.reverseOrder(ascending) : ascending);
-    return sortable.stream().map(Sortable::version).toList();
   }
 
   /// An older version of a key if the revision filters admit it, and nothing otherwise. Only the
@@ -173,5 +229,4 @@ final class RangeRead {
     }
   }
 
-  private record Sortable(Version version, KeyValue kv) {}
 }

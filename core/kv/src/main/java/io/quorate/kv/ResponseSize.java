@@ -1,5 +1,7 @@
 package io.quorate.kv;
 
+import java.util.function.ToIntFunction;
+import java.util.function.ObjIntConsumer;
 import io.quorate.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -22,33 +24,104 @@ public final class ResponseSize {
   /// The approximate size of a key-value in a response in addition to its key and value.
   private static final int OVERHEAD = 64;
 
-  /// The same while the response message is built and sent, with its objects and the encoded bytes.
-  private static final int MESSAGE_OVERHEAD = 200;
-
   private final long bytesMax;
-  private final int overhead;
   private long bytes;
 
-  private ResponseSize(long bytesMax, int overhead) {
+  private ResponseSize(long bytesMax) {
     this.bytesMax = bytesMax;
-    this.overhead = overhead;
-  }
-
-  /// Returns the memory needed to build and send the message of this response, or some number above
-  /// `bytesMax` if it is more than that.
-  public static long messageBytes(KvResponse response, long bytesMax) {
-    return of(response, bytesMax, MESSAGE_OVERHEAD);
-  }
-
-  private static long of(KvResponse response, long bytesMax, int overhead) {
-    ResponseSize size = new ResponseSize(bytesMax, overhead);
-    size.add(response);
-    return size.bytes;
   }
 
   /// Whether the response is larger than `bytesMax`.
   public static boolean exceeds(KvResponse response, long bytesMax) {
-    return of(response, bytesMax, OVERHEAD) > bytesMax;
+    ResponseSize size = new ResponseSize(bytesMax);
+    size.add(response);
+    return size.isExceeded();
+  }
+
+  /// The length of the longest key with its value in a response.
+  public static int longestKeyValue(KvResponse response) {
+    return max(response, ResponseSize::longest);
+  }
+
+  private static int longest(List<KeyValue> kvs) {
+    return switch (kvs) {
+      case RangeCursor cursor -> cursor.longest();
+      case StoredKeyValues stored -> stored.longest();
+      default -> kvs.stream().mapToInt(ResponseSize::length).max().orElse(0);
+    };
+  }
+
+  /// Whether an iteration over a response scans the keys again, which may take long even if the
+  /// response is small.
+  public static boolean hasCursor(KvResponse response) {
+    return max(response, kvs -> kvs instanceof RangeCursor ? 1 : 0) > 0;
+  }
+
+  /// The memory that an iteration over a response keeps between two key-values.
+  public static int cursorMemory(KvResponse response) {
+    return max(response, kvs -> kvs instanceof RangeCursor cursor ? cursor.memory() : 0);
+  }
+
+  private static int max(KvResponse response, ToIntFunction<List<KeyValue>> measure) {
+    if (!(response instanceof KvResponse.Txn txn)) {
+      return measure.applyAsInt(keyValues(response));
+    }
+    int max = 0;
+    for (KvResponse each : txn.responses()) {
+      max = Math.max(max, max(each, measure));
+    }
+    return max;
+  }
+
+  /// The key-values of a response, without those of nested responses.
+  private static List<KeyValue> keyValues(KvResponse response) {
+    return switch (response) {
+      case KvResponse.Range range -> range.kvs();
+      case KvResponse.Put put -> put.prevKvs();
+      case KvResponse.DeleteRange delete -> delete.prevKvs();
+      case KvResponse.Txn _,
+          KvResponse.Compact _,
+          KvResponse.Commit _,
+          KvResponse.Prepare _,
+          KvResponse.Finish _,
+          KvResponse.GrantLease _,
+          KvResponse.RevokeLease _,
+          KvResponse.TakeOverLeases _,
+          KvResponse.AttachTreeSession _,
+          KvResponse.ChangeTree _,
+          KvResponse.DeleteUnusedNodes _ ->
+          List.of();
+    };
+  }
+
+  /// Passes each key-value of a result without its value, and the length of that value, in any
+  /// order. The newest version of a key needs no file of values for that.
+  public static void forEachLength(List<KeyValue> kvs, ObjIntConsumer<KeyValue> action) {
+    switch (kvs) {
+      case RangeCursor cursor -> cursor.forEachLength(action);
+      case StoredKeyValues stored -> stored.forEachLength(action);
+      default -> kvs.forEach(kv -> action.accept(kv.withoutValue(), kv.value().length()));
+    }
+  }
+
+  /// The length of all keys and values of a result.
+  static long bytes(List<KeyValue> kvs) {
+    return switch (kvs) {
+      case RangeCursor cursor -> cursor.bytes();
+      case StoredKeyValues stored -> stored.bytes();
+      case KeysOnly keys -> keys.bytes();
+      default -> {
+        long sum = 0;
+        for (int i = 0; i < kvs.size(); i++) {
+          sum += length(kvs.get(i));
+        }
+        yield sum;
+      }
+    };
+  }
+
+  private static int length(KeyValue kv) {
+    return kv.key().length() + kv.value().length();
   }
 
   /// Whether, for any content of the store, the response to a request can exceed the limit or the
@@ -89,7 +162,7 @@ public final class ResponseSize {
     if (keys(request, view) > Math.max(MAX_KEYS, 2L * view.count())) {
       return true;
     }
-    ResponseSize size = new ResponseSize(bytesMax, OVERHEAD);
+    ResponseSize size = new ResponseSize(bytesMax);
     size.new DryRun(view).carryOut(request);
     return size.isExceeded();
   }
@@ -97,7 +170,7 @@ public final class ResponseSize {
   /// The maximum number of keys that a request scans, whichever branches run.
   private static long keys(KvOperation request, KvView view) {
     return switch (request) {
-      case KvOperation.Range range -> view.count(range.key(), range.rangeEnd());
+      case KvOperation.Range range -> scanned(range, view.count(range.key(), range.rangeEnd()));
       case Command.DeleteRange delete -> view.count(delete.key(), delete.rangeEnd());
       case Command.Txn txn ->
           txn.compares().stream()
@@ -106,6 +179,14 @@ public final class ResponseSize {
               + Math.max(keys(txn.success(), view), keys(txn.failure(), view));
       case Command.Put _, KvOperation.Empty _ -> 1;
     };
+  }
+
+  /// Sorting by another target than the key scans the range once for each batch of the result.
+  private static long scanned(KvOperation.Range range, long count) {
+    if (range.sortTarget() == SortTarget.KEY || range.countOnly()) {
+      return count;
+    }
+    return count * SortedScan.passes(range.limit() > 0 ? Math.min(range.limit(), count) : count);
   }
 
   private static long keys(List<KvOperation> requests, KvView view) {
@@ -117,44 +198,15 @@ public final class ResponseSize {
   }
 
   private void add(KvResponse response) {
-    switch (response) {
-      case KvResponse.Range range -> add(range.kvs());
-      case KvResponse.Put put -> add(put.prevKvs());
-      case KvResponse.DeleteRange delete -> add(delete.prevKvs());
-      case KvResponse.Txn txn -> {
-        for (KvResponse.OfOperation each : txn.responses()) {
-          add(each);
-        }
+    if (response instanceof KvResponse.Txn txn) {
+      for (KvResponse each : txn.responses()) {
+        add(each);
       }
-      case KvResponse.Compact _,
-          KvResponse.Commit _,
-          KvResponse.Prepare _,
-          KvResponse.Finish _,
-          KvResponse.GrantLease _,
-          KvResponse.RevokeLease _,
-          KvResponse.TakeOverLeases _,
-          KvResponse.AttachTreeSession _,
-          KvResponse.ChangeTree _,
-          KvResponse.DeleteUnusedNodes _ -> {}
-    }
-    bytes += overhead;
-  }
-
-  private void add(List<KeyValue> kvs) {
-    if (kvs.size() > (bytesMax - bytes) / overhead) {
-      bytes = bytesMax + 1;
-    }
-    if (!isExceeded() && kvs instanceof TxnReads.LazyRange range) {
-      add(range.read());
-    } else if (!isExceeded() && kvs instanceof StoredKeyValues stored) {
-      bytes += (long) overhead * stored.size() + stored.bytes();
     } else if (!isExceeded()) {
-      kvs.forEach(this::add);
+      List<KeyValue> kvs = keyValues(response);
+      bytes += (long) OVERHEAD * kvs.size() + bytes(kvs);
     }
-  }
-
-  private void add(KeyValue kv) {
-    bytes += overhead + (long) kv.key().length() + kv.value().length();
+    bytes += OVERHEAD;
   }
 
   /// Adds up the responses of operations without changing anything. For keys that the request
@@ -195,7 +247,7 @@ public final class ResponseSize {
         if (isExceeded() || (!end.isEmpty() && each.getKey().compareTo(end) >= 0)) {
           return;
         }
-        add(each.getValue());
+        bytes += OVERHEAD + length(each.getValue());
       }
     }
 

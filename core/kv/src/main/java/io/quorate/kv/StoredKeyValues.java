@@ -1,5 +1,6 @@
 package io.quorate.kv;
 
+import java.util.function.ObjIntConsumer;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.Version;
 import java.util.AbstractList;
@@ -37,11 +38,16 @@ final class StoredKeyValues extends AbstractList<KeyValue> implements RandomAcce
     return log.read(versions.get(index));
   }
 
-  KeyValue withoutValue(int index) {
-    return KeysOnly.of(versions.get(index), log);
+  /// The length of the longest key with its value.
+  int longest() {
+    return versions.stream().mapToInt(Version::length).max().orElse(0);
   }
 
-  int valueLength(int index) {
-    return versions.get(index).length() - versions.get(index).key().length();
+  /// See [ResponseSize#forEachLength].
+  void forEachLength(ObjIntConsumer<KeyValue> action) {
+    for (Version version : versions) {
+      KeyValue kv = KeysOnly.of(version, log);
+      action.accept(kv, version.length() - kv.key().length());
+    }
   }
 }

@@ -1,24 +1,39 @@
 package io.quorate.kv;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
-import java.util.AbstractList;
-import java.util.Iterator;
+import io.quorate.kv.mvcc.Version;
+import org.jspecify.annotations.Nullable;
 import java.util.List;
+import java.util.ArrayList;
+import java.util.AbstractList;
+import java.util.AbstractSequentialList;
+import java.util.Iterator;
 import java.util.ListIterator;
+import java.util.Comparator;
+import java.util.Collections;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 
-/// Reads the ranges of one command, also the keys that it deletes if the answer contains them.
+/// Reads the ranges of one command, also the keys that it deletes if the response contains them.
 ///
-/// The answer may wait until there is memory for it. So only short values are loaded at once; of
-/// the others, it has a view. Ranges may also name the same keys so often that not even references
-/// to the results fit into memory. After many keys, a further range is read again each time it is
-/// iterated over.
+/// The response may wait until there is memory for it. So only short values are loaded at once; of
+/// the others, it has a view. A txn may also have so many ranges that their small results do not
+/// fit into memory together. After many keys, each further result is a [RangeCursor].
 final class TxnReads {
-  private static final int HELD_MAX = 100_000;
+  private static final int HELD_MAX = 16_384;
   private static final long LOADED_BYTES_MAX = 1 << 20;
 
+  /// A result that refers to the keys keeps a leaf in memory, which counts as so many keys.
+  private static final int LEAF_KEYS = 64;
+
   private final boolean areKeysChanging;
-  private int readKeys;
+  private int heldKeys;
   private long loadedBytes;
 
   /// @param areKeysChanging whether the keys will change before the results are used
@@ -28,74 +43,21 @@ final class TxnReads {
 
   RangeResult range(
       KeyMap keys, ChangeLog.View log, long current, long compacted, KvOperation.Range request) {
-    RangeResult result = RangeRead.range(keys, log, current, compacted, request);
-    if (!(result instanceof KvResponse.Range response)) {
+    int leavesMax = heldKeys < HELD_MAX ? RangeRead.LEAVES_MAX : 0;
+    RangeResult result = RangeRead.range(keys, log, current, compacted, request, leavesMax);
+    if (!(result instanceof KvResponse.Range response) || response.kvs() instanceof RangeCursor) {
       return result;
     }
-    int size = response.kvs().size();
-    if (size <= HELD_MAX - readKeys) {
-      readKeys += size;
-      return areKeysChanging
-          ? withoutKeys(response, keys, log, current, compacted, request)
-          : response;
+    heldKeys += response.kvs().size();
+    if (!areKeysChanging) {
+      heldKeys += LEAF_KEYS;
+      return response;
     }
-    return new KvResponse.Range(
-        response.revision(),
-        new LazyRange(new KvView(keys.view(), log, List.of(), current, compacted), request, size),
-        response.more(),
-        response.count());
-  }
-
-  /// Returns a result that does not depend on the keys as they change.
-  private RangeResult withoutKeys(
-      KvResponse.Range response,
-      KeyMap keys,
-      ChangeLog.View log,
-      long current,
-      long compacted,
-      KvOperation.Range request) {
-    long bytes = response.kvs() instanceof StoredKeyValues stored ? stored.bytes() : 0;
+    long bytes = ResponseSize.bytes(response.kvs());
     if (bytes > LOADED_BYTES_MAX - loadedBytes) {
-      return RangeRead.range(keys.view(), log, current, compacted, request);
+      return RangeRead.range(keys, log, current, compacted, request, 0);
     }
     loadedBytes += bytes;
     return response.inMemory();
-  }
-
-  /// The keys of a range at the time of the txn. Immutable.
-  static final class LazyRange extends AbstractList<KeyValue> {
-    private final KvView view;
-    private final KvOperation.Range request;
-    private final int size;
-
-    LazyRange(KvView view, KvOperation.Range request, int size) {
-      this.view = view;
-      this.request = request;
-      this.size = size;
-    }
-
-    List<KeyValue> read() {
-      return view.range(request) instanceof KvResponse.Range response ? response.kvs() : List.of();
-    }
-
-    @Override
-    public int size() {
-      return size;
-    }
-
-    @Override
-    public KeyValue get(int index) {
-      return read().get(index);
-    }
-
-    @Override
-    public Iterator<KeyValue> iterator() {
-      return read().iterator();
-    }
-
-    @Override
-    public ListIterator<KeyValue> listIterator(int index) {
-      return read().listIterator(index);
-    }
   }
 }

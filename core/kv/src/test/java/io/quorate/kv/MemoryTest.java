@@ -57,9 +57,9 @@ class MemoryTest {
         (KvResponse.DeleteRange)
             store.apply(new Command.DeleteRange(Bytes.utf8("key"), Bytes.utf8("kez"), true));
     KvResponse.Put last = (KvResponse.Put) puts.responses().getLast();
-    assertThat(last.prevKvs()).isInstanceOf(StoredKeyValues.class);
+    assertThat(last.prevKvs()).isInstanceOf(RangeCursor.class);
     assertThat(last.prevKv()).hasValueSatisfying(kv -> assertThat(kv.version()).isEqualTo(1));
-    assertThat(deletion.prevKvs()).isInstanceOf(StoredKeyValues.class).hasSize(40);
+    assertThat(deletion.prevKvs()).isInstanceOf(RangeCursor.class).hasSize(40);
     assertThat(deletion.prevKvs().getLast().version()).isEqualTo(2);
   }
 
@@ -75,7 +75,7 @@ class MemoryTest {
     store.delete("key", "kez");
     List<KeyValue> first = ((KvResponse.Range) response.responses().getFirst()).kvs();
     List<KeyValue> last = ((KvResponse.Range) response.responses().getLast()).kvs();
-    assertThat(last).isInstanceOf(TxnReads.LazyRange.class).hasSize(60_001);
+    assertThat(last).isInstanceOf(RangeCursor.class).hasSize(60_001);
     assertThat(List.copyOf(last).subList(1, 60_001)).isEqualTo(first);
   }
 

@@ -43,7 +43,6 @@ class ResponseSizeTest {
   void the_message_of_a_key_takes_more_than_the_key() {
     KvResponse answer = (KvResponse) store.store().range(Ranges.everything().keysOnly().build());
     assertThat(ResponseSize.exceeds(answer, 10_000)).isFalse();
-    assertThat(ResponseSize.messageBytes(answer, 1 << 20)).isBetween(20_000L, 21_000L);
   }
 
   @Test

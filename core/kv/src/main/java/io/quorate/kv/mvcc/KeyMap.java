@@ -102,6 +102,40 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
         newest -> newest.isDeletion() || visitor.test(newest));
   }
 
+  /// As [#visit], from the last key to the first.
+  ///
+  /// @param onlyLiving whether subtrees that contain only deletions may be skipped
+  public final void visitBackwards(
+      Bytes from, Bytes end, boolean onlyLiving, Predicate<Version> visitor) {
+    visitBackwards(root(), from, end, (branch, at) -> !onlyLiving || branch.live(at) > 0, visitor);
+  }
+
+  private boolean visitBackwards(
+      Node node, Bytes from, Bytes end, Subtrees subtrees, Predicate<Version> visitor) {
+    boolean more = true;
+    switch (node) {
+      case Leaf leaf -> {
+        checkNotCancelled();
+        int first = leaf.lowerBound(from);
+        int last = (end.isEmpty() ? leaf.size() : leaf.lowerBound(end)) - 1;
+        for (int i = last; more && i >= first; i--) {
+          more = visitor.test(Version.newest(leaf, i));
+        }
+      }
+      case Branch branch -> {
+        int first = branch.slot(from);
+        int last = end.isEmpty() ? branch.size() - 1 : branch.slot(end);
+        for (int i = last; more && i >= first; i--) {
+          more =
+              !subtrees.contain(branch, i)
+                  || visitBackwards(
+                      branch.ref(i).get(NodeRef.Access.SCAN), from, end, subtrees, visitor);
+        }
+      }
+    }
+    return more;
+  }
+
   /// Visits the living keys that have a lease. Subtrees in files that have none are not read.
   public final void visitLeased(Consumer<Version> visitor) {
     visit(

@@ -28,6 +28,11 @@ public final class Version {
     return leaf.key(at);
   }
 
+  /// Whether both versions keep the same leaf in memory.
+  public boolean sharesLeafWith(Version other) {
+    return leaf == other.leaf;
+  }
+
   /// The number of older versions.
   public int age() {
     return position;
