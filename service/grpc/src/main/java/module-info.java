@@ -15,6 +15,4 @@ module io.quorate.grpc {
 
   exports io.quorate.grpc to
       io.quorate.server;
-  exports io.quorate.grpc.memory to
-      io.quorate.server;
 }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 /// immutable view, a few at a time. Access by index takes linear time. Immutable.
 final class RangeCursor extends AbstractSequentialList<KeyValue> {
   /// The leaves of the key tree that an iteration keeps in memory.
-  private static final int LEAVES_MAX = 2;
+  private static final int LEAVES_MAX = 8;
 
   private final RangeScan scan;
   private final int size;
@@ -100,7 +100,7 @@ final class RangeCursor extends AbstractSequentialList<KeyValue> {
     Version next() {
       if (!batch.hasNext()) {
         VersionBatch found = new VersionBatch(LEAVES_MAX);
-        rest.visit(version -> found.tryAdd(version, 0));
+        rest.visit(version -> found.tryAdd(version, rest.length(version)));
         rest = rest.after(found.versions().getLast().key());
         batch = found.versions().iterator();
       }

@@ -1,13 +1,13 @@
 package io.quorate.kv;
 
-import java.util.function.ToIntFunction;
-import java.util.function.ObjIntConsumer;
 import io.quorate.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
+import java.util.function.ToIntFunction;
 
 /// Determines whether a response exceeds a size limit, and stops counting as soon as it does.
 ///
@@ -74,7 +74,7 @@ public final class ResponseSize {
   }
 
   /// The key-values of a response, without those of nested responses.
-  private static List<KeyValue> keyValues(KvResponse response) {
+  public static List<KeyValue> keyValues(KvResponse response) {
     return switch (response) {
       case KvResponse.Range range -> range.kvs();
       case KvResponse.Put put -> put.prevKvs();

@@ -40,7 +40,7 @@ class ResponseSizeTest {
   }
 
   @Test
-  void the_message_of_a_key_takes_more_than_the_key() {
+  void values_that_are_left_out_do_not_count() {
     KvResponse answer = (KvResponse) store.store().range(Ranges.everything().keysOnly().build());
     assertThat(ResponseSize.exceeds(answer, 10_000)).isFalse();
   }

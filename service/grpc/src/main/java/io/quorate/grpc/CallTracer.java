@@ -101,7 +101,7 @@ final class CallTracer implements CallConnection {
   /// A [LongAnswer] begins, which holds so much until the call ends.
   void beginsLongAnswer(long bytes) {
     method.sent();
-    awaitSent(bytes);
+    memory.add(bytes);
   }
 
   void answeredPart(long bytes) {
@@ -169,9 +169,11 @@ final class CallTracer implements CallConnection {
     }
   }
 
+  /// Counts the bytes of an answer that waits for its client; negative if they were sent.
+  ///
   /// Another thread may close the call at the same time. Whichever of the two comes second closes
   /// the answer's account.
-  private synchronized void awaitSent(long bytes) {
+  synchronized void awaitSent(long bytes) {
     Account known = unsent;
     Account answer = known == null ? unsentAnswers.part() : known;
     unsent = answer;

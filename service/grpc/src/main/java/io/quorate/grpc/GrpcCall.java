@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,9 +37,6 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
 
   /// The call is ready for more answers while fewer bytes are waiting to be sent.
   private static final int READY_BYTES = 32 << 10;
-
-  /// The next part of a [LongAnswer] is encoded while fewer bytes are waiting.
-  private static final int LONG_READY_BYTES = 512 << 10;
 
   private static final Status FAILED =
       Status.UNKNOWN.withDescription("Application error processing RPC");
@@ -88,9 +86,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   private boolean hasEnded;
 
   /// The answer that is being encoded in parts.
-  private @Nullable LongAnswer longAnswer;
+  private @Nullable LongAnswerSender longAnswer;
 
-  private boolean awaitsPart;
+  private boolean hasWrittenAllParts;
 
   /// Writes the end of the call after the last part.
   private @Nullable Runnable afterLongAnswer;
@@ -397,7 +395,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     Metadata first = headers;
     ByteBuf answer = only;
     connection.execute(() -> {
-      if (longAnswer != null) {
+      if (longAnswer != null && !hasWrittenAllParts) {
         afterLongAnswer = () -> writeEnd(null, status, trailers);
       } else if (answer == null) {
         writeEnd(first, status, trailers);
@@ -418,7 +416,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
   @Override
   public void onSent(int bytes) {
     int before = unsent.getAndAdd(-bytes);
-    askForPart();
+    if (longAnswer != null) {
+      longAnswer.sent(bytes);
+    }
     if (before >= READY_BYTES && before - bytes < READY_BYTES) {
       isReadyDue = true;
       deliver();
@@ -446,44 +446,36 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       answer.close();
       return;
     }
-    longAnswer = answer;
-    tracer.beginsLongAnswer(answer.memory() + 2 * LONG_READY_BYTES);
+    tracer.beginsLongAnswer(answer.memory());
     stream.begin(GrpcHeaders.start(first));
-    askForPart();
+    longAnswer = new LongAnswerSender(answer, new PartTransport(), connection.loop());
+    longAnswer.start();
   }
 
-  private void askForPart() {
-    if (longAnswer != null && !awaitsPart && unsent.get() < LONG_READY_BYTES) {
-      awaitsPart = true;
-      longAnswer.next(
-          part -> connection.execute(() -> receivePart(part)),
-          failure ->
-              connection.execute(() -> {
-                closeLongAnswer();
-                writeEnd(null, failure, new Metadata());
-              }));
-    }
-  }
-
-  private void receivePart(byte[] part) {
-    awaitsPart = false;
-    if (part.length > 0) {
-      tracer.answeredPart(part.length);
-      unsent.addAndGet(part.length);
+  private final class PartTransport implements LongAnswerSender.Transport {
+    @Override
+    public void write(ByteBuffer part) {
+      tracer.answeredPart(part.remaining());
+      unsent.addAndGet(part.remaining());
       stream.write(Unpooled.wrappedBuffer(part));
-      askForPart();
-    } else {
-      closeLongAnswer();
+    }
+
+    @Override
+    public void charge(long bytes) {
+      tracer.awaitSent(bytes);
+    }
+
+    @Override
+    public void end() {
+      hasWrittenAllParts = true;
       if (afterLongAnswer != null) {
         afterLongAnswer.run();
       }
     }
-  }
 
-  private void closeLongAnswer() {
-    if (longAnswer != null) {
-      longAnswer.close();
-      longAnswer = null;
+    @Override
+    public void fail(Status status) {
+      writeEnd(null, status, new Metadata());
     }
   }
 
@@ -514,7 +506,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     }
     hasEnded = true;
     isCancelled = isCancel;
-    closeLongAnswer();
+    if (longAnswer != null) {
+      longAnswer.close();
+    }
     if (deadline != null) {
       deadline.cancel(false);
     }

@@ -1,6 +1,7 @@
 package io.quorate.grpc;
 
 import io.grpc.Status;
+import io.quorate.memory.Account;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
@@ -18,10 +19,17 @@ public interface LongAnswer {
   /// The memory that it holds until it is closed, besides its parts.
   long memory();
 
-  /// Encodes the next part. Must not block, and is not called again before it has a result.
+  /// A piece of the encoded answer.
   ///
-  /// @param part gets messages with their prefixes, or a piece of them; an empty array at the end
-  void next(Consumer<byte[]> part, Consumer<Status> failed);
+  /// @param reservation holds the memory of the bytes; the receiver of the part has to close it
+  record Part(ByteBuffer bytes, Account reservation, boolean isLast) {}
+
+  /// Encodes the next part when there is memory for it. Must not block, and is not called again
+  /// before it has a result.
+  ///
+  /// @param part gets a part that is not empty. For gRPC, it has messages with their prefixes, or a
+  ///   piece of them
+  void next(Consumer<Part> part, Consumer<Status> failed);
 
   /// No further part is needed.
   void close();

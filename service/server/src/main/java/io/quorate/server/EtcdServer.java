@@ -142,7 +142,7 @@ public final class EtcdServer implements AutoCloseable {
             Math.max(1, cores / 2),
             new DefaultThreadFactory("clients"),
             handle.loop().transport().ioHandlers());
-    this.workers = WorkerThreads.start(cores, answeringBytesMax(options, bounds), clientLoops);
+    this.workers = WorkerThreads.start(cores, accounts.of(Share.RESPONSES), clientLoops);
     live.start();
     reconcilePeriodically();
     inquirePeriodically();
@@ -185,13 +185,6 @@ public final class EtcdServer implements AutoCloseable {
         () -> services.streams().loseLeader(core::hasBeenWithoutLeader));
   }
 
-  /// Memory for large answers and long JSON together.
-  private static long answeringBytesMax(ServerOptions options, ServerLimits bounds) {
-    return Math.max(
-        bounds.bytes(Share.RESPONSES),
-        JsonGateway.bytesNeeded(ClientPort.messageBytesMax(options)));
-  }
-
   /// Stops the server if an event loop ends, which happens when it runs out of memory. Otherwise
   /// the server would continue without serving the connections of that loop.
   private void stopIfLoopEnds(EventLoopGroup loops) {
@@ -230,7 +223,12 @@ public final class EtcdServer implements AutoCloseable {
     pages.add(new DebugPage(core.keyspace()::status).page());
     if (options.limits().json()) {
       pages.addAll(
-          new JsonGateway(services.methods(), workers.memory(), core::requiresUsers).pages());
+          new JsonGateway(
+                  services.methods(),
+                  workers,
+                  ClientPort.messageBytesMax(options),
+                  core::requiresUsers)
+              .pages());
     }
     ports.openForClients(
         calls, services.overGrpc(bounds.bytes(Share.RESPONSES)), core.interceptors(), pages);

@@ -38,7 +38,7 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
             selector,
             workers.watches(),
             new WatchLimits(limits.watchBytesMax()),
-            workers.memory(),
+            workers.responses(),
             RequestLimits.messageBytesMax(limits.requestBytesMax()));
     Function<Keyspace, LockQueue> queues =
         each ->

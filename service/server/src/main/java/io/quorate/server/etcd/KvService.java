@@ -13,20 +13,18 @@ import io.quorate.api.etcd.PutResponse;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.RangeStreamResponse;
-import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
-import io.quorate.grpc.CallConnection;
 import io.quorate.kv.Command;
 import io.quorate.kv.DecidedWrite;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
+import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
 import io.quorate.kv.RangeResult;
 import io.quorate.kv.RequestCheck;
-import io.quorate.kv.ResponseSize;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
@@ -34,22 +32,19 @@ import io.quorate.server.keyspace.ReadOptions;
 import io.quorate.server.keyspace.WriteCheck;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.HeldView;
+import io.quorate.server.rpc.KvReply;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.RequestMapper;
-import io.quorate.server.rpc.ResponseExecutor;
 import io.quorate.server.rpc.ResponseMapper;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /// etcd's `KV` service.
 ///
@@ -59,112 +54,70 @@ import java.util.function.Supplier;
 ///
 /// Each object executes one request.
 final class KvService {
-  /// Longer answers to a range are encoded in parts.
-  private static final int WHOLE_BYTES_MAX = 1 << 20;
-
   private final Keyspace keyspace;
   private final RequestLimits limits;
   private final WorkerThreads workers;
-  private final ResponseExecutor answers;
   private final ReadOptions options = ReadOptions.current();
-  private final boolean takesParts = CallConnection.KEY.get().takesLongAnswers();
 
-  private KvService(
-      Keyspace keyspace, RequestLimits limits, WorkerThreads workers, ResponseExecutor answers) {
+  private KvService(Keyspace keyspace, RequestLimits limits, WorkerThreads workers) {
     this.keyspace = keyspace;
     this.limits = limits;
     this.workers = workers;
-    this.answers = answers;
   }
 
   /// The methods of the service, each executed in the selected keyspace.
   static List<UnaryMethod<?, ?>> methods(
       KeyspaceSelector selector, RequestLimits limits, WorkerThreads workers) {
-    ResponseExecutor answers = new ResponseExecutor(workers, limits);
-    Function<Keyspace, KvService> of =
-        keyspace -> new KvService(keyspace, limits, workers, answers);
+    Function<Keyspace, KvService> of = keyspace -> new KvService(keyspace, limits, workers);
     return List.of(
+        selector.method(KVGrpc.getRangeMethod(), of, KvService::range),
         selector.method(
-            orInParts(KVGrpc.getRangeMethod()),
+            // For the server it has one answer, however many messages that takes.
+            KVGrpc.getRangeStreamMethod().toBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .build(),
             of,
-            (service, request, reply) -> service.range(request, false, reply)),
-        selector.method(
-            orInParts(KVGrpc.getRangeStreamMethod()),
-            of,
-            (service, request, reply) -> service.range(request, true, reply)),
+            KvService::rangeStream),
         selector.method(KVGrpc.getPutMethod(), of, KvService::put),
         selector.method(KVGrpc.getDeleteRangeMethod(), of, KvService::deleteRange),
         selector.method(KVGrpc.getTxnMethod(), of, KvService::txn),
         selector.method(KVGrpc.getCompactMethod(), of, KvService::compact));
   }
 
-  /// The same method, whose answer may also be a [RangeInParts]. For the server it has one answer,
-  /// however many messages that takes.
-  @SuppressWarnings("unchecked") // the port does not pass such an answer to the marshaller
-  private static MethodDescriptor<RangeRequest, Object> orInParts(
-      MethodDescriptor<RangeRequest, ?> method) {
-    return (MethodDescriptor<RangeRequest, Object>)
-        method.toBuilder().setType(MethodDescriptor.MethodType.UNARY).build();
+  private void range(RangeRequest message, Reply<RangeResponse> reply) {
+    range(message, new KvReply<>(reply, this::rangeMessage, workers, limits));
   }
 
-  /// @param isStream whether the method is `RangeStream`
-  private void range(RangeRequest message, boolean isStream, Reply<Object> reply) {
+  private void rangeStream(RangeRequest message, Reply<RangeStreamResponse> reply) {
+    range(
+        message,
+        new KvReply<>(
+            reply,
+            response ->
+                RangeStreamResponse.newBuilder().setRangeResponse(rangeMessage(response)).build(),
+            workers,
+            limits));
+  }
+
+  private RangeResponse rangeMessage(KvResponse response) {
+    return ResponseMapper.range(keyspace.header(response.revision()), (KvResponse.Range) response);
+  }
+
+  private void range(RangeRequest message, KvReply<?> out) {
     KvOperation.Range request = RequestMapper.range(message);
-    if (isRefused(RequestCheck.check(request), reply)) {
+    if (isRefused(RequestCheck.check(request), out.reply())) {
       return;
     }
-    BiFunction<ResponseHeader, KvResponse.Range, Object> whole =
-        (header, response) -> {
-          RangeResponse answer = ResponseMapper.range(header, response);
-          return isStream
-              ? RangeStreamResponse.newBuilder().setRangeResponse(answer).build()
-              : answer;
-        };
     if (request.rangeEnd().isEmpty()) {
-      readKey(request, whole, reply);
-      return;
+      readKey(request, out);
+    } else {
+      readFromView(request, request.serializable(), view -> (KvResult) view.range(request), out);
     }
-    LongRead read = keyspace.views().newRead(reply::isAbandoned);
-    OpenCall reading = read.endingWith(reply);
-    readFromView(
-        request,
-        request.serializable(),
-        view -> view.range(request),
-        read,
-        reading,
-        (result, repeat) -> {
-          switch (result) {
-            case KvResponse.Range response when isSentInParts(response, isStream, reply) ->
-                answerTo(
-                        request,
-                        response,
-                        (header, _) ->
-                            isStream
-                                ? Optional.of(
-                                    RangeInParts.asStream(read, response, header, workers.large()))
-                                : RangeInParts.asMessage(read, response, header, workers.large()))
-                    .get()
-                    .ifPresentOrElse(reply::answer, () -> reading.fail(Errors.ANSWER_TOO_LARGE));
-            case KvResponse.Range response ->
-                answers.readLong(
-                    response, reply, answerTo(request, response, whole), repeat, read::end);
-            case KvError error -> reading.fail(Errors.of(error));
-          }
-        });
   }
 
-  private void readKey(
-      KvOperation.Range request,
-      BiFunction<ResponseHeader, KvResponse.Range, Object> whole,
-      Reply<Object> reply) {
-    Consumer<RangeResult> answer =
-        result -> {
-          switch (result) {
-            case KvResponse.Range response ->
-                answers.read(response, reply, answerTo(request, response, whole));
-            case KvError error -> reply.fail(Errors.of(error));
-          }
-        };
+  private void readKey(KvOperation.Range request, KvReply<?> out) {
+    Reply<?> reply = out.reply();
+    Consumer<RangeResult> answer = result -> answer(request, (KvResult) result, HeldView.NONE, out);
     keyspace
         .requests()
         .read(
@@ -231,35 +184,18 @@ final class KvService {
         || isRefused(RequestCheck.check(request, limits.txnOpsMax()), reply)) {
       return;
     }
-    if (!request.isReadOnly()) {
-      write(
-          message,
+    Function<KvResponse, TxnResponse> answer =
+        response ->
+            ResponseMapper.txn(keyspace.header(response.revision()), (KvResponse.Txn) response);
+    if (request.isReadOnly()) {
+      readFromView(
           request,
-          reply,
-          response ->
-              ResponseMapper.txn(keyspace.header(response.revision()), (KvResponse.Txn) response));
-      return;
+          request.isSerializable(),
+          view -> (KvResult) view.read(request),
+          new KvReply<>(reply, answer, workers, limits));
+    } else {
+      write(message, request, reply, answer);
     }
-    LongRead read = keyspace.views().newRead(reply::isAbandoned);
-    OpenCall reading = read.endingWith(reply);
-    readFromView(
-        request,
-        request.isSerializable(),
-        view -> view.read(request),
-        read,
-        reading,
-        (result, repeat) -> {
-          switch (result) {
-            case KvResponse.Txn response ->
-                answers.readLong(
-                    response,
-                    reply,
-                    answerTo(request, response, ResponseMapper::txn),
-                    repeat,
-                    read::end);
-            case KvError error -> reading.fail(Errors.of(error));
-          }
-        });
   }
 
   private void compact(CompactionRequest message, Reply<CompactionResponse> reply) {
@@ -340,55 +276,44 @@ final class KvService {
                     result -> {
                       KvResponse response = DecidedWrite.answer(command, result);
                       keyspace.requests().answered(options, command, response);
-                      answers.written(response, reply, () -> answer.apply(response));
+                      new KvReply<>(reply, answer, workers, limits).sendWritten(response);
                     }));
   }
 
-  /// A whole answer waits for its memory. Parts do not, so too many at once close connections.
-  private boolean isSentInParts(KvResponse.Range response, boolean isStream, OpenCall reply) {
-    return takesParts
-        && ResponseSize.exceeds(response, WHOLE_BYTES_MAX)
-        && (isStream || RangeInParts.savesMemory(response) || !answers.canBuild(response, reply));
-  }
-
-  /// Reads on a worker thread. If the answer needs more memory than is free, the result is dropped
-  /// and read again later, so that waiting reads hold nothing but their view.
-  ///
-  /// @param answer gets the result, and how to repeat the read
-  private <A> void readFromView(
+  /// Reads on a worker thread, from a view that is held until the response is encoded.
+  private void readFromView(
       KvOperation request,
       boolean serializable,
-      Function<KvView, A> question,
-      LongRead held,
-      OpenCall reply,
-      BiConsumer<A, Optional<LongConsumer>> answer) {
+      Function<KvView, KvResult> question,
+      KvReply<?> out) {
+    LongRead read = keyspace.views().newRead(out.reply()::isAbandoned);
+    OpenCall call = read.endingWith(out.reply());
     keyspace
         .requests()
         .read(
             options,
             request,
             serializable,
-            held::begin,
-            reply,
-            read -> {
-              Runnable again = () -> answer.accept(question.apply(read.view()), Optional.empty());
-              LongConsumer repeat = bytes -> answers.repeat(again, bytes, reply);
-              workers.read(
-                  request,
-                  read::view,
-                  reply,
-                  () -> answer.accept(question.apply(read.view()), Optional.of(repeat)));
-            });
+            read::begin,
+            call,
+            _ ->
+                workers.read(
+                    request,
+                    read::view,
+                    call,
+                    () -> answer(request, question.apply(read.view()), read, out)));
   }
 
-  /// Builds the answer to a read, counts the read, and tells the client's session of it.
-  private <R extends KvResponse.OfOperation, A> Supplier<A> answerTo(
-      KvOperation request, R response, BiFunction<ResponseHeader, R, A> answer) {
-    return () -> {
+  /// Sends the result of a read, counts the read, and tells the client's session of it.
+  private void answer(KvOperation request, KvResult result, HeldView view, KvReply<?> out) {
+    if (result instanceof KvResponse.OfOperation response) {
       keyspace.counts().done(response);
       keyspace.requests().answered(options, request, response);
-      return answer.apply(keyspace.header(response.revision()), response);
-    };
+      out.sendRead(response, view);
+    } else {
+      view.end();
+      out.reply().fail(Errors.of((KvError) result));
+    }
   }
 
   private static boolean isRefused(Optional<KvError> error, OpenCall reply) {

@@ -2,9 +2,9 @@ package io.quorate.server.etcd;
 
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.Watchers;
+import io.quorate.memory.Account;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.StreamGroup;
@@ -25,7 +25,7 @@ public final class WatchService {
   private final KeyspaceSelector selector;
   private final Executor executor;
   private final WatchLimits limits;
-  private final MemoryBudget memory;
+  private final Account memory;
   private final int fragmentBytesMax;
 
   /// By the number of the group.
@@ -41,7 +41,7 @@ public final class WatchService {
       KeyspaceSelector selector,
       Executor executor,
       WatchLimits limits,
-      MemoryBudget memory,
+      Account memory,
       int fragmentBytesMax) {
     this.selector = selector;
     this.executor = executor;

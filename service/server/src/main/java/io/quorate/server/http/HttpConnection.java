@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientHeadroom;
 import io.quorate.grpc.HttpStream;
+import io.quorate.grpc.LongAnswer;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -311,6 +312,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           new StreamedResponse(context, memory, timeout, onReady, onClose, () -> finish(context));
       context.executor().execute(() -> begin(context, number, begun));
       return begun;
+    }
+
+    @Override
+    public boolean takesLongAnswers() {
+      return true;
+    }
+
+    @Override
+    public void sendInParts(LongAnswer answer) {
+      context
+          .executor()
+          .execute(() -> new ChunkedAnswer(answer, context, this, timeout, reservation).start());
     }
 
     @Override

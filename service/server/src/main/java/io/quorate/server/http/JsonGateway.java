@@ -11,17 +11,17 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.MemoryBudget;
-import io.quorate.runtime.Outcome.Reason;
+import io.quorate.grpc.LongAnswer;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
-import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.WorkerThreads;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -31,13 +31,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Provides the API as JSON over HTTP for clients without gRPC. It uses etcd's paths and errors,
 /// and the JSON mapping of protocol buffers with the field names of the `.proto` files.
@@ -46,7 +44,6 @@ import org.slf4j.LoggerFactory;
 /// One generic handler serves all methods. Methods of new services are found by their names in
 /// [ApiPaths].
 public final class JsonGateway {
-  private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
 
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
@@ -60,10 +57,12 @@ public final class JsonGateway {
   /// value exists as a copy, as base64 and as a part of the text.
   private static final int ANSWER_FACTOR = 5;
 
+  /// Longer responses with keys are sent in parts, so that no large message waits to be converted.
+  private static final int SHORT_BYTES_MAX = 32 << 10;
+
   private static final Status ANSWER_TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(
-          "quorate: the request was executed, but the answer is too large for JSON; request fewer"
-              + " keys, or use gRPC");
+          "quorate: the request was executed, but the answer is too large for JSON; use gRPC");
   static final Status REQUEST_TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(
           "quorate: not enough memory to read this JSON request");
@@ -76,25 +75,25 @@ public final class JsonGateway {
               + " expected\n");
 
   private final Map<String, ApiMethod> methods;
-  private final MemoryBudget memory;
+  private final JsonTasks tasks;
   private final BooleanSupplier requiresUsers;
 
   /// @param methods the methods to provide
-  /// @param memory budget and threads for converting JSON
+  /// @param workers convert JSON
+  /// @param messageBytesMax the length of the longest request
   /// @param requiresUsers whether clients must log in
-  public JsonGateway(List<ApiMethod> methods, MemoryBudget memory, BooleanSupplier requiresUsers) {
+  public JsonGateway(
+      List<ApiMethod> methods,
+      WorkerThreads workers,
+      int messageBytesMax,
+      BooleanSupplier requiresUsers) {
     this.methods =
         methods.stream()
             .collect(
                 Collectors.toMap(
                     method -> method.method().getFullMethodName(), Function.identity()));
-    this.memory = memory;
+    this.tasks = new JsonTasks(workers, (long) ANSWER_FACTOR * messageBytesMax);
     this.requiresUsers = requiresUsers;
-  }
-
-  /// The memory budget that is needed to serve all requests of this length and their answers.
-  public static long bytesNeeded(int messageBytes) {
-    return (long) ANSWER_FACTOR * messageBytes;
   }
 
   /// Creates a page for each of etcd's paths.
@@ -121,9 +120,8 @@ public final class JsonGateway {
         reply.accept(NAMED_BY_CERTIFICATE);
         return;
       }
-      parse(
+      tasks.parse(
           request.body(),
-          memory,
           status -> fail(status, reply),
           () -> {
             switch (method) {
@@ -153,47 +151,6 @@ public final class JsonGateway {
       }
     }
     return 2L * body.length() + (long) members * MEMBER_BYTES;
-  }
-
-  /// Runs a task that parses a text, as soon as there is memory for it.
-  ///
-  /// @param failed gets the error if the task is refused or fails
-  static void parse(Bytes text, MemoryBudget memory, Consumer<Status> failed, Runnable task) {
-    try {
-      switch (memory.parse(text.length(), bytesToRead(text), guarded(task, failed))) {
-        case ACCEPTED -> {}
-        case TOO_LARGE -> failed.accept(REQUEST_TOO_LARGE);
-        case TOO_MANY -> failed.accept(Errors.of(Reason.OVERLOADED));
-      }
-    } catch (RejectedExecutionException _) {
-      failed.accept(Errors.of(Reason.STOPPED));
-    }
-  }
-
-  private static Runnable guarded(Runnable task, Consumer<Status> failed) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        LOG.error("failed to answer a request: {}", e.toString(), e);
-        failed.accept(Errors.unanswered(e));
-      }
-    };
-  }
-
-  /// Runs a task that answers a request as soon as there is memory for it. If the task fails, the
-  /// client gets an error.
-  ///
-  /// @param bytes memory that the task needs
-  /// @param tooLarge the error if the task needs more than the whole budget
-  private void execute(long bytes, Status tooLarge, Runnable task, Consumer<Response> reply) {
-    try {
-      if (!memory.run(bytes, guarded(task, status -> fail(status, reply)))) {
-        fail(tooLarge, reply);
-      }
-    } catch (RejectedExecutionException _) {
-      fail(Errors.of(Reason.STOPPED), reply);
-    }
   }
 
   private <Q, A> void call(
@@ -236,36 +193,41 @@ public final class JsonGateway {
           JsonStream<A> answers = new JsonStream<>(reply, method.message());
           Requests<Q> call = method.call().apply(answers);
           answers.begin(call);
-          new StreamedRequests<>(call, prototype, reply, memory).begin(requests, request.body());
+          new StreamedRequests<>(call, prototype, reply, tasks).begin(requests, request.body());
         });
   }
 
   private <A> Reply<A> replyTo(Responder reply) {
+    Consumer<Status> failed = status -> fail(status, reply);
     return new Reply<>() {
       @Override
       public void answer(A answer) {
         Message message = (Message) answer;
-        execute(
+        tasks.run(
             (long) ANSWER_FACTOR * message.getSerializedSize(),
             ANSWER_TOO_LARGE,
-            () -> succeed(message, reply),
-            reply);
+            failed,
+            () -> succeed(message, reply));
       }
 
       @Override
-      public void answerLarge(A answer) {
-        succeed((Message) answer, reply);
+      public int shortBytesMax() {
+        return SHORT_BYTES_MAX;
       }
 
-      // The JSON text of a key-value pair is at most a third longer than the memory of its message.
       @Override
-      public long bytesToAnswer(long messageBytes) {
-        return 2 * messageBytes;
+      public @Nullable PartEncoder newPartEncoder() {
+        return reply.takesLongAnswers() ? new JsonEncoder() : null;
+      }
+
+      @Override
+      public void answerInParts(LongAnswer answer) {
+        reply.sendInParts(answer);
       }
 
       @Override
       public void fail(Status status) {
-        execute(0, status, () -> JsonGateway.fail(status, reply), reply);
+        tasks.run(0, status, failed, () -> failed.accept(status));
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.LongAnswer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -14,6 +15,16 @@ interface Responder extends Consumer<Response> {
   /// @param onClose called when the client has closed the connection
   default ResponseStream stream(Runnable onReady, Runnable onClose) {
     throw new UnsupportedOperationException("this connection has no streams");
+  }
+
+  /// Whether [#sendInParts] is possible.
+  default boolean takesLongAnswers() {
+    return false;
+  }
+
+  /// Sends a successful response in JSON as fast as the client takes it, and closes it in the end.
+  default void sendInParts(LongAnswer answer) {
+    throw new UnsupportedOperationException("this connection takes only whole responses");
   }
 
   /// Reads on in a request that was not complete.

@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod.Requests;
@@ -23,7 +22,7 @@ final class StreamedRequests<Q> {
   private final Requests<Q> call;
   private final Message prototype;
   private final Responder reply;
-  private final MemoryBudget memory;
+  private final JsonTasks tasks;
 
   /// Those that have arrived. Used by the thread that passes on requests.
   private final Queue<Q> arrived = new ArrayDeque<>();
@@ -37,12 +36,12 @@ final class StreamedRequests<Q> {
   private final AtomicInteger wanted = new AtomicInteger();
 
   /// @param prototype has the type of the requests
-  /// @param memory for reading more of the body
-  StreamedRequests(Requests<Q> call, Message prototype, Responder reply, MemoryBudget memory) {
+  /// @param tasks parse more of the body
+  StreamedRequests(Requests<Q> call, Message prototype, Responder reply, JsonTasks tasks) {
     this.call = call;
     this.prototype = prototype;
     this.reply = reply;
-    this.memory = memory;
+    this.tasks = tasks;
   }
 
   /// Passes on the requests in a part of the body, and then the others.
@@ -84,7 +83,7 @@ final class StreamedRequests<Q> {
   }
 
   private void readLater(Bytes text) {
-    JsonGateway.parse(text, memory, call::fail, () -> read(text));
+    tasks.parse(text, call::fail, () -> read(text));
   }
 
   private void read(Bytes text) {

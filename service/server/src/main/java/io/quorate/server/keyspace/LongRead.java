@@ -1,9 +1,9 @@
 package io.quorate.server.keyspace;
 
 import io.grpc.Status;
-import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
+import io.quorate.server.rpc.HeldView;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.ReadEndedException;
 import java.util.function.BooleanSupplier;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// becomes too much.
 ///
 /// Thread-safe.
-public final class LongRead {
+public final class LongRead implements HeldView {
   private final OpenViews views;
   private final BooleanSupplier isAbandoned;
 
@@ -24,7 +24,7 @@ public final class LongRead {
   /// Null when the read is over, so that a task that waits does not keep the keys.
   private volatile @Nullable KvView view;
 
-  private volatile KvResponse.@Nullable Range result;
+  private volatile Runnable onEnd = () -> {};
 
   LongRead(OpenViews views, BooleanSupplier isAbandoned) {
     this.views = views;
@@ -91,27 +91,18 @@ public final class LongRead {
     return isAbandoned.getAsBoolean();
   }
 
-  /// Keeps a result that refers to the view, for as long as the read lasts.
-  public void keep(KvResponse.Range range) {
-    result = range;
+  @Override
+  public void onEnd(Runnable action) {
+    onEnd = action;
     if (view == null) {
-      result = null;
+      action.run();
     }
   }
 
-  /// @throws ReadEndedException if the read was ended
-  public KvResponse.Range kept() {
-    KvResponse.Range held = result;
-    if (held == null) {
-      throw new ReadEndedException();
-    }
-    return held;
-  }
-
-  /// To be called when the view is not needed any more.
+  @Override
   public void end() {
     view = null;
-    result = null;
+    onEnd.run();
   }
 
   boolean isOver() {

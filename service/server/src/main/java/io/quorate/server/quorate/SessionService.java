@@ -23,10 +23,10 @@ import io.quorate.server.keyspace.SessionIds;
 import io.quorate.server.keyspace.WriteCheck;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.KvReply;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.RequestMapper;
-import io.quorate.server.rpc.ResponseExecutor;
 import io.quorate.server.rpc.ResponseMapper;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
@@ -53,7 +53,6 @@ public final class SessionService {
   private final Supplier<NumberCipher> ids;
   private final RequestLimits limits;
   private final WorkerThreads workers;
-  private final ResponseExecutor answers;
   private final ReadOptions options = ReadOptions.current();
 
   private SessionService(
@@ -61,14 +60,12 @@ public final class SessionService {
       SessionIds newIds,
       Supplier<NumberCipher> ids,
       RequestLimits limits,
-      WorkerThreads workers,
-      ResponseExecutor answers) {
+      WorkerThreads workers) {
     this.keyspace = keyspace;
     this.newIds = newIds;
     this.ids = ids;
     this.limits = limits;
     this.workers = workers;
-    this.answers = answers;
   }
 
   /// The methods of the service, each executed in the selected keyspace, to which the session
@@ -81,9 +78,8 @@ public final class SessionService {
       Supplier<NumberCipher> ids,
       RequestLimits limits,
       WorkerThreads workers) {
-    ResponseExecutor answers = new ResponseExecutor(workers, limits);
     Function<Keyspace, SessionService> of =
-        keyspace -> new SessionService(keyspace, newIds, ids, limits, workers, answers);
+        keyspace -> new SessionService(keyspace, newIds, ids, limits, workers);
     return List.of(
         selector.method(SessionGrpc.getOpenMethod(), of, SessionService::open),
         selector.method(
@@ -170,7 +166,7 @@ public final class SessionService {
                     result -> {
                       KvResponse response = DecidedWrite.answer(command, result);
                       keyspace.requests().answered(options, command, response);
-                      answers.written(response, reply, () -> answer(response));
+                      new KvReply<>(reply, this::answer, workers, limits).sendWritten(response);
                     });
     if (message.getEnd()) {
       submission.accept(NOTHING);

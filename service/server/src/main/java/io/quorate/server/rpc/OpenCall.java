@@ -31,13 +31,6 @@ public interface OpenCall {
     }
   }
 
-  /// Memory needed to build and encode an answer.
-  ///
-  /// @param messageBytes size of the message itself
-  default long bytesToAnswer(long messageBytes) {
-    return messageBytes;
-  }
-
   /// Identifies the client among those that take turns: the same object for all calls of a
   /// connection.
   default Object client() {

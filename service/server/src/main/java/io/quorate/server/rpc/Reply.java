@@ -1,13 +1,25 @@
 package io.quorate.server.rpc;
 
+import io.quorate.grpc.LongAnswer;
+import org.jspecify.annotations.Nullable;
+
 /// Receives the single answer to a unary call. It is answered or fails, once, from any thread.
 public interface Reply<A> extends OpenCall {
   void answer(A answer);
 
-  /// Sends an answer for which [#bytesToAnswer] were reserved. May take a while. When the method
-  /// returns, the message may be discarded; the encoded data still counts as memory of the client's
-  /// connection.
-  default void answerLarge(A answer) {
-    answer(answer);
+  /// The size of a response with keys up to which building it at once is cheaper than parts.
+  default int shortBytesMax() {
+    return ResponseCursor.PART_BYTES;
+  }
+
+  /// An encoder for the format of this transport; null if it takes only whole messages.
+  default @Nullable PartEncoder newPartEncoder() {
+    return null;
+  }
+
+  /// Sends an answer that is encoded by the [encoder][#newPartEncoder] of this transport, and
+  /// closes it in the end.
+  default void answerInParts(LongAnswer answer) {
+    throw new UnsupportedOperationException("this transport takes only whole messages");
   }
 }

@@ -37,12 +37,6 @@ public record RequestLimits(int txnOpsMax, int requestBytesMax, long clientBytes
     return Math.min(clientBytesMax, Integer.MAX_VALUE / 2);
   }
 
-  /// Limit for the memory of one answer while it is built. It applies before [#answerBytesMax] to
-  /// JSON and to answers with many small keys.
-  long builtBytesMax() {
-    return clientBytesMax + clientBytesMax / 2;
-  }
-
   /// Approximate limit for the events of one revision in one message, for clients that do not
   /// accept several.
   public long watchBytesMax() {

@@ -11,9 +11,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.etcd.KVGrpc;
 import io.quorate.grpc.CallConnection;
+import io.quorate.grpc.LongAnswer;
 import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +62,8 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
         : usual;
   }
 
-  private static <A> Reply<A> replyTo(StreamObserver<A> observer) {
-    GrpcReply<A> reply = new GrpcReply<>(observer);
+  private Reply<A> replyTo(StreamObserver<A> observer) {
+    GrpcReply<A> reply = new GrpcReply<>(method, observer);
     if (observer instanceof ServerCallStreamObserver<A> call) {
       call.setOnCancelHandler(
           reply::abandoned); // without a handler, answering a cancelled call throws
@@ -70,11 +73,13 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
 
   private static final class GrpcReply<A> implements Reply<A> {
     private final StreamObserver<A> observer;
-    private final Object client = CallConnection.KEY.get().identity();
+    private final MethodDescriptor<?, A> method;
+    private final CallConnection connection = CallConnection.KEY.get();
     private boolean isAbandoned;
     private Runnable onAbandon = () -> {};
 
-    GrpcReply(StreamObserver<A> observer) {
+    GrpcReply(MethodDescriptor<?, A> method, StreamObserver<A> observer) {
+      this.method = method;
       this.observer = observer;
     }
 
@@ -91,6 +96,22 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
     }
 
     @Override
+    public @Nullable PartEncoder newPartEncoder() {
+      if (!connection.takesLongAnswers()) {
+        return null;
+      }
+      return method.getFullMethodName().equals(KVGrpc.getRangeStreamMethod().getFullMethodName())
+          ? new RangeStreamEncoder()
+          : new MessageEncoder();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the port does not pass such an answer to the marshaller
+    public void answerInParts(LongAnswer answer) {
+      answer((A) answer);
+    }
+
+    @Override
     public void fail(Status status) {
       Metadata trailers = new Metadata();
       if (Errors.isWithoutEffect(status)) {
@@ -101,7 +122,7 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
 
     @Override
     public Object client() {
-      return client;
+      return connection.identity();
     }
 
     @Override

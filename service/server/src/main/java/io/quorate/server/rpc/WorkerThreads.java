@@ -1,9 +1,9 @@
 package io.quorate.server.rpc;
 
 import io.netty.util.concurrent.EventExecutorGroup;
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvView;
+import io.quorate.memory.Account;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +20,11 @@ import java.util.function.Supplier;
 ///
 /// @param reads executes long reads. Its queue is bounded: further reads are refused, and so are
 ///   waiting ones when the server stops
-/// @param longReads executes reads of many keys, and repeats those whose answers need much memory
-///   when there is some; so they do not delay other reads
+/// @param longReads executes reads of many keys, so they do not delay other reads
 /// @param hashes computes hashes of all keys, one after the other, since each takes long
-/// @param answers prepares large answers of executed writes, and converts short JSON
-/// @param large runs tasks for which [#memory] has reserved memory
-/// @param memory budget for large answers and for converting long JSON
+/// @param answers converts short JSON, and runs other short tasks
+/// @param large encodes the parts of long responses, and converts long JSON
+/// @param responses the account in which these tasks wait for their memory
 /// @param monitoring answers requests for the state of the server
 /// @param watches deliver changes to watchers
 public record WorkerThreads(
@@ -34,7 +33,7 @@ public record WorkerThreads(
     Executor hashes,
     Executor answers,
     Executor large,
-    MemoryBudget memory,
+    Account responses,
     Executor monitoring,
     Executor watches)
     implements AutoCloseable {
@@ -43,13 +42,12 @@ public record WorkerThreads(
 
   private static final Duration LAST_TASKS = Duration.ofSeconds(1);
 
-  /// Each reader collects a result before it knows how large the answer is.
+  /// Each reader holds a small result, or a batch of a large one.
   private static final int READERS_MAX = 8;
 
   /// @param cores number of processor cores
-  /// @param bytesMax memory for large answers and long JSON together
   /// @param clients the event loops of the clients' connections
-  public static WorkerThreads start(int cores, long bytesMax, EventExecutorGroup clients) {
+  public static WorkerThreads start(int cores, Account responses, EventExecutorGroup clients) {
     int readers = readers(cores);
     Executor answers = pool(cores, "answers-");
     Executor large = pool(cores, "large-answers-");
@@ -59,7 +57,7 @@ public record WorkerThreads(
         new Readers("hashes-", 1, READS_WAITING_MAX),
         answers,
         large,
-        new MemoryBudget(bytesMax, large, answers),
+        responses,
         new Readers("monitoring-", 1, READS_WAITING_MAX),
         new DeliveryThreads(cores, clients, named("watches-")));
   }
@@ -71,8 +69,7 @@ public record WorkerThreads(
 
   /// Uses one executor for everything, without a memory limit.
   public static WorkerThreads of(Executor all) {
-    return new WorkerThreads(
-        all, all, all, all, all, new MemoryBudget(Long.MAX_VALUE, all, all), all, all);
+    return new WorkerThreads(all, all, all, all, all, new Account(Long.MAX_VALUE), all, all);
   }
 
   /// Starts all threads at once. If the system allowed no more of them later, a task that needs a

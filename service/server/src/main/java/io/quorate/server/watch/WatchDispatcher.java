@@ -1,10 +1,10 @@
 package io.quorate.server.watch;
 
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.watch.EventEncoder;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.WatchOutput;
 import io.quorate.kv.watch.Watchers;
+import io.quorate.memory.Account;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,7 +27,7 @@ public final class WatchDispatcher<E> {
   private final Executor executor;
   private final EventEncoder<E> encoder;
   private final WatchLimits limits;
-  private final MemoryBudget memory;
+  private final Account memory;
   private final ConcurrentLinkedQueue<Consumer<Watchers<E>>> requests =
       new ConcurrentLinkedQueue<>();
 
@@ -44,7 +44,7 @@ public final class WatchDispatcher<E> {
 
   /// Without limits for the memory that it uses.
   public WatchDispatcher(ChangeFeed feed, Executor executor, EventEncoder<E> encoder) {
-    this(feed, executor, encoder, WatchLimits.DEFAULT, MemoryBudget.unlimited());
+    this(feed, executor, encoder, WatchLimits.DEFAULT, new Account(Long.MAX_VALUE));
   }
 
   /// @param memory for messages with all changes of a large revision
@@ -53,7 +53,7 @@ public final class WatchDispatcher<E> {
       Executor executor,
       EventEncoder<E> encoder,
       WatchLimits limits,
-      MemoryBudget memory) {
+      Account memory) {
     this.feed = feed;
     this.executor = executor;
     this.encoder = encoder;
@@ -69,12 +69,12 @@ public final class WatchDispatcher<E> {
   private void whenMemory(Runnable delivery) {
     memory.reserve(
         limits.messageBytesMax(),
-        release ->
+        reservation ->
             submit(_ -> {
               try {
                 delivery.run();
               } finally {
-                release.run();
+                reservation.close();
               }
             }));
   }

@@ -8,14 +8,16 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.MemoryBudget;
+import io.quorate.memory.Account;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,8 @@ class JsonGatewayTest {
   private static final String PUT = "{\"key\":\"%s\"}";
 
   private final Queue<Runnable> started = new ArrayDeque<>();
+  private final Executor later = started::add;
+  private final Account account = new Account(10_000);
   private final List<Response> responses = new ArrayList<>();
   private boolean requiresUsers;
   private BiConsumer<PutRequest, Reply<PutResponse>> handler =
@@ -34,7 +38,8 @@ class JsonGatewayTest {
                   List.of(
                       new UnaryMethod<>(
                           KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply))),
-                  new MemoryBudget(10_000, started::add, started::add),
+                  new WorkerThreads(later, later, later, later, later, account, later, later),
+                  1,
                   () -> requiresUsers)
               .pages());
 
@@ -109,14 +114,18 @@ class JsonGatewayTest {
   }
 
   @Test
-  void only_the_text_of_a_large_answer_stays_in_memory() {
-    List<Reply<PutResponse>> replies = new ArrayList<>();
-    handler = (_, reply) -> replies.add(reply);
+  void waiting_requests_of_closed_connections_are_limited() {
+    for (int i = 0; i < 20; i++) {
+      post("{}");
+    }
+    assertThat(started).hasSize(9);
+    assertThat(responses).hasSize(11).allMatch(response -> response.status().code() == 429);
+
+    var _ = answer();
     post("{}");
-    started.remove().run();
-    replies.getFirst().answerLarge(PutResponse.getDefaultInstance());
-    assertThat(started).as("tasks that hold the answer").isEmpty();
-    assertThat(responses.getLast().body().getFirst().toUtf8()).isEqualTo("{}");
+
+    assertThat(answer().status().code()).isEqualTo(200);
+    assertThat(account.bytes()).isZero();
   }
 
   @Test

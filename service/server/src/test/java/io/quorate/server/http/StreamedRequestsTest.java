@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
@@ -62,7 +62,8 @@ class StreamedRequestsTest {
   }
 
   private static void pass(int requests, Responder client, Call call) {
-    new StreamedRequests<>(call, PROTOTYPE, client, MemoryBudget.unlimited())
+    new StreamedRequests<>(
+            call, PROTOTYPE, client, new JsonTasks(WorkerThreads.of(Runnable::run), 1))
         .begin(new ArrayDeque<>(Collections.nCopies(requests, PROTOTYPE)), Bytes.EMPTY);
   }
 

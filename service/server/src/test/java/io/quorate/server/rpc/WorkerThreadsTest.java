@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +42,7 @@ class WorkerThreadsTest {
     Executor atOnce = Runnable::run;
     WorkerThreads workers =
         new WorkerThreads(
-            atOnce, waiting::add, atOnce, atOnce, atOnce, MemoryBudget.unlimited(), atOnce, atOnce);
+            atOnce, waiting::add, atOnce, atOnce, atOnce, new Account(1), atOnce, atOnce);
     Call all = new Call();
     workers.read(range("0", "a"), store::view, all, () -> all.answer("all"));
     Call some = new Call();
@@ -57,7 +57,7 @@ class WorkerThreadsTest {
   @Test
   void all_threads_are_started_at_once() {
     DefaultEventExecutorGroup clients = new DefaultEventExecutorGroup(1);
-    try (WorkerThreads workers = WorkerThreads.start(3, 1 << 20, clients)) {
+    try (WorkerThreads workers = WorkerThreads.start(3, new Account(1 << 20), clients)) {
       List<Executor> all =
           List.of(
               ((Readers) workers.reads()).threads(),

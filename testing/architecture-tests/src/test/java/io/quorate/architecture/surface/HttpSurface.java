@@ -1,6 +1,5 @@
 package io.quorate.architecture.surface;
 
-import io.quorate.grpc.memory.MemoryBudget;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
@@ -8,6 +7,7 @@ import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
+import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.zookeeper.CommandPages;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +36,7 @@ final class HttpSurface {
                     (_, _) -> {}))
             .pages());
     pages.addAll(
-        new JsonGateway(List.of(), new MemoryBudget(1, Runnable::run, Runnable::run), () -> false)
-            .pages());
+        new JsonGateway(List.of(), WorkerThreads.of(Runnable::run), 1, () -> false).pages());
     Listing listing = new Listing();
     pages.forEach(page -> listing.add(page.method() + " " + page.path()));
     return listing;

@@ -1,0 +1,73 @@
+package io.quorate.server.http;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.quorate.kv.KeyValue;
+import io.quorate.server.rpc.PartEncoder;
+import io.quorate.server.rpc.ResponseMapper;
+import io.quorate.server.rpc.ResponseShape;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a long response as JSON, with the same text as if its message had been built.
+final class JsonEncoder implements PartEncoder {
+  private StringBuilder text = new StringBuilder();
+
+  /// Whether the open object has a member.
+  private boolean hasMember;
+
+  @Override
+  public void open(ResponseShape message, @Nullable FieldDescriptor field, boolean isFirst) {
+    if (field != null) {
+      beginElement(field, isFirst);
+    }
+    text.append('{');
+    hasMember = false;
+    addMembers(message.fieldsBefore());
+  }
+
+  @Override
+  public void add(KeyValue kv, FieldDescriptor field, boolean isFirst) {
+    beginElement(field, isFirst);
+    text.append(JsonGateway.print(ResponseMapper.keyValue(kv)));
+  }
+
+  @Override
+  public void close(ResponseShape message, boolean isEmpty) {
+    if (!isEmpty && message.longField().isRepeated()) {
+      text.append(']');
+    }
+    addMembers(message.fieldsAfter());
+    text.append('}');
+    hasMember = true;
+  }
+
+  private void beginElement(FieldDescriptor field, boolean isFirst) {
+    beginMember();
+    if (isFirst) {
+      text.append('"').append(field.getName()).append(field.isRepeated() ? "\":[" : "\":");
+    }
+  }
+
+  private void addMembers(Message fields) {
+    if (fields.getSerializedSize() > 0) {
+      String object = JsonGateway.print(fields);
+      beginMember();
+      text.append(object, 1, object.length() - 1);
+    }
+  }
+
+  private void beginMember() {
+    if (hasMember) {
+      text.append(',');
+    }
+    hasMember = true;
+  }
+
+  @Override
+  public byte[] takePart() {
+    byte[] part = text.toString().getBytes(StandardCharsets.UTF_8);
+    text = new StringBuilder();
+    return part;
+  }
+}
