@@ -11,7 +11,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;
-import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -40,7 +39,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -162,10 +160,9 @@ class SmallHeapProcessTest {
     }
   }
 
-  /// The answers would take more than the heap if each thread built one at a time. Connections that
-  /// hold too much may be closed.
+  /// The responses would take more than the heap if each thread built one at a time.
   @Test
-  void concurrent_reads_of_all_keys_do_not_exhaust_the_heap() throws Exception {
+  void concurrent_reads_of_all_keys_are_all_answered() throws Exception {
     List<String> command =
         Quorate.java(Main.class.getName(), "-Xmx96m", "-XX:ActiveProcessorCount=16");
     command.add(ServerCommand.NAME);
@@ -173,17 +170,14 @@ class SmallHeapProcessTest {
         new LocalCluster(folder, 1, command, List.of("--log-format=console"))) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
-      try (EtcdClient client = clientOf(server);
-          ExecutorService readers = Executors.newFixedThreadPool(16)) {
+      try (EtcdClient client = clientOf(server)) {
         for (int i = 0; i < 160; i++) {
           assertThat(client.put(key(i), value(i))).isInstanceOf(Outcome.Done.class);
         }
-        for (int i = 0; i < 48; i++) {
-          readers.execute(() -> readAll(server));
+        for (int round = 0; round < 3; round++) {
+          assertThat(atOnce(16, () -> readAll(server))).as(server.lastLogLines()).containsOnly(160);
         }
-        readers.shutdown();
-        assertThat(readers.awaitTermination(10, TimeUnit.MINUTES)).isTrue();
-        assertThat(server.isAlive()).as(server.lastLogLines()).isTrue();
+
         assertThat(client.get(key(0), ReadLevel.SERIALIZABLE).keyValues()).hasSize(1);
       }
     }
@@ -259,11 +253,9 @@ class SmallHeapProcessTest {
     }
   }
 
-  private static void readAll(ServerProcess server) {
+  private static int readAll(ServerProcess server) {
     try (EtcdClient client = clientOf(server)) {
-      var _ = client.getPrefix(Bytes.EMPTY, ReadLevel.SERIALIZABLE);
-    } catch (EtcdException _) {
-      // the server may close the connection
+      return client.getPrefix(Bytes.EMPTY, ReadLevel.SERIALIZABLE).keyValues().size();
     }
   }
 
