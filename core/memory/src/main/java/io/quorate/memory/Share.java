@@ -16,7 +16,7 @@ public enum Share {
   COMMANDS(7, "writes without an outcome", "further writes are refused, and clients retry"),
   LOG(
       10,
-      "log entries that no snapshot has replaced",
+      "committed log entries that are not applied yet, or that no snapshot has replaced",
       "replicas take snapshots; a follower takes no entries until it has applied earlier ones"),
   PAGES(
       10,

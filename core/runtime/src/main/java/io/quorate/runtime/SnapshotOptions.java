@@ -20,7 +20,7 @@ import org.apiguardian.api.API;
 /// @param fetchBytesPerSecond how fast a node fetches snapshots at most, of all its groups together
 /// @param memoryBytesMax about how much memory the logs of all groups may take; beyond that the
 ///   groups with the longest logs take a snapshot and keep nothing; three times as much while a
-///   member fetches a snapshot
+///   member fetches a snapshot. A replica that cannot apply its entries takes no more beyond that
 @API(status = STABLE)
 public record SnapshotOptions(
     long everyBytes,

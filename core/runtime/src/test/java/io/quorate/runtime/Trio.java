@@ -2,6 +2,7 @@ package io.quorate.runtime;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.PeerCodec;
@@ -375,6 +376,20 @@ final class Trio {
 
   long writes(NodeId id) {
     return member(id).writes;
+  }
+
+  /// The bytes in an account of this node.
+  long bytes(NodeId id, Share share) {
+    return member(id).node.memory.of(share).bytes();
+  }
+
+  /// The number of tasks that wait for the background of this node.
+  int backgroundTasks(NodeId id) {
+    return member(id).works.size();
+  }
+
+  void drop(NodeId id, long group) {
+    member(id).node.drop(group);
   }
 
   long now() {

@@ -4,13 +4,10 @@ import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.wal.LogRecord;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
-/// Limits the length of a node's log, on the disk and in memory. All groups write into one log, so
-/// the group that needs the oldest segment decides which segments stay. In memory are the entries
-/// that no snapshot has replaced yet, and after a restart they have to fit beside the state.
+/// Limits the length of a node's log on the disk. All groups write into one log, so the group that
+/// needs the oldest segment decides which segments stay.
 ///
 /// Groups make the log shorter by taking snapshots
 /// ([io.quorate.runtime.snapshot.Snapshots#shortenLog]).
@@ -19,10 +16,6 @@ import java.util.List;
 public final class LogCompaction {
   /// By this factor a group may need more segments while a member fetches a snapshot of it.
   private static final int WHILE_FETCHED = 4;
-
-  /// By this factor the logs may take more memory while a member fetches a snapshot. That is about
-  /// as much as the state may take. A restart still has room for both, since it has no clients yet.
-  private static final int MEMORY_WHILE_FETCHED = 3;
 
   /// How often groups are asked for snapshots while the disk is full. An attempt that finds no room
   /// may make some for the next one.
@@ -33,10 +26,6 @@ public final class LogCompaction {
   private final RecoveredState recovery;
   private final Replicas replicas;
   private final int segmentsMax;
-  private final long memoryBytesMax;
-
-  /// By how many bytes the logs have grown in memory since the memory was last checked.
-  private long grown;
 
   /// The log's segment when its length was last checked.
   private long segmentSeen;
@@ -53,16 +42,9 @@ public final class LogCompaction {
     this.recovery = node.recovery;
     this.replicas = node.replicas;
     this.segmentsMax = node.options.snapshots().segmentsMax();
-    this.memoryBytesMax = node.options.snapshots().memoryBytesMax();
   }
 
-  /// The logs take so many bytes more in memory.
-  public void grows(long bytes) {
-    grown += bytes;
-  }
-
-  /// Checks the limits: the length after each new segment, the memory after it has grown, and
-  /// whether the disk is full.
+  /// Checks the limits: the length after each new segment, and whether the disk is full.
   ///
   /// @return whether a group was asked for a snapshot
   boolean run(long now) {
@@ -73,10 +55,6 @@ public final class LogCompaction {
     } else if (relieveAt - now <= 0) {
       relieveAt = now + RELIEF_AGAIN.toNanos();
       told = relieve(segment);
-    }
-    if (grown > memoryBytesMax / 16) {
-      grown = 0;
-      told |= relieveMemory();
     }
     if (segment == segmentSeen) {
       return told;
@@ -100,29 +78,6 @@ public final class LogCompaction {
       needsLess(); // no snapshot will lead to it
     }
     return told;
-  }
-
-  /// Asks the groups whose logs take most memory for snapshots, if all logs together take too much.
-  private boolean relieveMemory() {
-    long held = replicas.all().stream().mapToLong(replica -> replica.snapshots.bytesHeld()).sum();
-    boolean isFetched =
-        replicas.all().stream().anyMatch(replica -> replica.snapshots.isBeingFetched());
-    long max = isFetched ? MEMORY_WHILE_FETCHED * memoryBytesMax : memoryBytesMax;
-    if (held <= max) {
-      return false;
-    }
-    List<Replica<?, ?>> largestFirst = new ArrayList<>(replicas.all());
-    largestFirst.sort(
-        Comparator.<Replica<?, ?>>comparingLong(replica -> replica.snapshots.bytesHeld())
-            .reversed());
-    for (Replica<?, ?> replica : largestFirst) {
-      if (held <= max / 2) {
-        break;
-      }
-      held -= replica.snapshots.bytesHeld();
-      replica.snapshots.shortenLog();
-    }
-    return true;
   }
 
   /// Asks all groups for snapshots because the disk is full. A snapshot is mostly smaller than the

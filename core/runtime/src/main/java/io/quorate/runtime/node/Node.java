@@ -86,6 +86,7 @@ public final class Node {
   public final Writes writes;
   public final DiskState disk;
   public final LogCompaction compaction;
+  public final LogMemory logMemory;
   public final KnownPeers peers;
   public final Introductions introductions;
   final Marks marks;
@@ -152,6 +153,7 @@ public final class Node {
     this.heartbeats = new NodeHeartbeats(options.engineOptions(), outbox);
     this.registers = new RegisterGroups(this);
     this.compaction = new LogCompaction(this);
+    this.logMemory = new LogMemory(memory, replicas);
     this.coordinatorLog = new NodeCoordinatorLog(this);
     this.fetchRateLimit = new FetchRateLimit(options.snapshots().fetchBytesPerSecond());
     if (!recovery.dropped().isEmpty()) {
@@ -411,7 +413,8 @@ public final class Node {
     }
     registers.run(now);
     deadline = Math.min(deadline, Math.min(registers.nextDeadline(), upgradeDeadline));
-    if (compaction.run(now)) {
+    boolean needsSnapshots = logMemory.run();
+    if (compaction.run(now) || needsSnapshots) {
       ports.wakeUp().run();
     }
     outbox.flush(now);

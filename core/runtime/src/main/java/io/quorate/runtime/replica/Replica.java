@@ -1,5 +1,6 @@
 package io.quorate.runtime.replica;
 
+import io.quorate.memory.Share;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Engine;
@@ -79,6 +80,9 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// What it needs of the node's log.
   public final LogRetention log;
 
+  /// The memory of its entries.
+  public final HeldEntries held;
+
   public final Notices notices;
   final Quiescence quiescence;
   private final EngineKind kind;
@@ -132,6 +136,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     this.consistency = new ReplicaConsistencyCheck(this);
     this.state = new AppliedState<>(this, snapshot.map(RecoveredSnapshot::metadata));
     this.log = new LogRetention(this, segments);
+    this.held = new HeldEntries(node.memory.of(Share.LOG).part());
     this.notices = new Notices(this);
     this.monitor = new ReplicaMonitor(this);
   }
@@ -193,8 +198,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// leader sends them again until there is. Messages of another engine are ignored: the peer is
   /// misconfigured.
   public void deliver(NodeId from, Message message) {
-    boolean hasRoom = !node.log.reserveExhausted() && !node.writes.hasTooMuch();
-    if ((message.carriesEntries() && !hasRoom) || isOfAnotherTerm(from, message)) {
+    if ((message.carriesEntries() && !hasRoomForEntries()) || isOfAnotherTerm(from, message)) {
       return;
     }
     if (kind.speaks(message)) {
@@ -203,6 +207,12 @@ public final class Replica<S extends StateMachine<R>, R> {
     } else {
       node.peers.warnOfForeignEngine(from, group, kind);
     }
+  }
+
+  private boolean hasRoomForEntries() {
+    return !node.log.reserveExhausted()
+        && !node.writes.hasTooMuch()
+        && !node.logMemory.isFullFor(this);
   }
 
   /// A follower of version 0 does not enter the term of a snapshot's source. If it follows a
@@ -257,6 +267,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// Gives all inputs to the engine and carries out what it returns. See the example above.
   public void step(long now) {
     due = false;
+    boolean wasMemoryFull = node.logMemory.isFullFor(this);
     requests.commands.route(now);
     boolean proposed = proposes;
     stampProposals(now);
@@ -292,6 +303,10 @@ public final class Replica<S extends StateMachine<R>, R> {
     monitor.stepEnds(stepped, now);
     if (stepped.baseIndex() > baseBefore) {
       node.compaction.needsLess();
+    }
+    held.release(Math.min(stepped.baseIndex(), state.appliedIndex()));
+    if (wasMemoryFull && !node.logMemory.isFullFor(this)) {
+      requestStep(); // commands may have waited
     }
   }
 
@@ -364,12 +379,14 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   private void on(long now, Event event) {
     switch (event) {
-      case Event.Committed committed -> state.apply(committed);
+      case Event.Committed committed -> {
+        node.logMemory.changed(held.add(committed));
+        state.apply(committed);
+      }
       case Event.ReadConfirmed(var number, var index) -> requests.reads.confirmed(number, index);
       case Event.ReadRefused(var number) -> requests.reads.refused(number);
       case Event.Refused(var contents) -> requests.commands.refusedByEngine(contents);
-      case Event.SnapshotNeeded(var source, var atLeast) ->
-          snapshots.receiver().needed(source, atLeast, now);
+      case Event.SnapshotNeeded(var source, var atLeast) -> fetchSnapshot(source, atLeast, now);
       case Event.SnapshotInstalled(var head) -> state.install(head, fetched.orElseThrow());
       case Event.MembersInForce(var index, var configuration) -> {
         node.events.accept(new NodeEvent.MembersChanged(group, index, configuration));
@@ -389,6 +406,14 @@ public final class Replica<S extends StateMachine<R>, R> {
     }
     if (requests.reads.hasNextBatch() && leader.isKnown()) {
       requestStep();
+    }
+  }
+
+  /// A replica that has fallen behind because it executes a long command fetches no snapshot
+  /// meanwhile. It could not install them, and would hold the state of each one in memory.
+  private void fetchSnapshot(NodeId source, long atLeast, long now) {
+    if (!state.isBusy() || !node.logMemory.isFullFor(this)) {
+      snapshots.receiver().needed(source, atLeast, now);
     }
   }
 
@@ -521,6 +546,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// The node has dropped the group, and is writing that down.
   public void leave(long now) {
     snapshots.drop();
+    held.close();
     quiescence.end(now);
     stop();
   }

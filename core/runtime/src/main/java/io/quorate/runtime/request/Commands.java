@@ -202,7 +202,8 @@ public final class Commands<R> {
   /// down only when the others have decided something that it has not written.
   private boolean hasTooMuch() {
     return (undecidedBytes > 0 && node.requests.hasTooMuchUndecided(undecidedBytes))
-        || (node.writes.hasTooMuch() && replica.awaitsDisk());
+        || (node.writes.hasTooMuch() && replica.awaitsDisk())
+        || node.logMemory.isFullFor(replica);
   }
 
   /// Whether enough members have room in their logs to decide a command, as far as is known.

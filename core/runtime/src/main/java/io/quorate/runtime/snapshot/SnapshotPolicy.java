@@ -60,11 +60,13 @@ final class SnapshotPolicy {
   /// A snapshot is due, and waits for [its turn][SnapshotTurns].
   record Waiting() implements State {}
 
+  /// @param index the last entry that the snapshot covers
   /// @param replacesLog whether members must not be added before the snapshot has replaced the log:
   ///   their release may not know the commands there
   /// @param overridesFetch whether the log is cut even if a member is fetching the snapshot before.
   ///   Otherwise a fetch that has begun meanwhile keeps the log that it needs
-  record Taking(Set<Reason> reasons, Format format, boolean replacesLog, boolean overridesFetch)
+  record Taking(
+      long index, Set<Reason> reasons, Format format, boolean replacesLog, boolean overridesFetch)
       implements State {
     /// Whether the log keeps none of the entries that the snapshot covers.
     boolean keepsNoEntries() {
@@ -192,6 +194,7 @@ final class SnapshotPolicy {
     boolean isForState = !meetsStateMachine && !isLogLong(situation);
     Taking taking =
         new Taking(
+            situation.appliedIndex(),
             Collections.unmodifiableSet(reasons),
             situation.hasMemberWithoutStateFiles() ? Format.COMPLETE : requestedFormat,
             willReplaceLog(situation),
@@ -241,6 +244,11 @@ final class SnapshotPolicy {
 
   boolean isTaking() {
     return state instanceof Taking;
+  }
+
+  /// See [Taking#index]; 0 in the other states.
+  long indexBeingTaken() {
+    return state instanceof Taking taking ? taking.index : 0;
   }
 
   /// Whether the newest snapshot has all that the state machine has requested snapshots for.

@@ -47,13 +47,6 @@ public final class Snapshots {
   /// The last snapshot that was taken in [Format#FORMER_FILES].
   private Optional<Snapshot> inFormerFormat = Optional.empty();
 
-  /// About how much memory the entries take that were applied since the node's start and are still
-  /// in the log.
-  private long held;
-
-  /// How much of that the last snapshot covers.
-  private long heldBefore;
-
   public Snapshots(Replica<?, ?> replica, Node node, Optional<Snapshot> newest) {
     this.replica = replica;
     this.node = node;
@@ -133,20 +126,7 @@ public final class Snapshots {
 
   public void applied(long commandBytes) {
     policy.applied(commandBytes);
-    long memory = commandBytes + SnapshotOptions.ENTRY_OVERHEAD;
-    held += memory;
-    node.compaction.grows(memory);
-  }
-
-  /// About how much memory the log takes that no snapshot under way will free.
-  public long bytesHeld() {
-    return isTaking() ? held - heldBefore : held;
-  }
-
-  /// The log has dropped the entries that the last snapshot covers, except for so many bytes.
-  private void released(long keptBytes) {
-    held -= Math.max(0, heldBefore - keptBytes);
-    heldBefore = 0;
+    node.logMemory.changed(commandBytes + SnapshotOptions.ENTRY_OVERHEAD);
   }
 
   /// The disk is full: frees the state files that only snapshots keep. Only other members may need
@@ -186,8 +166,6 @@ public final class Snapshots {
     if (replica.state.appliedIndex() > covered) {
       policy.requestForNodeLog();
     } else if (replica.state.appliedIndex() == covered && covered > 0) {
-      heldBefore = held;
-      released(0);
       node.writes.whenDurable(() -> replica.input(new Input.Snapshotted(covered, 0, 0)));
     }
     replica.requestStep();
@@ -296,13 +274,17 @@ public final class Snapshots {
     return policy.isTaking();
   }
 
+  /// The last entry that the snapshot under way covers, or 0.
+  public long indexBeingTaken() {
+    return policy.indexBeingTaken();
+  }
+
   boolean isInFormerFormat(Snapshot snapshot) {
     return inFormerFormat.equals(Optional.of(snapshot));
   }
 
   public void take(SnapshotMetadata facts, StateMachine.View view) {
     Taking taking = policy.begin(situation);
-    heldBefore = held;
     node.snapshotTurns.begin(this);
     node.writes.whenDurable(() -> {
       if (isDropped()) {
@@ -361,7 +343,6 @@ public final class Snapshots {
       files.makeRoom();
     }
     if (taking.overridesFetch() || !isBeingFetched()) {
-      released(taking.keepsNoEntries() ? 0 : options.keptBytes());
       replica.input(
           taking.keepsNoEntries()
               ? new Input.Snapshotted(snapshot.index(), 0, 0)
