@@ -165,7 +165,11 @@ public record Swarm(
         millis,
         settings.isPresent()
             ? bounds.withEngine(engine)
-            : bounds.withEngine(engine).withQuorums(drawn).withUpgrade(upgrade(random)),
+            : bounds
+                .withEngine(engine)
+                .withQuorums(drawn)
+                .withUpgrade(upgrade(random))
+                .withLogMemory(logMemory(random.next("log memory"))),
         faults,
         groups);
   }
@@ -307,6 +311,11 @@ public record Swarm(
       case 1 -> Settings.Upgrade.AFTER_RESTART;
       default -> Settings.Upgrade.AT_START;
     };
+  }
+
+  /// In one of four runs the account for log entries has from 2 to 64 KB.
+  private static int logMemory(RandomGenerator random) {
+    return random.nextInt(4) == 0 ? 2000 << random.nextInt(6) : 0;
   }
 
   /// Mostly majorities. Otherwise any number of acceptors is enough to choose a value, and a new

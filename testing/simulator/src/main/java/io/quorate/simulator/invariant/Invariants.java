@@ -22,6 +22,7 @@ public final class Invariants {
             new LeadersHearAQuorum(settings),
             new StateMachineSafety(),
             new AppliedAtMostOnce(),
+            new UnappliedEntriesAreBounded(settings),
             new OutcomesMatchLog(),
             new ReplicasConverge()));
     return all;

@@ -158,10 +158,14 @@ public final class TraceFile {
   private static <T> T parse(int number, String line, Class<T> type) {
     try {
       JsonNode tree = MAPPER.readTree(line);
-      // Earlier releases did not write this setting.
+      // Earlier releases did not write these settings.
       if (tree.at("/scenario/settings") instanceof ObjectNode settings
           && !settings.has("upgrade")) {
         settings.put("upgrade", Settings.Upgrade.NONE.name());
+      }
+      if (tree.at("/scenario/settings/sizes") instanceof ObjectNode sizes
+          && !sizes.has("logMemoryBytes")) {
+        sizes.put("logMemoryBytes", 0);
       }
       return MAPPER.treeToValue(tree, type);
     } catch (JacksonException e) {

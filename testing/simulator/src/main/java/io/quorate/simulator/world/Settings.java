@@ -54,13 +54,26 @@ public record Settings(
   /// @param segmentBytes the length of a log segment, at least twice `appendBytes` and
   ///   `windowBytes` together, because a follower may have to write all of that as one record
   /// @param snapshotBytes bytes of commands between snapshots; a quarter of them stays in the log
+  /// @param logMemoryBytes the size of a node's account for log entries; 0 for no limit
   public record Sizes(
       int requestsMax,
       int sessionsMax,
       int appendBytes,
       int windowBytes,
       int segmentBytes,
-      int snapshotBytes) {}
+      int snapshotBytes,
+      int logMemoryBytes) {
+    /// Without a limit for the memory of log entries.
+    public Sizes(
+        int requestsMax,
+        int sessionsMax,
+        int appendBytes,
+        int windowBytes,
+        int segmentBytes,
+        int snapshotBytes) {
+      this(requestsMax, sessionsMax, appendBytes, windowBytes, segmentBytes, snapshotBytes, 0);
+    }
+  }
 
   /// All limits are small and all times short.
   public static final Settings TIGHT =
@@ -116,6 +129,20 @@ public record Settings(
     return new Settings(engine, quorums, times, sizes, leaseDriftPerMille, quiesces, other);
   }
 
+  /// A copy with another [Sizes#logMemoryBytes].
+  public Settings withLogMemory(int bytes) {
+    Sizes other =
+        new Sizes(
+            sizes.requestsMax,
+            sizes.sessionsMax,
+            sizes.appendBytes,
+            sizes.windowBytes,
+            sizes.segmentBytes,
+            sizes.snapshotBytes,
+            bytes);
+    return new Settings(engine, quorums, times, other, leaseDriftPerMille, quiesces, upgrade);
+  }
+
   /// A copy with another engine.
   public Settings withEngine(EngineName other) {
     return new Settings(other, quorums, times, sizes, leaseDriftPerMille, quiesces, upgrade);
@@ -166,7 +193,13 @@ public record Settings(
         engine,
         leaseDriftPerMille == 0 ? raft : raft.withLeases(new ClockDrift(leaseDriftPerMille)),
         new SnapshotOptions(
-            snapshotBytes, Long.MAX_VALUE, snapshotBytes / 4, Long.MAX_VALUE, 3, 1 << 20),
+            snapshotBytes,
+            Long.MAX_VALUE,
+            snapshotBytes / 4,
+            Long.MAX_VALUE,
+            3,
+            1 << 20,
+            sizes.logMemoryBytes == 0 ? Long.MAX_VALUE : sizes.logMemoryBytes),
         Duration.ofMillis(times.requestMillis),
         sizes.requestsMax,
         (long) sizes.requestsMax * COMMAND_BYTES_MAX,

@@ -118,7 +118,8 @@ final class DefectScenarios {
             numbers.get("append"),
             numbers.get("window"),
             Math.max(sizes.segmentBytes(), clients * SEGMENT_BYTES_PER_CLIENT),
-            numbers.get("snapshot")),
+            numbers.get("snapshot"),
+            numbers.get("log-memory")),
         numbers.get("lease"),
         numbers.is("quiesces"),
         numbers.is("upgrade") ? Settings.Upgrade.AT_START : Settings.Upgrade.NONE);

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 /// | `clients` | | 8 |
 /// | `open-sessions` | the limit of client sessions | 3 |
 /// | `snapshot` | bytes of commands between snapshots | 4000 |
+/// | `log-memory` | the bytes of the account for log entries; 0 for no limit | 0 |
 /// | `drops` | the number of busy groups that are dropped in the middle of the run | 0 |
 /// | `keys`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
 /// | `rate` | requests per second of all clients | 100 |
@@ -47,6 +48,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("clients", 8),
           Map.entry("open-sessions", 3),
           Map.entry("snapshot", 4000),
+          Map.entry("log-memory", 0),
           Map.entry("drops", 0),
           Map.entry("keys", 0),
           Map.entry("registers", 0),
