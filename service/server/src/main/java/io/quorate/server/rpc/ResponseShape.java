@@ -12,7 +12,6 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.ResponseSize;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -26,10 +25,12 @@ public final class ResponseShape {
   private final IntFunction<ResponseShape> children;
 
   /// The encoded lengths of the results in the whole response. Each takes a pass over its keys.
-  private final Map<List<KeyValue>, Long> lengths;
+  private final IdentityHashMap<List<KeyValue>, Long> lengths;
 
   private ResponseShape(
-      Message outline, KvResponse.OfOperation response, Map<List<KeyValue>, Long> lengths) {
+      Message outline,
+      KvResponse.OfOperation response,
+      IdentityHashMap<List<KeyValue>, Long> lengths) {
     this.lengths = lengths;
     int number =
         switch (outline) {
