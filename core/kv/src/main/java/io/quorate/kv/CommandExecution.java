@@ -179,26 +179,37 @@ final class CommandExecution {
     if (lease == null) {
       return KvError.LEASE_NOT_FOUND;
     }
-    List<Bytes> attached = leases.keysOf(lease.id());
-    List<Bytes> holders = preparedTransactions.usersOf(lease.id(), attached);
+    List<Bytes> holders = preparedTransactions.usersOf(lease.id(), keys.leases());
     if (!holders.isEmpty()) {
       return new Conflict.Locked(holders);
     }
     leases.end(lease);
-    attached.forEach(
-        writer.hasTree() ? tree::deleteOwned : key -> writer.delete(new Command.DeleteRange(key)));
+    deleteKeysOf(lease, Long.MAX_VALUE);
     return new KvResponse.RevokeLease(revisions.last());
   }
 
   /// Ends the session of a tree in parts. Its own key is the first one that is deleted, and without
   /// it there is no session.
   private KvResult end(@Nullable Lease session, int keysMax) {
-    if (session == null || !writer.hasTree() || leases.keyCount(session.id()) <= keysMax) {
+    if (session == null || !writer.hasTree() || keys.leases().count(session.id()) <= keysMax) {
       return end(session);
     }
     leases.endInPart(session);
-    leases.firstKeysOf(session.id(), keysMax).forEach(tree::deleteOwned);
+    deleteKeysOf(session, keysMax);
     return new KvResponse.RevokeLease(revisions.last());
+  }
+
+  /// Deletes the first keys of a lease, one at a time: there may be millions.
+  private void deleteKeysOf(Lease lease, long keysMax) {
+    Bytes key = keys.leases().next(lease.id(), Bytes.EMPTY);
+    for (long left = keysMax; key != null && left > 0; left--) {
+      if (writer.hasTree()) {
+        tree.deleteOwned(key);
+      } else {
+        var _ = writer.delete(new Command.DeleteRange(key));
+      }
+      key = keys.leases().next(lease.id(), key);
+    }
   }
 
   // ---- transactions over keyspaces

@@ -87,13 +87,8 @@ public final class HistoryLoader {
           "revision %d, compacted at %d, but the last change has revision %d"
               .formatted(revision, compactRevision, lastRevision));
     }
-    leases.attachKeys(
-        keys,
-        unattached -> {
-          missingLeases++;
-          var _ = leases.grant(unattached.lease(), FOREVER_SECONDS);
-          leases.changed(unattached.key(), 0, unattached.lease());
-        });
+    keys.leases()
+        .forEachLease(lease -> missingLeases += leases.grant(lease, FOREVER_SECONDS) ? 1 : 0);
     KvStore store =
         new KvStore(
             keys, log, new PreparedTransactions(), leases, revision, Math.max(-1, compactRevision));

@@ -1,7 +1,6 @@
 package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
-import java.util.Arrays;
 
 /// Interprets etcd's pair of `key` and `range_end`.
 final class KeyRange {
@@ -17,10 +16,5 @@ final class KeyRange {
   /// The exclusive end of a range of several keys; empty if there is none.
   static Bytes end(Bytes rangeEnd) {
     return rangeEnd.equals(FROM_KEY) ? Bytes.EMPTY : rangeEnd;
-  }
-
-  /// The smallest key greater than `key`.
-  static Bytes successor(Bytes key) {
-    return Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1));
   }
 }

@@ -89,19 +89,17 @@ public final class KvStore {
     this.leases = leases;
     this.revisions = new Revisions(revision, compactRevision);
     this.obsolete = new ObsoleteVersions(keys, log);
-    this.writer = new KvWriter(keys, log, leases, revisions, fingerprint);
+    this.writer = new KvWriter(keys, log, revisions, fingerprint);
     Tree tree = new Tree(new KeysOfTree(keys, log, leases, preparations, revisions, writer));
     this.execution =
         new CommandExecution(keys, log, preparations, leases, revisions, obsolete, writer, tree);
     this.valuesInMemory =
         new NeededValues(
             keys, log::view, version -> log.isInMemory(version.revision(), version.sub()));
-    this.longCommands = new LongCommands(keys, valuesInMemory, preparations, leases);
+    this.longCommands = new LongCommands(keys, log, valuesInMemory, preparations, leases);
     if (writer.hasTree()) {
-      keys.pin();
-
-      keys.visit(Bytes.EMPTY, Bytes.EMPTY, _ -> true);
-      leases.findPartlyEnded();
+      leases.findPartlyEnded(
+          id -> !tree.hasSession(id) && keys.leases().next(id, Bytes.EMPTY) != null);
       hasNodeQuotas = writer.hasQuotas();
     }
   }
@@ -170,21 +168,19 @@ public final class KvStore {
     return keys.footprint() + preparedTransactions.footprint() + leases.footprint();
   }
 
-  /// About how much memory the store takes apart from caches, and needs to end its largest lease.
-  /// Most keys and values may be in files.
-  public long memoryInUse() {
-    return keys.neededMemory(leases.mostKeys())
-        + log.memory()
-        + preparedTransactions.footprint()
-        + leases.footprint();
+  /// About how much memory the store takes that writing pages does not free: the index of the
+  /// values, the leases and the prepared transactions.
+  public long residentMemory() {
+    return log.memory() + preparedTransactions.footprint() + leases.footprint();
   }
 
-  /// The part of [#memoryInUse] that the next snapshot frees: keys that have changed.
-  public long memoryUntilSnapshot() {
-    return keys.memoryUntilCheckpoint(leases.mostKeys());
+  /// For the log's account of changed pages.
+  @SuppressWarnings("exports") // for the module that keeps the keys in files
+  public KeyTree keys() {
+    return keys;
   }
 
-  /// What long readers of views hold in addition to [#memoryInUse]. They have to register there.
+  /// What long readers of views hold in addition to the present keys. They have to register there.
   public HeldViews readers() {
     return keys.readers();
   }
@@ -231,7 +227,7 @@ public final class KvStore {
 
   /// Applies the next command of the log.
   public KvResult apply(Command command) {
-    KvResult result = execute(command);
+    KvResult result = executeAtOnce(command);
     complete();
     return result;
   }
@@ -240,20 +236,53 @@ public final class KvStore {
   /// to wait for a disk because it needs old values. It can be applied in two parts then:
   /// [#execute] on another thread, and [#complete].
   public boolean takesLong(Command command) {
-    return longCommands.contains(command);
+    return !needsNodeThread(command) && (needsPreparation() || longCommands.contains(command));
   }
 
-  /// The first part of [#apply]. Until [#complete] is called, only the revision, the leases without
-  /// their keys, [#hasTree] and [#hasNodeQuotas] may be asked for, by any thread. The answers are
-  /// those before the command.
+  /// Whether a command changes what the node's thread reads during a long command: the leases.
+  public static boolean needsNodeThread(Command command) {
+    return command instanceof Command.GrantLease
+        || command instanceof Command.TakeOverLeases
+        || command instanceof Command.AttachTreeSession;
+  }
+
+  /// The first part of [#apply]. It may wait until changed pages are written. Until [#complete] is
+  /// called, only the revision, the leases without their keys, [#hasTree] and [#hasNodeQuotas] may
+  /// be asked for, by any thread. The answers are those before the command.
   ///
   /// @throws UnavailableValueException if a value that it needs cannot be read at present. Nothing
   ///   has changed, and the command has to be executed later
   public KvResult execute(Command command) {
+    prepare();
+    return execute(command, true);
+  }
+
+  /// Whether [#prepare] has to be called before the next command.
+  public boolean needsPreparation() {
+    return log.room() <= 0 || !keys.hasLeaseIndex();
+  }
+
+  /// Makes room for changed pages, and builds the lease index after a start without one. May wait
+  /// for a disk, so it is called like [#execute]. It has no visible effect.
+  public void prepare() {
+    view = null; // it would keep what the command replaces
+    log.makeRoom(keys, false);
+    keys.leases().complete(() -> log.makeRoom(keys, false));
+  }
+
+  /// As [#execute], for a command that does not [take long][#takesLong]. It never waits.
+  public KvResult executeAtOnce(Command command) {
+    return execute(command, false);
+  }
+
+  private KvResult execute(Command command, boolean isLong) {
+    if (!keys.hasLeaseIndex()) {
+      keys.leases().complete(() -> {});
+    }
     if (command instanceof Command.Prepare) {
       prepares++;
     }
-    writer.begin();
+    writer.begin(isLong);
     try {
       KvResult result =
           hasTree() && Tree.isEndangeredBy(command) ? KvError.HAS_TREE : execution.execute(command);
@@ -429,13 +458,14 @@ public final class KvStore {
     return leases.takeovers();
   }
 
-  /// The keys that are attached to a lease, in order.
-  public List<Bytes> keysOf(long lease) {
-    return leases.keysOf(lease);
+  /// The keys that are attached to a lease now, in order. They are read during an iteration, which
+  /// any thread may do.
+  public Iterable<Bytes> keysOf(long lease) {
+    return keys.leases().keysOf(lease);
   }
 
   /// The number of keys that have a lease.
   public long leasedKeyCount() {
-    return leases.keyCount();
+    return keys.leases().count();
   }
 }

@@ -124,18 +124,6 @@ public final class KvView {
     return DecidedWrite.of(write, keys, log);
   }
 
-  /// Whether a write would bring more keys into memory than fit, by deleting them. All of them stay
-  /// there until a snapshot has written them. Both branches of a txn count.
-  public boolean deletesTooMany(KvOperation request, long memoryMax) {
-    long memory = 0;
-    for (KeyAccess access : KeyAccess.of(request)) {
-      if (access.writes() && !access.isSingle()) {
-        memory += keys.memoryToDelete(access.key(), KeyRange.end(access.rangeEnd()));
-      }
-    }
-    return keys.memory() > memoryMax && memory > memoryMax / 2;
-  }
-
   /// The length of a key and its value; that of the key if it does not exist.
   int length(Bytes key) {
     Version version = keys.living(key);

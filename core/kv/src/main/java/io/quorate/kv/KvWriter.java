@@ -9,12 +9,11 @@ import io.quorate.kv.tree.Tree;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Executes operations as part of the current command. Each change goes to the keys, the leases,
-/// the log and the fingerprint.
+/// Executes operations as part of the current command. Each change goes to the keys, the log and
+/// the fingerprint. In a long command, changed pages are written between two changes.
 final class KvWriter implements TxnPlan.Target {
   private final KeyTree keys;
   private final ChangeLog log;
-  private final Leases leases;
   private final Revisions revisions;
   private final Fingerprint fingerprint;
 
@@ -28,11 +27,11 @@ final class KvWriter implements TxnPlan.Target {
   /// Whether the current command has begun to change something.
   private boolean isChanging;
 
-  KvWriter(
-      KeyTree keys, ChangeLog log, Leases leases, Revisions revisions, Fingerprint fingerprint) {
+  private boolean mayWait;
+
+  KvWriter(KeyTree keys, ChangeLog log, Revisions revisions, Fingerprint fingerprint) {
     this.keys = keys;
     this.log = log;
-    this.leases = leases;
     this.revisions = revisions;
     this.fingerprint = fingerprint;
     this.hasTree = keys.living(Tree.MARKER) != null;
@@ -40,9 +39,18 @@ final class KvWriter implements TxnPlan.Target {
   }
 
   /// Begins a command.
-  void begin() {
+  ///
+  /// @param isLong whether it runs on another thread than the node's, so that it may wait
+  void begin(boolean isLong) {
+    mayWait = isLong;
     reads = new TxnReads(true);
     isChanging = false;
+  }
+
+  private void makeRoom() {
+    if (mayWait) {
+      log.makeRoom(keys, false);
+    }
   }
 
   boolean isChanging() {
@@ -61,7 +69,13 @@ final class KvWriter implements TxnPlan.Target {
 
   @Override
   public RangeResult range(KvOperation.Range range) {
-    return reads.range(keys, log.view(), revisions.last(), revisions.compacted(), range);
+    long views = keys.views();
+    RangeResult result =
+        reads.range(keys, log.view(), revisions.last(), revisions.compacted(), range);
+    if (mayWait && keys.views() > views && revisions.allChanges() > 0) {
+      log.makeRoom(keys, true);
+    }
+    return result;
   }
 
   /// A put that keeps the old value finds the key missing only in a txn that etcd's check of
@@ -80,7 +94,7 @@ final class KvWriter implements TxnPlan.Target {
     }
     List<KeyValue> previous = put.prevKv() ? living(put.key(), Bytes.EMPTY) : List.of();
     append(keys.put(put.key(), value.length(), lease, revisions.next(), revisions.sub()), value);
-    leases.changed(put.key(), keys.replacedLease(), lease);
+    makeRoom();
     return new KvResponse.Put(revisions.next(), previous);
   }
 
@@ -89,18 +103,15 @@ final class KvWriter implements TxnPlan.Target {
     isChanging = true;
     int before = revisions.sub();
     List<KeyValue> previous = delete.prevKv() ? living(delete.key(), delete.rangeEnd()) : List.of();
-    Consumer<Version> deleted =
-        made -> {
-          if (!leases.isEmpty()) {
-            leases.changed(made.key(), made.lease(), 0);
-          }
-          append(made, Bytes.EMPTY);
-        };
+    Consumer<Version> deleted = made -> append(made, Bytes.EMPTY);
     if (!KeyRange.isSingle(delete.rangeEnd())) {
       Bytes end = KeyRange.end(delete.rangeEnd());
-      keys.delete(delete.key(), end, revisions.next(), revisions.sub(), deleted);
+      for (Bytes from = delete.key(); from != null; makeRoom()) {
+        from = keys.deleteSome(from, end, revisions.next(), revisions.sub(), deleted);
+      }
     } else if (keys.living(delete.key()) != null) {
       deleted.accept(keys.delete(delete.key(), revisions.next(), revisions.sub()));
+      makeRoom();
     }
     return new KvResponse.DeleteRange(revisions.last(), revisions.sub() - before, previous);
   }
@@ -121,7 +132,6 @@ final class KvWriter implements TxnPlan.Target {
     revisions.changed();
     if (kv.key().equals(Tree.MARKER)) {
       hasTree = !kv.isDeletion();
-      keys.pin();
     } else if (kv.key().startsWith(Tree.QUOTAS)) {
       quotas += kv.isDeletion() ? -1 : kv.version() == 1 ? 1 : 0;
     }

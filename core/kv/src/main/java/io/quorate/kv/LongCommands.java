@@ -1,11 +1,17 @@
 package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.kv.mvcc.LeaseIndex;
+import io.quorate.kv.tree.Tree;
+import io.quorate.kv.tree.TreeChange;
+import io.quorate.kv.tree.TreeRequest;
 import java.util.List;
 
 /// The commands that take long: they access many keys, or have to wait for a disk because they need
-/// keys or old values from files.
+/// keys or old values from files, or because their changes may not fit into the account for changed
+/// pages.
 final class LongCommands {
   /// To read or delete so many keys takes some milliseconds.
   static final int MANY_KEYS = 10_000;
@@ -13,7 +19,11 @@ final class LongCommands {
   /// So many nodes hold many keys.
   private static final int MANY_NODES = MANY_KEYS / 8;
 
+  /// About how much memory the page takes that a change of one key copies.
+  private static final int PAGE_BYTES = 2560;
+
   private final KeyTree keys;
+  private final ChangeLog log;
   private final VisitedKeys visitedKeys;
   private final NeededValues valuesInMemory;
   private final PreparedTransactions preparedTransactions;
@@ -21,10 +31,12 @@ final class LongCommands {
 
   LongCommands(
       KeyTree keys,
+      ChangeLog log,
       NeededValues valuesInMemory,
       PreparedTransactions preparedTransactions,
       Leases leases) {
     this.keys = keys;
+    this.log = log;
     this.visitedKeys = new VisitedKeys(keys);
     this.valuesInMemory = valuesInMemory;
     this.preparedTransactions = preparedTransactions;
@@ -33,12 +45,12 @@ final class LongCommands {
 
   boolean contains(Command command) {
     return switch (command) {
-      case Command.Put put -> !keys.isInMemory(put.key()) || !valuesInMemory.allMatch(put);
+      case Command.Put put -> !areInMemory(put) || !valuesInMemory.allMatch(put);
       case Command.DeleteRange delete -> isLong(delete);
       case Command.Txn txn -> isLong(txn);
       case Command.Commit commit -> isLong(commit.part());
       case Command.Prepare(_, _, var part) ->
-          !areInMemory(part) || visitedKeys.of(part) >= MANY_KEYS;
+          !areInMemory(part) || visitedKeys.of(part) >= keysMax();
       case Command.Finish(var transaction, var commit) -> {
         Command.Prepare prepared = preparedTransactions.get(transaction);
         yield commit && prepared != null && isLong(prepared.part());
@@ -49,43 +61,77 @@ final class LongCommands {
         yield lease != null && isLongToEnd(lease.id());
       }
       case Command.ChangeTree change -> isLong(change);
+      case Command.EndTreeSession end -> isLongToEnd(end.session());
+      case Command.DeleteUnusedNodes unused ->
+          unused.nodes().size() >= keysMax()
+              || !unused.nodes().stream().allMatch(node -> isNodeInMemory(node.path()));
       case Command.Compact _,
           Command.GrantLease _,
           Command.TakeOverLeases _,
-          Command.AttachTreeSession _,
-          Command.EndTreeSession _,
-          Command.DeleteUnusedNodes _ ->
+          Command.AttachTreeSession _ ->
           false;
     };
   }
 
+  /// A command that accesses so many keys is long.
+  private long keysMax() {
+    return Math.min(MANY_KEYS, log.room() / PAGE_BYTES + 2);
+  }
+
   private boolean isLong(Command.ChangeTree change) {
-    int count = change.requests().stream().mapToInt(request -> request.changes().size()).sum();
-    return count >= MANY_KEYS || !valuesInMemory.allMatch(change);
+    long count = 0;
+    for (TreeRequest request : change.requests()) {
+      for (TreeChange each : request.changes()) {
+        if (!isNodeInMemory(each.path())) {
+          return true;
+        }
+        count++;
+      }
+    }
+    return count >= keysMax() || !valuesInMemory.allMatch(change);
+  }
+
+  private boolean isNodeInMemory(String path) {
+    return !keys.hasFiles() || Tree.allKeysMatch(path, keys::isInMemory);
   }
 
   private boolean isLong(KvOperation request) {
     return !areInMemory(request)
-        || visitedKeys.of(request) >= MANY_KEYS
+        || visitedKeys.of(request) >= keysMax()
         || !valuesInMemory.allMatch(request);
   }
 
   private boolean isLong(TransactionPart part) {
     return !areInMemory(part)
-        || visitedKeys.of(part) >= MANY_KEYS
+        || visitedKeys.of(part) >= keysMax()
         || !valuesInMemory.allKeptMatch(part.writes());
   }
 
   private boolean isLongToEnd(long lease) {
-    return leases.keyCount(lease) >= MANY_KEYS
-        || !leases.keysOf(lease).stream().allMatch(keys::isInMemory);
+    LeaseIndex index = keys.leases();
+    if (!index.isInMemory(lease, MANY_NODES) || index.count(lease) >= keysMax()) {
+      return true;
+    }
+    Bytes key = index.next(lease, Bytes.EMPTY);
+    while (key != null && keys.isInMemory(key)) {
+      key = index.next(lease, key);
+    }
+    return key != null;
   }
 
   /// Whether no node of the keys has to be read. Both branches of a txn count.
   boolean areInMemory(KvOperation request) {
     return switch (request) {
-      case Command.Put put -> keys.isInMemory(put.key());
-      case Command.DeleteRange delete -> areInMemory(delete.key(), delete.rangeEnd());
+      case Command.Put put ->
+          keys.isInMemory(put.key())
+              && (put.lease() == 0 || keys.leases().isInMemory(put.lease(), put.key()));
+      case Command.DeleteRange delete ->
+          areInMemory(delete.key(), delete.rangeEnd())
+              && (KeyRange.isSingle(delete.rangeEnd()) || !keys.hadLeases() || !keys.hasFiles());
+      case KvOperation.Range range when range.revision() > 0 ->
+          KeyRange.isSingle(range.rangeEnd())
+              ? keys.isInMemory(range.key(), range.revision())
+              : !keys.hasFiles();
       case KvOperation.Range range -> areInMemory(range.key(), range.rangeEnd());
       case Command.Txn txn -> {
         for (Compare compare : txn.compares()) {

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Versions that compactions have made invisible but that are still stored.
 ///
 /// Dropping them takes a pass over all keys, which is done after the compaction in small steps. The
-/// progress is not visible: reads at compacted revisions are refused, and hashes and snapshots skip
-/// what is not [needed][io.quorate.kv.mvcc.Version#firstNeeded].
+/// pass stops while changed pages have no room. Its progress is not visible: reads at compacted
+/// revisions are refused, and hashes and snapshots skip what is not
+/// [needed][io.quorate.kv.mvcc.Version#firstNeeded].
 final class ObsoleteVersions {
   /// Dropping versions of this size takes as long as a step that drops none.
   private static final int BYTES_PER_STEP = 16 << 10;
@@ -53,7 +54,7 @@ final class ObsoleteVersions {
   void drop(int steps, long compacted) {
     boolean isPassing = next != null;
     long before = keys.footprint();
-    for (int i = 0; next != null && i < steps; i++) {
+    for (int i = 0; next != null && i < steps && log.room() > 0; i++) {
       next = keys.compact(next, compacted);
       if (keys.waitsForNodes()) {
         break;
@@ -76,13 +77,13 @@ final class ObsoleteVersions {
 
   /// What has to be read before the pass can go on.
   Optional<ColdNodes> coldNodes(long compacted) {
-    return next != null && keys.waitsForNodes()
+    return next != null && keys.waitsForNodes() && log.room() > 0
         ? Optional.of(new ColdNodes(keys.view(), next, compacted))
         : Optional.empty();
   }
 
   boolean canProceed() {
-    return next != null && !keys.waitsForNodes();
+    return next != null && !keys.waitsForNodes() && log.room() > 0;
   }
 
   boolean isEmpty() {

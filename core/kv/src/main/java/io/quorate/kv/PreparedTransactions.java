@@ -1,6 +1,7 @@
 package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.mvcc.LeaseIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,12 +125,12 @@ final class PreparedTransactions {
 
   /// Returns the transactions that prevent the end of a lease: those with locks on its keys, and
   /// those that will attach keys to it.
-  List<Bytes> usersOf(long lease, List<Bytes> attached) {
+  List<Bytes> usersOf(long lease, LeaseIndex index) {
     if (isEmpty()) {
       return List.of();
     }
     SortedSet<Bytes> users = new TreeSet<>();
-    for (Bytes key : attached) {
+    for (Bytes key = index.next(lease, Bytes.EMPTY); key != null; key = index.next(lease, key)) {
       users.addAll(lockHolders(new Command.DeleteRange(key)));
     }
     byId.forEach((id, prepare) -> {

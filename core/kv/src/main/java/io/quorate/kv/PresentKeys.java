@@ -3,6 +3,7 @@ package io.quorate.kv;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
+import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.Version;
 import io.quorate.kv.tree.TreeSource;
 import java.util.Objects;
@@ -38,6 +39,9 @@ class PresentKeys implements TreeSource {
 
   @Override
   public boolean isInMemory(Bytes key) {
+    if (keys instanceof KeyTree tree && !tree.isInMemory(key)) {
+      return false;
+    }
     Version living = keys.living(key);
     return living == null || log.get().isInMemory(living.revision(), living.sub());
   }

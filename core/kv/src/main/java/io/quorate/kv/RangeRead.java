@@ -4,21 +4,9 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.mvcc.Version;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.ArrayList;
 import java.util.AbstractList;
-import java.util.AbstractSequentialList;
-import java.util.Iterator;
-import java.util.ListIterator;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.NoSuchElementException;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Executes a range request in constant memory.
 ///
@@ -110,7 +98,7 @@ final class RangeRead {
   private KvResponse.Range range(KeyMap keys, long current, int leavesMax) {
     Bytes end =
         KeyRange.isSingle(request.rangeEnd())
-            ? KeyRange.successor(request.key())
+            ? KeyMap.successor(request.key())
             : KeyRange.end(request.rangeEnd());
     RangeScan scan = new RangeScan(keys, log, request, request.key(), end, revision, isCurrent);
     small = new VersionBatch(leavesMax);
@@ -228,5 +216,4 @@ final class RangeRead {
       return read().get(index);
     }
   }
-
 }

@@ -4,21 +4,8 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.mvcc.Version;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.AbstractList;
-import java.util.AbstractSequentialList;
-import java.util.Iterator;
-import java.util.ListIterator;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
 
 /// The versions that a range request selects, before its limit and its sort target apply.
 ///
@@ -41,14 +28,14 @@ record RangeScan(
 
   /// The part of this scan up to a key, inclusive, in ascending order.
   RangeScan upTo(Bytes key) {
-    return new RangeScan(keys, log, request, from, KeyRange.successor(key), revision, isCurrent);
+    return new RangeScan(keys, log, request, from, KeyMap.successor(key), revision, isCurrent);
   }
 
   /// The part of this scan that it visits after a key.
   RangeScan after(Bytes key) {
     return isBackwards()
         ? new RangeScan(keys, log, request, from, key, revision, isCurrent)
-        : new RangeScan(keys, log, request, KeyRange.successor(key), end, revision, isCurrent);
+        : new RangeScan(keys, log, request, KeyMap.successor(key), end, revision, isCurrent);
   }
 
   /// Whether the request wants another order than that of the scan.

@@ -1,6 +1,7 @@
 package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.tree.Tree;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -174,7 +175,7 @@ public final class RequestCheck {
     // every key.
     private static Bytes literalEnd(Command.DeleteRange delete) {
       return KeyRange.isSingle(delete.rangeEnd())
-          ? KeyRange.successor(delete.key())
+          ? KeyMap.successor(delete.key())
           : delete.rangeEnd();
     }
   }

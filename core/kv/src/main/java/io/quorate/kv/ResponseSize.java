@@ -1,6 +1,7 @@
 package io.quorate.kv;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.mvcc.KeyMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,7 +243,7 @@ public final class ResponseSize {
     }
 
     private void addWritten(Bytes key, Bytes rangeEnd) {
-      Bytes end = KeyRange.isSingle(rangeEnd) ? KeyRange.successor(key) : KeyRange.end(rangeEnd);
+      Bytes end = KeyRange.isSingle(rangeEnd) ? KeyMap.successor(key) : KeyRange.end(rangeEnd);
       for (Map.Entry<Bytes, KeyValue> each : written.tailMap(key).entrySet()) {
         if (isExceeded() || (!end.isEmpty() && each.getKey().compareTo(end) >= 0)) {
           return;

@@ -74,7 +74,9 @@ final class SnapshotReader {
     while (!versions.isEmpty()) {
       log(versions.removeLast());
     }
-    attachKeys();
+    if (count > 0) { // keys in files are not read at a start
+      checkLeases();
+    }
     return new KvStore(keys, log, preparations, leases, revision, compactRevision);
   }
 
@@ -85,11 +87,17 @@ final class SnapshotReader {
     log.append(LoggedChange.of(kv, entry.sub(), version == null ? null : version.replaced()));
   }
 
-  private void attachKeys() throws MalformedSnapshotException {
-    List<Bytes> stray = new ArrayList<>();
-    leases.attachKeys(keys, unattached -> stray.add(unattached.key()));
-    if (!stray.isEmpty()) {
-      throw new MalformedSnapshotException("no lease for %s".formatted(stray.getFirst()));
+  private void checkLeases() throws MalformedSnapshotException {
+    List<Long> missing = new ArrayList<>();
+    keys.leases()
+        .forEachLease(lease -> {
+          if (!leases.isValid(lease)) {
+            missing.add(lease);
+          }
+        });
+    if (!missing.isEmpty()) {
+      throw new MalformedSnapshotException(
+          "no lease for %s".formatted(keys.leases().next(missing.getFirst(), Bytes.EMPTY)));
     }
   }
 

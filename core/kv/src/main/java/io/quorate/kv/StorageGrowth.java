@@ -28,17 +28,6 @@ public final class StorageGrowth {
     };
   }
 
-  /// Whether a request contains the deletion of a range; see [KvView#deletesTooMany].
-  public static boolean deletesRange(KvOperation request) {
-    return switch (request) {
-      case Command.DeleteRange delete -> !KeyRange.isSingle(delete.rangeEnd());
-      case Command.Txn txn ->
-          txn.success().stream().anyMatch(StorageGrowth::deletesRange)
-              || txn.failure().stream().anyMatch(StorageGrowth::deletesRange);
-      case Command.Put _, KvOperation.Range _, KvOperation.Empty _ -> false;
-    };
-  }
-
   /// The maximum for any branch, given the content of this view.
   public static long of(KvOperation request, KvView view) {
     return of(request, put -> put.ignoreValue() ? view.length(put.key()) : length(put));

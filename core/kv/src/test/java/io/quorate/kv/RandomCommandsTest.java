@@ -94,7 +94,7 @@ class RandomCommandsTest {
     assertThat(store.leasesAfter(0).stream().map(Lease::id).sorted())
         .containsExactlyElementsOf(model.ttls().keySet());
     for (long lease : model.ttls().keySet()) {
-      assertThat(store.keysOf(lease)).isEqualTo(model.keysOf(lease));
+      assertThat(store.keysOf(lease)).containsExactlyElementsOf(model.keysOf(lease));
     }
     assertThat(view.hash(0)).isEqualTo(model.hash(model.revision()));
     if (hashRevision >= view.compactRevision() && hashRevision <= view.revision()) {

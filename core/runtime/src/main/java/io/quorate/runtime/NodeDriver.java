@@ -138,7 +138,7 @@ final class NodeDriver {
 
   /// See [io.quorate.runtime.node.NodeHandle#logIsFull].
   boolean logIsFull() {
-    return log.full() || margin.isReached();
+    return node.disk.isFull() || margin.isReached();
   }
 
   private void checkMargin() {

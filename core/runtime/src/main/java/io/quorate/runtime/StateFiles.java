@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 
@@ -33,6 +34,32 @@ public interface StateFiles {
   /// replaced the state meanwhile. If the group was dropped meanwhile, `done` is not called. If the
   /// work throws, the node stops.
   <T> void background(Callable<T> work, Consumer<T> done);
+
+  /// As [#background], but `done` may also be called while a command is [paused][#pause].
+  @API(status = API.Status.INTERNAL)
+  default <T> void write(Callable<T> work, Consumer<T> done) {
+    background(work, done);
+  }
+
+  /// Lets the long part of a command ([Execution.InBackground]) wait for the node's thread. That
+  /// calls `isDone` at once, and again after each [write][#write], snapshot and retry, until it
+  /// returns true. Meanwhile it may use the state machine, and the node keeps voting and appending.
+  ///
+  /// @throws RuntimeException if the node stops or drops the group meanwhile
+  @API(status = API.Status.INTERNAL)
+  default void pause(BooleanSupplier isDone) {
+    var _ = isDone.getAsBoolean();
+  }
+
+  /// Tells whether the state machine cannot write its files and has little memory left. The node
+  /// then reports a full disk, and takes only commands that [free space][StateMachine#freesSpace].
+  @API(status = API.Status.INTERNAL)
+  default void setDiskFull(boolean isFull) {}
+
+  /// Runs an action like the `done` of a [#write], after an election timeout. The next call
+  /// replaces the last one.
+  @API(status = API.Status.INTERNAL)
+  default void retryLater(Runnable action) {}
 
   /// A file cannot be read. If it is damaged, this logs the error, and
   /// [StateMachine#runMaintenance] is called soon: the state machine should [fetch][#fetch] what it

@@ -367,7 +367,7 @@ final class Cleaner {
     void append(LoggedChange change) throws IOException {
       if (open.isEmpty() || !open.get().hasRoomFor(change.kv())) {
         completePage();
-        open = Optional.of(OpenPage.with(options.pageBytes(), change));
+        open = Optional.of(OpenPage.with(log.pageBytes(), change));
       }
       open.get().append(change);
     }

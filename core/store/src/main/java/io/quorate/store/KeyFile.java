@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.mvcc.Evictable;
 import io.quorate.kv.mvcc.NodeFile;
 import io.quorate.kv.mvcc.NodeRef;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
@@ -48,8 +49,8 @@ final class KeyFile implements NodeFile {
     isRetired = true;
   }
 
-  static boolean isInRetiredFile(NodeRef node) {
-    return ((KeyFile) Objects.requireNonNull(node.stored()).oldest()).isRetired;
+  static boolean isInRetiredFile(Evictable page) {
+    return ((KeyFile) Objects.requireNonNull(((NodeRef) page).stored()).oldest()).isRetired;
   }
 
   // ---- writing, by one thread at a time
@@ -107,20 +108,13 @@ final class KeyFile implements NodeFile {
   }
 
   @Override
-  public boolean isPinned() {
-    return owner.isPinned();
-  }
-
-  @Override
   public boolean hasRoom(boolean isScan) {
-    return !isRetired && (isPinned() || owner.cache().hasRoom(isScan));
+    return !isRetired && owner.cache().hasRoom(isScan);
   }
 
   @Override
   public void cache(NodeRef node, long memory) {
-    if (!isPinned()) {
-      owner.cache().add(node, memory);
-    }
+    owner.cache().add(node, memory);
   }
 
   @Override

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The files with the nodes of the keys' tree. Each snapshot appends the nodes that have changed,
-/// and names the root. So a start reads no more than that, and snapshots of a group, which follow
-/// one another, are the only writers.
+/// and names the root. So a start reads no more than that. Snapshots and paused commands
+/// ([ChangedPages]) are the only writers, one at a time.
 ///
 /// The files are cleaned in the order in which they were written. When they have twice what is
 /// needed, or one is damaged, a snapshot also moves the nodes that are left in the oldest ones.
@@ -35,17 +35,16 @@ final class KeyFiles {
   private static final int SMALL_FILES_MAX = 4;
 
   /// The keys as a snapshot has them.
-  record Saved(List<Durable> files, Checkpoint.Root root, long revision) {}
+  record Saved(List<Durable> files, Checkpoint.Roots roots, long revision) {}
 
   private final StoreOptions options;
-  private final KeyCache cache;
+  private final PageCache cache;
   private final StateFiles stateFiles;
   private final Queue<StateFile> unneeded;
 
   /// The state files that this object has to release.
   private final Set<StateFile> used = ConcurrentHashMap.newKeySet();
 
-  private volatile @Nullable KeyTree keys;
   private volatile @Nullable Saved saved;
 
   /// The number of the last file that is known to be damaged.
@@ -59,12 +58,13 @@ final class KeyFiles {
   private volatile boolean hasRetired;
   private volatile boolean isClosed;
 
-  // Of the thread that writes a snapshot.
+  // Of the thread that writes.
   private @Nullable KeyFile open;
   private @Nullable StateFile formerCopy;
 
   /// @param unneeded gets the files that the node's thread has to release
-  KeyFiles(StoreOptions options, KeyCache cache, StateFiles stateFiles, Queue<StateFile> unneeded) {
+  KeyFiles(
+      StoreOptions options, PageCache cache, StateFiles stateFiles, Queue<StateFile> unneeded) {
     this.options = options;
     this.cache = cache;
     this.stateFiles = stateFiles;
@@ -81,9 +81,7 @@ final class KeyFiles {
 
   KeyTree restore(Saved stored) {
     saved = stored;
-    KeyTree restored = new KeyTree(stored.root, new KeyPaging());
-    keys = restored;
-    return restored;
+    return new KeyTree(stored.roots, new KeyPaging());
   }
 
   List<Durable> files() {
@@ -97,65 +95,44 @@ final class KeyFiles {
     return present == null ? 0 : present.revision;
   }
 
-  KeyCache cache() {
+  PageCache cache() {
     return cache;
-  }
-
-  boolean isPinned() {
-    KeyTree known = keys;
-    return known != null && known.isPinned();
   }
 
   // ---- when to write, on the node's thread
 
-  /// So much memory of changed keys is worth a snapshot.
-  private long changedBytesMax() {
-    return Math.min(
-        options.changedKeyBytes(), Math.max(cache.bytesMax(), 4L * options.writeBytes()));
+  /// Whether the keys should be written: many have changed, or the files are to be cleaned.
+  boolean isDue(KeyTree tree) {
+    Saved present = saved;
+    return tree.unwrittenMemory() > options.changedKeyBytes()
+        || (present != null && (isToClean(present.files, present) || hasShrunk(tree, present)));
   }
 
-  /// @return whether to write the keys soon
-  boolean proceed(KeyTree tree) {
-    if (keys == null) {
-      keys = tree;
-    }
+  /// Cached pages would keep deleted files open.
+  void evictRetired() {
     if (hasRetired) {
       hasRetired = false;
-      cache.evictIf(KeyFile::isInRetiredFile); // they would keep deleted files open
+      cache.evictIf(KeyFile::isInRetiredFile);
     }
-    Saved present = saved;
-    boolean isDue =
-        !isRequested
-            && ((tree.unwrittenMemory() > changedBytesMax() && !tree.isPinned())
-                || (present != null
-                    && (isToClean(present.files, present) || hasShrunk(tree, present))));
-    isRequested |= isDue;
-    return isDue;
   }
 
   /// Nothing else may change for a long time after a compaction has dropped most keys.
   private boolean hasShrunk(KeyTree tree, Saved present) {
-    return tree.memory() < present.root.memory() / 2
-        && present.root.node().bytes() > fileBytes() / 4;
+    return tree.memory() < present.roots.keys().memory() / 2
+        && present.roots.bytes() > fileBytes() / 4;
   }
 
-  /// Whether a compaction has to wait before it changes more nodes. It goes further if there is no
-  /// room to write them: then it is the remedy.
-  boolean isBehind() {
-    KeyTree tree = keys;
-    return tree != null && tree.unwrittenMemory() > (hasFailed ? 4 : 2) * changedBytesMax();
+  /// Asks for a snapshot, unless one was requested and has not written the keys yet.
+  void request() {
+    if (!isRequested) {
+      isRequested = true;
+      stateFiles.requestSnapshot();
+    }
   }
 
-  /// @return whether to write the keys now, because the node lacks memory
-  boolean hurry() {
-    KeyTree tree = keys;
-    boolean isDue =
-        !isRequested
-            && tree != null
-            && !tree.isPinned()
-            && tree.unwrittenMemory() > 2L * options.writeBytes();
-    isRequested |= isDue;
-    return isDue;
+  /// Whether the last write has found no room.
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   private long fileBytes() {
@@ -172,11 +149,11 @@ final class KeyFiles {
       bytes += file.first().length();
     }
     // The blocks around the pages count, too.
-    long allowed = 2 * present.root.node().bytes() + present.root.memory() / 32;
+    long allowed = 2 * present.roots.bytes() + present.roots.keys().memory() / 32;
     return bytes > allowed + fileBytes() || files.size() > allowed / fileBytes() + SMALL_FILES_MAX;
   }
 
-  // ---- writing, by the thread of a snapshot
+  // ---- writing, by one thread at a time
 
   /// @throws io.quorate.wal.DiskFullException if there is no room
   Saved write(Checkpoint checkpoint, long revision) throws IOException {
@@ -184,14 +161,14 @@ final class KeyFiles {
     Writer writer = new Writer(firstFile);
     boolean isWritten = false;
     try {
-      Checkpoint.Root root = checkpoint.write(writer, firstFile);
+      Checkpoint.Roots roots = checkpoint.write(writer, firstFile);
       writer.sync();
       checkpoint.durable();
-      Saved written = new Saved(retireBefore(root.node().oldest(), writer.files), root, revision);
+      Saved written = new Saved(retireBefore(roots.oldest(), writer.files), roots, revision);
       InvariantViolation.unless(
-          written.files.getFirst().file().number() <= root.node().oldest().number(),
+          written.files.getFirst().file().number() <= roots.oldest().number(),
           "file %d of the keys is released, although the snapshot needs it",
-          root.node().oldest().number());
+          roots.oldest().number());
       saved = written;
       open = writer.file;
       writer.created.clear();
@@ -214,8 +191,8 @@ final class KeyFiles {
     if (present == null) {
       return 0;
     }
-    long bytesMax = 2 * fileBytes() + changedBytesMax() / 2;
-    boolean isSmall = present.root.node().bytes() <= bytesMax;
+    long bytesMax = 2 * fileBytes() + options.changedKeyBytes() / 2;
+    boolean isSmall = present.roots.bytes() <= bytesMax;
     List<Durable> left = present.files;
     for (long moved = 0;
         !hasFailed && (isSmall || moved < bytesMax) && isToClean(left, present); ) {

@@ -1,28 +1,27 @@
 package io.quorate.store;
 
-import io.quorate.kv.mvcc.Node;
 import io.quorate.kv.mvcc.NodeRef;
 import io.quorate.kv.mvcc.Paging;
 import io.quorate.kv.mvcc.StoredNode;
+import io.quorate.kv.mvcc.TreePage;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a tree of keys that the node's thread shares with snapshots, readers and the cache.
 final class KeyPaging implements Paging {
   private volatile long written = -1;
-  private volatile boolean isPinned;
 
   private static final class Ref extends NodeRef {
-    private volatile @Nullable Node node;
+    private volatile @Nullable TreePage page;
     private volatile @Nullable StoredNode stored;
 
     @Override
-    protected @Nullable Node ifInMemory() {
-      return node;
+    protected @Nullable TreePage ifInMemory() {
+      return page;
     }
 
     @Override
-    protected void setNode(@Nullable Node inMemory) {
-      node = inMemory;
+    protected void setPage(@Nullable TreePage inMemory) {
+      page = inMemory;
     }
 
     @Override
@@ -57,12 +56,7 @@ final class KeyPaging implements Paging {
   }
 
   @Override
-  public boolean isPinned() {
-    return isPinned;
-  }
-
-  @Override
-  public void pin() {
-    isPinned = true;
+  public Paging another() {
+    return new KeyPaging();
   }
 }

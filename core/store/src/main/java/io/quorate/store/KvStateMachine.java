@@ -15,6 +15,7 @@ import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ColdNodes;
+import io.quorate.memory.Account;
 import io.quorate.runtime.Execution;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +71,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   private static final int CHUNK_BYTES = 64 << 10;
 
   private final StoreOptions optionsWithFiles;
-  private final PageCache cache;
+  private final PageMemory memory;
+  private final Account resident;
   private final Listener listener;
   private final Queue<StateFile> unneeded = new ConcurrentLinkedQueue<>();
   private StoreOptions options = StoreOptions.IN_MEMORY;
@@ -80,10 +83,6 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   /// Whether keys are being read for a compaction.
   private boolean isReadingKeys;
-
-  // What unsavedMemory() was at the last view, and the least that it has been since.
-  private long unsavedAtView;
-  private long leastUnsaved;
 
   // Read by any thread.
   private volatile boolean hasPrepared;
@@ -117,25 +116,27 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   /// For a node that has no other keyspace.
   public KvStateMachine() {
-    this(StoreOptions.DEFAULT, new PageCache(PageCache.DEFAULT_BYTES));
+    this(StoreOptions.DEFAULT, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES));
   }
 
-  public KvStateMachine(StoreOptions options, PageCache cache) {
-    this(options, cache, new Listener() {});
+  public KvStateMachine(StoreOptions options, PageMemory memory) {
+    this(options, memory, new Listener() {});
   }
 
-  /// @param cache shared by all keyspaces of the node
-  public KvStateMachine(StoreOptions options, PageCache cache, Listener listener) {
+  /// @param memory shared by all keyspaces of the node
+  public KvStateMachine(StoreOptions options, PageMemory memory, Listener listener) {
     this.optionsWithFiles = options;
-    this.cache = cache;
+    this.memory = memory;
+    this.resident = memory.resident().part();
     this.listener = listener;
-    this.log = new StoredChangeLog(this.options, cache, files);
+    this.log = new StoredChangeLog(this.options, memory, files);
     this.store = new KvStore(log);
   }
 
   /// An empty keyspace with sessions, to read what a node has stored while it does not run.
   public static StateMachine<?> ofStoredKeyspace() {
-    return new KvStateMachine(StoreOptions.DEFAULT, new PageCache(0, PageCache.DEFAULT_BYTES))
+    return new KvStateMachine(
+            StoreOptions.DEFAULT, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES / 4))
         .withSessions();
   }
 
@@ -160,7 +161,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   }
 
   private StoredChangeLog newLog() {
-    return new StoredChangeLog(options, cache, files, unneeded);
+    return new StoredChangeLog(options, memory, files, unneeded);
   }
 
   /// To be used on the node's thread. Each loaded state has another one.
@@ -178,41 +179,16 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     return bytesInUse;
   }
 
-  /// What a snapshot under way holds in addition to [KvStore#memoryInUse]: the changes that it has
-  /// to write, and that have since been compacted or reached their files. To be called on the
-  /// node's thread.
-  public long heldBySnapshot() {
-    return files.isTakingSnapshot() ? unsavedAtView - leastUnsaved : 0;
+  /// The memory of the pages that are in no file, measured instead of counted. To be called on the
+  /// node's thread, between commands.
+  public long measureChangedPages() {
+    return store.keys().measureUnwrittenMemory() + log.unwrittenBytes();
   }
 
-  private void noteUnsaved() {
-    if (files.isTakingSnapshot()) {
-      leastUnsaved = Math.min(leastUnsaved, unsavedMemory());
-    }
-  }
-
-  private long unsavedMemory() {
-    return store.memoryUntilSnapshot() + log.unwrittenBytes();
-  }
-
-  /// The length of the changes that are only in memory. To be called on the node's thread, between
-  /// commands.
-  public long unwrittenBytes() {
-    return log.unwrittenBytes();
-  }
-
-  /// Writes these changes to a file soon, however few they are. To be called on the node's thread,
-  /// also during a command.
-  public void flushSoon() {
-    files.background(() -> true, _ -> log.flush());
-  }
-
-  /// Frees the memory of the keys that have changed, if that is worth a snapshot. To be called on
-  /// the node's thread, also during a command.
-  public void writeKeysSoon() {
-    if (log.keyFiles().hurry()) {
-      files.requestSnapshot();
-    }
+  /// The keyspace was dropped: releases its accounts. To be called on the node's thread.
+  public void release() {
+    log.changedPages().close();
+    resident.close();
   }
 
   /// What is known of damage in the files. From any thread.
@@ -233,7 +209,8 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public KvResult apply(long index, Bytes command) {
-    return begin(index, command).complete();
+    listener.onApplying();
+    return applyHere(index, command, KvCodec.decode(command));
   }
 
   @Override
@@ -242,15 +219,28 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     Command decoded = KvCodec.decode(command);
     if (store.takesLong(decoded) || listener.isSlow(command)) {
       return new Execution.InBackground<>(
-          () -> execute(index, decoded), result -> complete(index, command, result));
+          () -> execute(index, decoded, store::execute),
+          result -> complete(index, command, result));
     }
-    return new Execution.Done<>(complete(index, command, execute(index, decoded)));
+    if (KvStore.needsNodeThread(decoded) && store.needsPreparation()) {
+      return new Execution.InBackground<>(this::prepare, _ -> applyHere(index, command, decoded));
+    }
+    return new Execution.Done<>(applyHere(index, command, decoded));
   }
 
-  private KvResult execute(long index, Command command) {
+  private boolean prepare() {
+    store.prepare();
+    return true;
+  }
+
+  private KvResult applyHere(long index, Bytes command, Command decoded) {
+    return complete(index, command, execute(index, decoded, store::executeAtOnce));
+  }
+
+  private KvResult execute(long index, Command command, Function<Command, KvResult> execution) {
     KvResult result;
     try {
-      result = store.execute(command);
+      result = execution.apply(command);
     } catch (UnavailableValueException e) {
       throw new UnavailableStateException(e); // it is being repaired
     }
@@ -267,13 +257,14 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   private KvResult complete(long index, Bytes command, KvResult result) {
     store.complete();
     publish();
-    noteUnsaved();
     listener.onApplied(this, index, command, result);
     return result;
   }
 
-  /// Updates what other threads read. A volatile write costs more than a read.
+  /// Updates the accounts, and what other threads read. A volatile write costs more than a read.
   private void publish() {
+    log.changedPages().report(store.keys());
+    resident.set(store.residentMemory());
     boolean prepared = store.hasPrepared();
     if (prepared != hasPrepared) {
       hasPrepared = prepared;
@@ -308,7 +299,6 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     boolean isMore = store.continueCompaction();
     readKeysToCompact();
     publish();
-    noteUnsaved();
     int outcomes = log.damageOutcomes();
     boolean hasOutcomes = outcomes != damageOutcomes;
     damageOutcomes = outcomes;
@@ -317,7 +307,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   }
 
   private void readKeysToCompact() {
-    if (isReadingKeys || log.keyFiles().isBehind()) {
+    if (isReadingKeys) {
       return;
     }
     KvStore compacted = store;
@@ -364,8 +354,6 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public View view() {
-    unsavedAtView = unsavedMemory();
-    leastUnsaved = unsavedAtView;
     return new StateView(store, log);
   }
 

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
+import io.quorate.kv.mvcc.Evictable;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -39,6 +40,9 @@ final class Page {
 
   /// Whether it was read since the cache has looked at it last.
   boolean wasRead;
+
+  /// Keeps the cache's weak reference alive while the page is in its segment.
+  @Nullable Evictable cached;
 
   Page(Bytes content) {
     this.content = content;

@@ -1,83 +1,98 @@
 package io.quorate.store;
 
+import io.quorate.kv.mvcc.Evictable;
+import io.quorate.memory.Account;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
-/// Bounds the memory of pages that are also in files. All logs of a node share it.
+/// Bounds the memory of pages that are also in files. A node has one cache for keys and one for
+/// values, because each write passes through the second and would displace the keys.
 ///
-/// Any thread may add a page that it has read. Only the node's thread removes pages ([#trim]), and
-/// only between commands: so a value that a command has found in memory stays there until the
-/// command has ended.
+/// Any thread may add a page that it has read while there is room. Only the node's thread evicts
+/// pages ([#trim]), so a value that a short command has found in memory stays there until the
+/// command has ended. It keeps an eighth of the cache free for the other threads.
 ///
-/// Pages are removed in the order in which they came, unless they were read since (the "second
+/// Pages are evicted in the order in which they came, unless they were read since (the "second
 /// chance" algorithm).
-public final class PageCache {
-  /// @param segment a weak reference, because a segment that was replaced keeps its file open
-  private record Entry(WeakReference<Segment> segment, int at, Page page) {
-    long bytes() {
-      return (long) page.content().length() + OVERHEAD;
-    }
-  }
+final class PageCache {
+  /// @param page a weak reference, because a page keeps the files of a dropped keyspace open
+  private record Entry(WeakReference<Evictable> page, long bytes) {}
 
-  /// The memory of a page apart from its content.
-  private static final int OVERHEAD = 128;
-
-  /// For a node that has nothing else to do.
-  public static final long DEFAULT_BYTES = 8 << 20;
-
+  private final Account account;
   private final long bytesMax;
-  private final KeyCache keys;
-  private final AtomicLong bytes = new AtomicLong();
+  private final long trimmedBytes;
   private final ConcurrentLinkedQueue<Entry> added = new ConcurrentLinkedQueue<>();
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
-  /// With three times as much for keys.
-  public PageCache(long bytesMax) {
-    this(bytesMax, 3 * bytesMax);
-  }
+  /// How many entries were added since those of replaced pages were removed.
+  private int unswept;
 
-  /// @param keyBytesMax for keys that are also in files
-  public PageCache(long bytesMax, long keyBytesMax) {
+  /// @param account used by this cache alone
+  PageCache(Account account, long bytesMax) {
+    this.account = account;
     this.bytesMax = bytesMax;
-    this.keys = new KeyCache(keyBytesMax);
+    this.trimmedBytes = bytesMax - bytesMax / 8;
   }
 
-  KeyCache keys() {
-    return keys;
+  /// Whether a page that was read may be added.
+  ///
+  /// @param isScan whether it was read with many others, which must not displace any
+  boolean hasRoom(boolean isScan) {
+    return account.bytes() < (isScan ? trimmedBytes : bytesMax);
   }
 
-  /// Whether a page that was read may be added. The node's thread may not [#trim] for a while.
-  boolean hasRoom() {
-    return bytes.get() < 2 * bytesMax;
+  /// @param page its owner has to refer to it until it is evicted
+  void add(Evictable page, long memory) {
+    account.add(memory);
+    added.add(new Entry(new WeakReference<>(page), memory));
   }
 
-  void add(Segment segment, int at, Page page) {
-    Entry entry = new Entry(segment.reference(), at, page);
-    bytes.addAndGet(entry.bytes());
-    added.add(entry);
-  }
-
+  /// Called on the node's thread.
   void trim() {
-    keys.trim();
-    for (Entry next = added.poll(); next != null; next = added.poll()) {
-      entries.add(next);
+    takeAdded();
+    if (unswept > entries.size() / 4) {
+      unswept = 0;
+      evictIf(page -> !page.isCurrent());
     }
-    int spared = 0;
-    while (bytes.get() > bytesMax && !entries.isEmpty()) {
+    for (int spared = 0; account.bytes() > trimmedBytes && !entries.isEmpty(); ) {
       Entry oldest = entries.remove();
-      if (oldest.page.wasRead && spared < entries.size()) {
-        oldest.page.wasRead = false;
+      Evictable page = oldest.page.get();
+      if (page != null && page.takeWasRead() && page.isCurrent() && spared++ < entries.size()) {
         entries.add(oldest);
-        spared++;
       } else {
-        Segment segment = oldest.segment.get();
-        if (segment != null) {
-          segment.evict(oldest.at);
-        }
-        bytes.addAndGet(-oldest.bytes());
+        evict(oldest);
       }
     }
+  }
+
+  /// Called on the node's thread.
+  void evictIf(Predicate<Evictable> condition) {
+    takeAdded();
+    for (int left = entries.size(); left > 0; left--) {
+      Entry next = entries.remove();
+      Evictable page = next.page.get();
+      if (page == null || condition.test(page)) {
+        evict(next);
+      } else {
+        entries.add(next);
+      }
+    }
+  }
+
+  private void takeAdded() {
+    for (Entry next = added.poll(); next != null; next = added.poll()) {
+      entries.add(next);
+      unswept++;
+    }
+  }
+
+  private void evict(Entry entry) {
+    Evictable page = entry.page.get();
+    if (page != null) {
+      page.evict();
+    }
+    account.add(-entry.bytes);
   }
 }

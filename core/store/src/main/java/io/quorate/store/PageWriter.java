@@ -34,6 +34,9 @@ final class PageWriter {
 
   private boolean isWriting;
 
+  /// Whether the last write has found no room.
+  private boolean hasFailed;
+
   PageWriter(StoredChangeLog log, StoreOptions options, StateFiles files) {
     this.log = log;
     this.options = options;
@@ -58,10 +61,21 @@ final class PageWriter {
 
   /// Writes all pages, even if little is waiting.
   void flush() {
+    if (!hasFailed) {
+      retry();
+    }
+  }
+
+  /// As [#flush], also if the last write has found no room.
+  void retry() {
     if (unwrittenBytes > 0) {
       writeBytes = 1;
       proceed();
     }
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   void proceed() {
@@ -86,8 +100,7 @@ final class PageWriter {
     List<Page> pages = segment.unwritten();
     Optional<PageIndex> index =
         isComplete ? Optional.of(segment.index().range(0, segment.count())) : Optional.empty();
-    files.background(
-        () -> write(before, pages, index), written -> written(segment, pages, written));
+    files.write(() -> write(before, pages, index), written -> written(segment, pages, written));
   }
 
   private Written write(@Nullable Stored before, List<Page> pages, Optional<PageIndex> index)
@@ -128,6 +141,7 @@ final class PageWriter {
       return;
     }
 
+    hasFailed = written.stored().isEmpty();
     if (written.stored().isPresent()) {
       segment.written(written.places(), written.stored().get());
       pages.forEach(page -> unwrittenBytes -= page.content().length());

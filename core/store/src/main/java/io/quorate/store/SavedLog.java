@@ -24,26 +24,29 @@ import org.slf4j.LoggerFactory;
 /// A log as a snapshot has it: the names of its files, and the pages that are in no file yet.
 ///
 /// ```
-/// log     = format (u8, 2), number of segments, segments, number of pages, pages, keys
+/// log     = format (u8, 3), number of segments, segments, number of pages, pages, keys
 /// segment = number of pages, offset and length of the index in its file;
 ///           if the length is 0, the index follows with its length
 /// page    = length, content
 /// keys    = revision of the last change, number of the first [KeyFile], size of all versions,
-///           their memory, whether there were leases (u8), the root as a child in `NodePages`
+///           their memory, whether there were leases (u8), the root as a child in `NodePages`,
+///           whether there is a lease index (u8), [the same four for that index]
 /// ```
 ///
 /// All other numbers are varints. The files of the snapshot are those of the segments, in the same
-/// order, and then both halves of each [KeyFile]. Format 1 has [FormerKeys] instead.
-record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
+/// order, and then both halves of each [KeyFile]. Format 2 ends before the lease index, and has no
+/// pages of versions. Format 1 has [FormerKeys] instead.
+record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision, int format) {
   private static final Logger LOG = LoggerFactory.getLogger(SavedLog.class);
 
   static final int FORMER_FORMAT = 1;
-  static final int FORMAT = 2;
+  static final int FORMAT_WITHOUT_INDEX = 2;
+  static final int FORMAT = 3;
 
   /// @param index of a segment whose file has none
   private record SavedSegment(Stored stored, Optional<PageIndex> index) {}
 
-  static SavedLog of(List<Segment> segments, @Nullable Page open, long revision) {
+  static SavedLog of(List<Segment> segments, @Nullable Page open, long revision, boolean isNewest) {
     List<SavedSegment> saved = new ArrayList<>();
     List<Page> pages = new ArrayList<>();
     for (Segment segment : segments) {
@@ -58,7 +61,7 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
     if (open != null) {
       pages.add(open);
     }
-    return new SavedLog(saved, pages, revision);
+    return new SavedLog(saved, pages, revision, isNewest ? FORMAT : FORMAT_WITHOUT_INDEX);
   }
 
   /// The files with the values.
@@ -67,9 +70,15 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
   }
 
   void writeTo(OutputStream out, KeyFiles.Saved keys) throws IOException {
-    Encoder rest = writeValues(out, FORMAT);
-    keys.root()
+    Encoder rest = writeValues(out, format);
+    keys.roots()
+        .keys()
         .encode(rest.varint(keys.revision()).varint(keys.files().getFirst().file().number()));
+    if (format == FORMAT) {
+      Optional<Checkpoint.Root> index = keys.roots().leaseIndex();
+      rest.u8(index.isPresent() ? 1 : 0);
+      index.ifPresent(root -> root.encode(rest));
+    }
     rest.writeTo(out);
   }
 
@@ -79,9 +88,9 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
     rest.writeTo(out);
   }
 
-  private Encoder writeValues(OutputStream out, int format) throws IOException {
+  private Encoder writeValues(OutputStream out, int version) throws IOException {
     Encoder head = new Encoder();
-    head.u8(format).varint(segments.size());
+    head.u8(version).varint(segments.size());
     for (SavedSegment segment : segments) {
       head.varint(segment.stored.pages());
       if (segment.index.isPresent()) {
@@ -111,7 +120,7 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
       InputStream from, List<StateFile.Part> parts, StoredChangeLog log) throws IOException {
     Decoder<IOException> in = Decoder.of(from);
     int format = in.u8();
-    if (format != FORMAT && format != FORMER_FORMAT) {
+    if (format < FORMER_FORMAT || format > FORMAT) {
       throw new IOException("unknown format %d of a stored log".formatted(format));
     }
 
@@ -144,7 +153,7 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
       FormerKeys former = FormerKeys.decode(in, ofKeys);
       return compacted -> log.migrate(former.read(log.view(), compacted), ofKeys);
     }
-    KeyTree keys = readKeys(in, ofKeys, log);
+    KeyTree keys = readKeys(in, format, ofKeys, log);
     return _ -> keys;
   }
 
@@ -173,7 +182,8 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
 
   /// @param parts those that are not of segments
   private static KeyTree readKeys(
-      Decoder<IOException> in, List<StateFile.Part> parts, StoredChangeLog log) throws IOException {
+      Decoder<IOException> in, int format, List<StateFile.Part> parts, StoredChangeLog log)
+      throws IOException {
     long revision = in.varint();
     log.endsAt(revision);
     long number = in.varint();
@@ -181,9 +191,15 @@ record SavedLog(List<SavedSegment> segments, List<Page> pages, long revision) {
     for (int i = 0; i < parts.size(); i += 2) {
       files.add(log.keyFiles().restore(number++, parts.get(i), parts.get(i + 1)));
     }
-    Checkpoint.Root root =
-        Checkpoint.Root.decode(in, files.stream().<NodeFile>map(KeyFile.Durable::file).toList());
-    return log.keyFiles().restore(new KeyFiles.Saved(List.copyOf(files), root, revision));
+    List<NodeFile> nodeFiles = files.stream().<NodeFile>map(KeyFile.Durable::file).toList();
+    Checkpoint.Root root = Checkpoint.Root.decode(in, nodeFiles);
+    Optional<Checkpoint.Root> index = Optional.empty();
+    if (format == FORMAT) {
+      log.useNewestFormat();
+      index = in.u8() == 0 ? index : Optional.of(Checkpoint.Root.decode(in, nodeFiles));
+    }
+    Checkpoint.Roots roots = Checkpoint.Roots.of(root, index);
+    return log.keyFiles().restore(new KeyFiles.Saved(List.copyOf(files), roots, revision));
   }
 
   private static Place place(Decoder<IOException> in) throws IOException {

@@ -4,11 +4,11 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
+import io.quorate.kv.mvcc.Evictable;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// misses it sees that place ([AtomicReferenceArray#setRelease]).
 final class Segment {
   private static final int INITIAL_CAPACITY = 16;
+
+  /// The memory of a cached page apart from its content.
+  private static final int PAGE_OVERHEAD = 160;
 
   /// What of a segment is durable.
   ///
@@ -47,7 +50,6 @@ final class Segment {
 
   private final PageCache cache;
   private final DamagedPages damaged;
-  private final WeakReference<Segment> reference = new WeakReference<>(this);
   private PageIndex index;
 
   /// Volatile because the array is filled after it was made: a reader that saw the new array
@@ -125,11 +127,6 @@ final class Segment {
     return isSealed;
   }
 
-  /// For the cache.
-  WeakReference<Segment> reference() {
-    return reference;
-  }
-
   // ---- changing, on the node's thread
 
   /// Whether a page can be added that begins at this revision.
@@ -139,17 +136,21 @@ final class Segment {
 
   void add(Page page, long revision, int sub) {
     if (count == index.capacity()) {
-      index = index.withCapacity(2 * count);
-      AtomicReferenceArray<@Nullable Page> larger = new AtomicReferenceArray<>(2 * count);
-      for (int i = 0; i < count; i++) {
-        larger.setPlain(i, pages.getPlain(i));
-      }
-      pages = larger;
+      resize(2 * count);
     }
     index.set(count, revision, sub);
     pages.setPlain(count, page);
     count++;
     bytes += page.content().length();
+  }
+
+  private void resize(int capacity) {
+    index = index.withCapacity(capacity);
+    AtomicReferenceArray<@Nullable Page> resized = new AtomicReferenceArray<>(capacity);
+    for (int i = 0; i < count; i++) {
+      resized.setPlain(i, pages.getPlain(i));
+    }
+    pages = resized;
   }
 
   int writtenPages() {
@@ -187,13 +188,47 @@ final class Segment {
     }
     stored = now;
     isSealed = now.index != null;
+    if (isSealed) {
+      resize(count);
+    }
     for (int i = first; i < now.pages; i++) {
-      cache.add(this, i, inMemory(i));
+      addToCache(i, inMemory(i));
     }
   }
 
-  void evict(int at) {
-    pages.setRelease(at, null);
+  private void addToCache(int at, Page page) {
+    Evictable handle = new CachedPage(at, page);
+    page.cached = handle;
+    cache.add(handle, (long) page.content().length() + PAGE_OVERHEAD);
+  }
+
+  /// A page of this segment in the cache.
+  private final class CachedPage implements Evictable {
+    private final int at;
+    private final Page page;
+
+    CachedPage(int at, Page page) {
+      this.at = at;
+      this.page = page;
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return true;
+    }
+
+    @Override
+    public boolean takeWasRead() {
+      boolean wasRead = page.wasRead;
+      page.wasRead = false;
+      return wasRead;
+    }
+
+    @Override
+    public void evict() {
+      pages.setRelease(at, null);
+      page.cached = null;
+    }
   }
 
   /// Encodes the places of the first pages, which are in the file.
@@ -342,8 +377,8 @@ final class Segment {
 
   private Page read(int at) {
     Page page = load(at);
-    if (cache.hasRoom() && pages.compareAndSet(at, null, page)) {
-      cache.add(this, at, page);
+    if (cache.hasRoom(false) && pages.compareAndSet(at, null, page)) {
+      addToCache(at, page);
     }
     return page;
   }

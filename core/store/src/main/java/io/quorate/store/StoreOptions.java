@@ -8,7 +8,7 @@ package io.quorate.store;
 ///   has no files
 /// @param segmentBytes of a file
 /// @param changedKeyBytes a snapshot writes the keys when those that have changed take so much
-///   memory, or as much as their cache
+///   memory
 /// @param copiedBytesPerSecond how fast files are copied in the background at most; 0 for no limit
 public record StoreOptions(
     int pageBytes,
@@ -17,7 +17,7 @@ public record StoreOptions(
     long changedKeyBytes,
     long copiedBytesPerSecond) {
   public static final StoreOptions DEFAULT =
-      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 32 << 20, 64 << 20);
+      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 24 << 20, 64 << 20);
 
   /// For trials of real servers, which must write and replace files within seconds.
   private static final StoreOptions SMALL =
@@ -25,7 +25,7 @@ public record StoreOptions(
 
   /// For a store that is created from a history, while nobody else needs the disk.
   public static final StoreOptions LOADING =
-      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 32 << 20, 0);
+      new StoreOptions(4 << 10, 1 << 20, 64 << 20, 24 << 20, 0);
 
   /// Nothing is ever written.
   static final StoreOptions IN_MEMORY =

@@ -4,8 +4,10 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.memory.Account;
 import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
+import io.quorate.runtime.version.Format;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,10 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// The node's thread owns the log. In the background, [PageWriter] writes the files, snapshots
 /// write the [KeyFiles], and [Cleaner] replaces files that are mostly obsolete.
 final class StoredChangeLog implements ChangeLog {
+  /// What the index of a segment takes for each page.
   private static final int PAGE_MEMORY = 20;
+
+  /// Pages are so many times larger when the index has taken half of its account.
+  private static final int LARGE_PAGE_FACTOR = 4;
 
   private final StoreOptions options;
   private final PageCache cache;
+  private final Account resident;
+  private final ChangedPages changedPages;
   private final StateFiles files;
   private final PageWriter writer;
   private final KeyFiles keyFiles;
@@ -48,6 +56,12 @@ final class StoredChangeLog implements ChangeLog {
   /// The length of all segments.
   private long loggedBytes;
 
+  /// The number of their pages.
+  private long pageCount;
+
+  /// Whether snapshots have format 3 of the [SavedLog]. A state that has it keeps it.
+  private boolean hasNewestFormat;
+
   /// Whether a segment was replaced since the last maintenance.
   private boolean hasReplaced;
 
@@ -62,22 +76,24 @@ final class StoredChangeLog implements ChangeLog {
   private List<StateFile.Part> formerFiles = List.of();
 
   /// An empty log.
-  StoredChangeLog(StoreOptions options, PageCache cache, StateFiles files) {
-    this(options, cache, files, new ConcurrentLinkedQueue<>());
+  StoredChangeLog(StoreOptions options, PageMemory memory, StateFiles files) {
+    this(options, memory, files, new ConcurrentLinkedQueue<>());
   }
 
   /// @param unneeded files that other threads have left to release. The next log takes it over
   StoredChangeLog(
-      StoreOptions options, PageCache cache, StateFiles files, Queue<StateFile> unneeded) {
+      StoreOptions options, PageMemory memory, StateFiles files, Queue<StateFile> unneeded) {
     this.unneeded = unneeded;
     this.options = options;
-    this.cache = cache;
+    this.cache = memory.values();
+    this.resident = memory.resident();
     this.files = files;
     this.segments = List.of();
     this.damagedPages = new DamagedPages(this, files);
 
     this.writer = new PageWriter(this, options, files);
-    this.keyFiles = new KeyFiles(options, cache.keys(), files, unneeded);
+    this.keyFiles = new KeyFiles(options, memory.keys(), files, unneeded);
+    this.changedPages = new ChangedPages(this, writer, keyFiles, files, memory);
     this.cleaner = new Cleaner(this, options, files);
     this.fileCheck = new FileCheck(this, options, files);
   }
@@ -87,7 +103,7 @@ final class StoredChangeLog implements ChangeLog {
   /// @param stored nothing is appended to these segments
   void restore(List<Segment> stored) {
     segments = List.copyOf(stored);
-    segments.forEach(segment -> loggedBytes += segment.bytes());
+    count(segments, 1);
     damagedPages.added(segments);
   }
 
@@ -108,11 +124,17 @@ final class StoredChangeLog implements ChangeLog {
     OpenPage page = open;
     if (page == null || !page.hasRoomFor(change.kv())) {
       completePage();
-      page = OpenPage.with(options.pageBytes(), change);
+      page = OpenPage.with(pageBytes(), change);
       open = page;
     }
     page.append(change);
     lastRevision = change.kv().modRevision();
+  }
+
+  /// The size of new pages. May be called by any thread.
+  int pageBytes() {
+    boolean isIndexLarge = resident.room() < resident.bytesMax() / 2;
+    return options.pageBytes() * (isIndexLarge ? LARGE_PAGE_FACTOR : 1);
   }
 
   private void completePage() {
@@ -134,6 +156,7 @@ final class StoredChangeLog implements ChangeLog {
     }
     last.add(page, revision, sub);
     loggedBytes += page.content().length();
+    pageCount++;
     writer.added(page);
   }
 
@@ -150,10 +173,30 @@ final class StoredChangeLog implements ChangeLog {
     return view().isInMemory(revision, sub);
   }
 
-  /// Besides the pages that are only in memory, each page has its place in an index.
   @Override
   public long memory() {
-    return unwrittenBytes() + loggedBytes / options.pageBytes() * PAGE_MEMORY;
+    return pageCount * PAGE_MEMORY;
+  }
+
+  @Override
+  public long room() {
+    return isBounded() ? changedPages.room() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public void makeRoom(KeyTree keys, boolean isViewHeld) {
+    if (isBounded()) {
+      changedPages.makeRoom(keys, isViewHeld);
+    }
+  }
+
+  /// A store that no node hosts has nowhere to write its pages.
+  private boolean isBounded() {
+    return !(files instanceof NoFiles) && !writesKeysAtOnce;
+  }
+
+  ChangedPages changedPages() {
+    return changedPages;
   }
 
   @Override
@@ -178,18 +221,34 @@ final class StoredChangeLog implements ChangeLog {
 
   @Override
   public boolean maintain(KeyTree keys) {
-    cache.trim();
+    if (!hasNewestFormat
+        && Format.KEYSPACE_FILES.newestAt(files.clusterVersion()) >= SavedLog.FORMAT) {
+      useNewestFormat();
+    }
+    if (hasNewestFormat) {
+      keys.useVersionPages();
+    }
+    if (isBounded()) {
+      changedPages.maintain(keys);
+    } else {
+      cache.trim();
+      keyFiles.cache().trim();
+      releaseUnneeded();
+    }
     writer.proceed();
     damagedPages.proceed(keys);
     cleaner.proceed(keys);
-    releaseUnneeded();
-    if (hasFiles() && (keyFiles.proceed(keys) || isMigrated)) {
+    if (hasFiles() && (keyFiles.isDue(keys) || isMigrated)) {
       isMigrated = false;
       writeKeys(keys);
     }
     boolean haveViewsReplaced = hasReplaced;
     hasReplaced = false;
     return haveViewsReplaced;
+  }
+
+  void useNewestFormat() {
+    hasNewestFormat = true;
   }
 
   /// The revision of the last change.
@@ -238,7 +297,7 @@ final class StoredChangeLog implements ChangeLog {
 
   private void writeKeys(KeyTree keys) {
     if (!writesKeysAtOnce) {
-      files.requestSnapshot();
+      keyFiles.request();
       return;
     }
     try {
@@ -249,6 +308,7 @@ final class StoredChangeLog implements ChangeLog {
   }
 
   void releaseUnneeded() {
+    keyFiles.evictRetired();
     for (StateFile file = unneeded.poll(); file != null; file = unneeded.poll()) {
       files.release(file);
     }
@@ -363,8 +423,15 @@ final class StoredChangeLog implements ChangeLog {
     next.addAll(at, replacement);
     segments = List.copyOf(next);
     hasReplaced = true;
-    old.forEach(segment -> loggedBytes -= segment.bytes());
-    replacement.forEach(segment -> loggedBytes += segment.bytes());
+    count(old, -1);
+    count(replacement, 1);
+  }
+
+  private void count(List<Segment> changed, int sign) {
+    for (Segment segment : changed) {
+      loggedBytes += sign * segment.bytes();
+      pageCount += (long) sign * segment.count();
+    }
   }
 
   /// Divides a segment after the pages that are in its file. Nothing more is written there.
@@ -389,12 +456,14 @@ final class StoredChangeLog implements ChangeLog {
 
   /// Returns what a snapshot needs. Takes time proportional to the number of files.
   SavedLog save() {
-    return SavedLog.of(segments, open == null ? null : open.page(), lastRevision);
+    changedPages.snapshotBegins();
+    return SavedLog.of(segments, open == null ? null : open.page(), lastRevision, hasNewestFormat);
   }
 
   /// Another state has replaced that of this log: releases all files.
   void close() {
     isClosed = true;
+    changedPages.close();
     damagedPages.missing().clear();
     releaseFiles(segments);
     keyFiles.close();

@@ -44,7 +44,7 @@ class DamagedFileTest {
   private final KvStore store =
       new KvStore(
           new StoredChangeLog(
-              new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), new PageCache(0), files));
+              new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), PageMemory.withCaches(0), files));
 
   DamagedFileTest() throws IOException {
     fill(
@@ -279,7 +279,8 @@ class DamagedFileTest {
     MemoryDisk disk = new MemoryDisk();
     TestFiles files = new TestFiles(disk);
     StoredChangeLog log =
-        new StoredChangeLog(new StoreOptions(128, 50, 1000, 1 << 20, 0), new PageCache(0), files);
+        new StoredChangeLog(
+            new StoreOptions(128, 50, 1000, 1 << 20, 0), PageMemory.withCaches(0), files);
     KvStore store = new KvStore(log);
     for (int i = 0; i < 200; i++) {
       store.apply(new Command.Put(Bytes.utf8("key" + i % 20), Bytes.wrap(new byte[60])));

@@ -56,7 +56,7 @@ class DamagedStartTest {
   }
 
   private static KvStateMachine write(StoreOptions options, TestFiles files) throws IOException {
-    KvStateMachine state = new KvStateMachine(options, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(options, PageMemory.withCaches(0));
     state.useFiles(files);
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 1500; i++) {
@@ -105,7 +105,7 @@ class DamagedStartTest {
   }
 
   private KvStateMachine start() throws IOException {
-    KvStateMachine state = new KvStateMachine(options, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(options, PageMemory.withCaches(0));
     state.useFiles(files);
     state.load(new ByteArrayInputStream(saved), view.files()).run();
     return state;

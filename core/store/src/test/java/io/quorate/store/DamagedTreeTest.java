@@ -31,7 +31,7 @@ class DamagedTreeTest {
   private final KvStore store =
       new KvStore(
           new StoredChangeLog(
-              new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), new PageCache(0), files));
+              new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), PageMemory.withCaches(0), files));
   private final KvStore intact = new KvStore();
 
   DamagedTreeTest() throws IOException {

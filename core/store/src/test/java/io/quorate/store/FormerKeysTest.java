@@ -57,7 +57,7 @@ class FormerKeysTest {
   }
 
   private KvStateMachine load(InputStream content, List<StateFile.Part> parts) throws IOException {
-    KvStateMachine state = new KvStateMachine(OPTIONS, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(OPTIONS, PageMemory.withCaches(0));
     state.useFiles(files);
     state.load(content, parts).run();
     return state;

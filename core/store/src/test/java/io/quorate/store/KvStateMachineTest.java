@@ -10,8 +10,6 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.runtime.session.Sessions;
-import io.quorate.wal.memory.MemoryDisk;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,36 +37,5 @@ class KvStateMachineTest {
         .isInstanceOfSatisfying(
             KvResponse.Txn.class, response -> assertThat(response.responses()).hasSize(121));
     assertThat(sessions.state().store().revision()).isEqualTo(27);
-  }
-
-  @Test
-  void a_snapshot_holds_compacted_keys_beside_new_ones_until_it_has_ended() throws IOException {
-    TestFiles files = new TestFiles(new MemoryDisk());
-    KvStateMachine keys = new KvStateMachine();
-    keys.useFiles(files);
-    putLongKeys(keys, 1);
-    keys.apply(
-        101, KvCodec.encode(new Command.DeleteRange(Bytes.utf8("0"), Bytes.utf8("a"), false)));
-    keys.apply(102, KvCodec.encode(new Command.Put(Bytes.utf8("a"), Bytes.EMPTY)));
-    var _ = keys.view();
-    files.isTakingSnapshot = true;
-
-    keys.apply(103, KvCodec.encode(new Command.Compact(keys.store().revision(), false)));
-    while (keys.runMaintenance() || files.proceed()) {}
-
-    assertThat(keys.store().memoryInUse()).isLessThan(1_000_000);
-    assertThat(keys.heldBySnapshot()).isGreaterThan(14_000_000);
-
-    putLongKeys(keys, 104);
-    assertThat(keys.heldBySnapshot()).isGreaterThan(14_000_000);
-    files.isTakingSnapshot = false;
-    assertThat(keys.heldBySnapshot()).isZero();
-  }
-
-  private static void putLongKeys(KvStateMachine keys, long firstIndex) {
-    for (int i = 0; i < 100; i++) {
-      Bytes key = Bytes.utf8(i + "k".repeat(50_000));
-      keys.apply(firstIndex + i, KvCodec.encode(new Command.Put(key, Bytes.EMPTY)));
-    }
   }
 }

@@ -21,7 +21,7 @@ class LoadedHistoryTest {
   private static final int KEYS = 5000;
   private static final Bytes VALUE = Bytes.utf8("x".repeat(1000));
 
-  private final PageCache cache = new PageCache(PageCache.DEFAULT_BYTES);
+  private final PageMemory cache = PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES);
 
   private static KeyValue put(int number) {
     return new KeyValue(Bytes.utf8("key" + number), VALUE, number + 2, number + 2, 1, 0);

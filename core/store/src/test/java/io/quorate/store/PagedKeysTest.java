@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
+import io.quorate.kv.SortOrder;
+import io.quorate.kv.SortTarget;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.testsupport.Seeds;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.memory.FaultPlan;
@@ -30,13 +37,18 @@ import org.junit.jupiter.api.Test;
 /// Stores with far more keys than their cache holds.
 class PagedKeysTest {
   private static final StoreOptions OPTIONS = new StoreOptions(512, 2048, 64 << 10, 64 << 10, 0);
-  private static final int CACHE_BYTES = 32 << 10;
+  private static final int PAGE_BYTES = 256 << 10;
+  private static final MemoryTable MEMORY =
+      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 128 << 10).with(Share.PAGES, PAGE_BYTES);
 
   private MemoryDisk disk;
   private TestFiles files;
   private KvStateMachine state;
   private KvStore model;
   private int reads;
+
+  /// The view of a snapshot under way.
+  private StateMachine.View begun;
 
   private void begin() throws IOException {
     disk = new MemoryDisk();
@@ -45,7 +57,7 @@ class PagedKeysTest {
       return FaultPlan.Fault.NONE;
     });
     files = new TestFiles(disk);
-    state = new KvStateMachine(OPTIONS, new PageCache(CACHE_BYTES));
+    state = new KvStateMachine(OPTIONS, new PageMemory(new MemoryAccounts(MEMORY)));
     state.useFiles(files);
     model = new KvStore();
   }
@@ -57,8 +69,8 @@ class PagedKeysTest {
   /// Only a command that is known to take long may read a file.
   private void apply(Command command) {
     int before = reads;
-    boolean takesLong = state.store().takesLong(command);
-    KvResult result = state.store().apply(command);
+    boolean takesLong = state.store().takesLong(command) || state.store().needsPreparation();
+    KvResult result = state.begin(0, KvCodec.encode(command)).complete();
     assertThat(takesLong || reads == before).as("%s waits for a disk", command).isTrue();
     assertThat(result).isEqualTo(model.apply(command));
   }
@@ -119,21 +131,35 @@ class PagedKeysTest {
         .forEach(seed -> {
           PagedKeysTest ofSeed = new PagedKeysTest(); // seeds run at the same time
           ofSeed.fill(1500);
+          ofSeed.files.version = seed % 4 == 0 ? ClusterVersion.INITIAL : ClusterVersion.LATEST;
           ofSeed.runRandomly(new SplittableRandom(seed));
         });
   }
 
   private void runRandomly(SplittableRandom random) throws IOException {
     List<KvView[]> views = new ArrayList<>();
-    StateMachine.View begun = null;
+    files.whenIdleInPause = () -> write(random);
     for (int step = 0; step < 6000; step++) {
       apply(randomCommand(random));
       KvOperation.Range range =
           new KvOperation.Range(key(random.nextInt(3000)), key(random.nextInt(3000)));
       switch (random.nextInt(100)) {
-        case 0, 1, 2, 3 -> begun = begun == null ? state.view() : write(begun, random);
+        case 0, 1, 2, 3 -> {
+          if (begun == null) {
+            begun = state.view();
+            files.isTakingSnapshot = true;
+          } else {
+            write(random);
+            var _ = maintain();
+          }
+        }
         case 4 -> views.add(new KvView[] {state.store().view(), model.view()});
         case 5 -> assertThat(state.store().range(range)).isEqualTo(model.range(range));
+        case 7 -> assertSameOldVersion(random);
+        case 8 -> {
+          long lease = 1 + random.nextInt(3);
+          assertThat(state.store().keysOf(lease)).containsExactlyElementsOf(model.keysOf(lease));
+        }
         case 6 -> {
           if (begun == null && random.nextInt(5) == 0) {
             restart();
@@ -144,6 +170,7 @@ class PagedKeysTest {
         }
       }
     }
+    write(random);
     settle();
     assertSameKeys();
     views.forEach(pair -> assertThat(pair[0].count()).isEqualTo(pair[1].count()));
@@ -152,27 +179,53 @@ class PagedKeysTest {
     assertThat(state.store().bytesInUse()).isEqualTo(model.bytesInUse());
   }
 
+  private void assertSameOldVersion(SplittableRandom random) {
+    KvOperation.Range range =
+        new KvOperation.Range(
+            key(random.nextInt(3)),
+            Bytes.EMPTY,
+            0,
+            Math.max(1, model.revision() - random.nextInt(3000)),
+            SortOrder.NONE,
+            SortTarget.KEY,
+            false,
+            false,
+            false,
+            0,
+            0,
+            0,
+            0);
+    assertThat(state.store().range(range)).isEqualTo(model.range(range));
+  }
+
   /// The commands since the view was taken have changed the tree. The disk may be full.
-  private StateMachine.View write(StateMachine.View view, SplittableRandom random)
-      throws IOException {
+  private void write(SplittableRandom random) {
+    if (begun == null) {
+      files.retry.run();
+      return;
+    }
     disk.limit(random.nextInt(8) == 0 ? disk.used() + random.nextInt(4000) : Long.MAX_VALUE);
     try {
-      var _ = view.files();
+      var _ = begun.files();
     } catch (DiskFullException _) {
       // The next snapshot writes these nodes, too.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     disk.limit(Long.MAX_VALUE);
-    var _ = maintain();
+    begun = null;
+    files.isTakingSnapshot = false;
+    state.log().releaseUnneeded();
     assertThat(keyFiles()).noneMatch(part -> files.released.contains(part.file()));
-    return null;
   }
 
   private Command randomCommand(SplittableRandom random) {
-    int number = random.nextInt(random.nextBoolean() ? 3000 : 50);
+    int number = random.nextInt(List.of(3000, 3000, 50, 2).get(random.nextInt(4)));
     long lease = 1 + random.nextInt(3);
     int kind = random.nextInt(1000);
-    if (kind < 4) {
-      return new Command.Compact(model.revision() - random.nextInt(100), false);
+    if (kind < 2) {
+      return new Command.Compact(
+          Math.max(1, model.revision() - random.nextInt(random.nextBoolean() ? 100 : 3000)), false);
     }
     if (kind < 10) {
       return new Command.DeleteRange(key(number), key(number + random.nextInt(200)), false);
@@ -188,7 +241,7 @@ class PagedKeysTest {
   @Test
   void memory_and_the_reads_of_a_start_do_not_grow_with_the_keys() throws IOException {
     fill(30_000);
-    assertThat(state.store().memoryInUse()).isLessThan(model.memoryInUse() / 10);
+    assertThat(state.measureChangedPages() + state.store().residentMemory()).isLessThan(PAGE_BYTES);
     restart();
     int ofIndexes = state.status().files();
     assertThat(reads - ofIndexes).isLessThan(15);
@@ -258,7 +311,7 @@ class PagedKeysTest {
 
     while (state.runMaintenance() | files.proceed()) {}
     assertThat(state.store().isCompactionDone()).isFalse();
-    assertThat(state.store().memoryInUse()).isLessThan(model.memoryInUse() / 4);
+    assertThat(state.measureChangedPages()).isLessThan(PAGE_BYTES);
     settle();
     assertThat(state.store().isCompactionDone()).isTrue();
   }

@@ -31,7 +31,7 @@ class RandomStoreTest {
   private static final StoreOptions TINY = new StoreOptions(128, 256, 1024, 512, 0);
   private static final int COMMANDS = 3000;
 
-  private final PageCache cache = new PageCache(600);
+  private final PageMemory cache = PageMemory.withCaches(2400);
   private final KvStore model = new KvStore();
   private MemoryDisk disk;
   private TestFiles files;

@@ -98,7 +98,7 @@ class ReadersTest {
       Files files = new Files(threads);
       KvStateMachine state =
           new KvStateMachine(
-              new StoreOptions(256, 1024, 16 << 10, 8 << 10, 0), new PageCache(8 << 10));
+              new StoreOptions(256, 1024, 16 << 10, 8 << 10, 0), PageMemory.withCaches(32 << 10));
       state.useFiles(files);
       KvStore store = state.store();
       AtomicReference<KvView> view = new AtomicReference<>(store.view());

@@ -37,6 +37,7 @@ class RepairTest {
   private static final class Member {
     final MemoryDisk disk = new MemoryDisk();
     final TestFiles files;
+    final PageMemory memory;
     final StoredChangeLog log;
     final KvStore store;
 
@@ -56,11 +57,10 @@ class RepairTest {
         throw new AssertionError(e);
       }
       files.areOnlyCopy = false;
+      memory = PageMemory.withCaches(4L * cacheBytes);
       log =
           new StoredChangeLog(
-              new StoreOptions(pageBytes, writeBytes, segmentBytes, 1 << 20, 0),
-              new PageCache(cacheBytes),
-              files);
+              new StoreOptions(pageBytes, writeBytes, segmentBytes, 1 << 20, 0), memory, files);
       store = new KvStore(log);
     }
 
@@ -176,7 +176,7 @@ class RepairTest {
   /// member its state by one of theirs.
   @Test
   void a_member_that_is_behind_answers_with_what_it_has() throws Exception {
-    KvStateMachine state = new KvStateMachine(StoreOptions.DEFAULT, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(0));
     state.store().apply(new Command.Put(Bytes.utf8("key"), Bytes.EMPTY));
     ChangeId here = new ChangeId(state.store().revision(), 0);
     PartQuestion both = new PartQuestion(List.of(here, new ChangeId(here.revision() + 1, 0)));
@@ -189,7 +189,7 @@ class RepairTest {
   /// It will make them with its log. If they are damaged then, a restart could make them again.
   @Test
   void a_member_does_not_answer_for_later_changes() {
-    KvStateMachine state = new KvStateMachine(StoreOptions.DEFAULT, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(0));
     Bytes question = new Encoder().varint(state.store().revision() + 1).varint(0).toBytes();
     assertThatThrownBy(() -> state.part(question).call())
         .isInstanceOf(UnavailableStateException.class);
@@ -352,11 +352,7 @@ class RepairTest {
     caching.log.checkFiles(Optional.empty());
     caching.files.finish();
     caching.store.continueCompaction();
-    for (Segment segment : caching.log.segments()) {
-      for (int i = 0; i < segment.writtenPages(); i++) {
-        segment.evict(i);
-      }
-    }
+    caching.memory.values().evictIf(_ -> true);
     assertThat(two.files.fetchFrom(caching.log)).isTrue();
   }
 
@@ -849,7 +845,8 @@ class RepairTest {
     StateView view = new StateView(member.store, member.log);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     view.saveTo(out);
-    StoredChangeLog log = new StoredChangeLog(StoreOptions.DEFAULT, new PageCache(0), member.files);
+    StoredChangeLog log =
+        new StoredChangeLog(StoreOptions.DEFAULT, PageMemory.withCaches(0), member.files);
     var _ = SavedLog.read(new ByteArrayInputStream(out.toByteArray()), view.files(), log);
     return log;
   }

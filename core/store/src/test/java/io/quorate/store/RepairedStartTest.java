@@ -30,8 +30,8 @@ class RepairedStartTest {
 
   private final MemoryDisk disk = new MemoryDisk();
   private final TestFiles files = new TestFiles(disk);
-  private final KvStateMachine damaged = new KvStateMachine(OPTIONS, new PageCache(0));
-  private final KvStateMachine intact = new KvStateMachine(OPTIONS, new PageCache(0));
+  private final KvStateMachine damaged = new KvStateMachine(OPTIONS, PageMemory.withCaches(0));
+  private final KvStateMachine intact = new KvStateMachine(OPTIONS, PageMemory.withCaches(0));
   private int starts;
 
   RepairedStartTest() throws IOException {
@@ -107,7 +107,7 @@ class RepairedStartTest {
     view.saveTo(saved);
     TestFiles others = new TestFiles(new MemoryDisk());
     others.areOnlyCopy = false;
-    KvStateMachine started = new KvStateMachine(OPTIONS, new PageCache(0));
+    KvStateMachine started = new KvStateMachine(OPTIONS, PageMemory.withCaches(0));
     started.useFiles(others);
     try {
       started.load(new ByteArrayInputStream(saved.toByteArray()), view.files()).run();

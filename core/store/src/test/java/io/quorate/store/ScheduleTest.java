@@ -30,7 +30,8 @@ class ScheduleTest {
 
   private final MemoryDisk disk = new MemoryDisk();
   private final TestFiles files = new TestFiles(disk);
-  private final StoredChangeLog log = new StoredChangeLog(TINY, new PageCache(1 << 20), files);
+  private final StoredChangeLog log =
+      new StoredChangeLog(TINY, PageMemory.withCaches(4 << 20), files);
   private final KvStore store = new KvStore(log);
 
   ScheduleTest() throws IOException {}
@@ -64,7 +65,8 @@ class ScheduleTest {
   @Test
   void the_files_shrink_when_all_keys_are_deleted_and_compacted() {
     StoreOptions options = new StoreOptions(4 << 10, 64 << 10, 1 << 20, 4 << 20, 0);
-    KvStore large = new KvStore(new StoredChangeLog(options, new PageCache(1 << 20), files));
+    KvStore large =
+        new KvStore(new StoredChangeLog(options, PageMemory.withCaches(4 << 20), files));
     byte[] key = new byte[4000];
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 6000; i++) {
@@ -113,7 +115,7 @@ class ScheduleTest {
   void the_last_segment_of_a_small_busy_store_is_cleaned() {
     StoredChangeLog log =
         new StoredChangeLog(
-            new StoreOptions(128, 50, 100_000, 1 << 20, 0), new PageCache(1 << 20), files);
+            new StoreOptions(128, 50, 100_000, 1 << 20, 0), PageMemory.withCaches(4 << 20), files);
     KvStore store = new KvStore(log);
     for (int i = 0; i < 5000; i++) {
       store.apply(new Command.Put(Bytes.utf8("a"), Bytes.wrap(new byte[60])));
@@ -129,7 +131,7 @@ class ScheduleTest {
   /// Copies go through everything once, and would displace what clients read.
   @Test
   void what_is_only_copied_does_not_get_into_the_cache() {
-    StoredChangeLog log = new StoredChangeLog(TINY, new PageCache(1000), files);
+    StoredChangeLog log = new StoredChangeLog(TINY, PageMemory.withCaches(4000), files);
     KvStore store = new KvStore(log);
     for (int i = 0; i < 500; i++) {
       Bytes key = Bytes.utf8(i % 5 == 0 ? "key" + i : "key");
@@ -218,7 +220,7 @@ class ScheduleTest {
   /// A state machine that no node hosts has no files.
   @Test
   void a_store_without_files_can_be_restored() throws IOException {
-    KvStateMachine large = new KvStateMachine(StoreOptions.DEFAULT, new PageCache(1 << 20));
+    KvStateMachine large = new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(4 << 20));
     for (int i = 0; i < 3; i++) {
       large.store().apply(new Command.Put(Bytes.utf8("a" + i), Bytes.wrap(new byte[1 << 20])));
     }
@@ -230,7 +232,7 @@ class ScheduleTest {
 
   /// Has a hundred keys, whose values are in files.
   private KvStore storeWithoutCachedValues() {
-    KvStore store = new KvStore(new StoredChangeLog(TINY, new PageCache(0), files));
+    KvStore store = new KvStore(new StoredChangeLog(TINY, PageMemory.withCaches(0), files));
     for (int i = 0; i < 100; i++) {
       store.apply(new Command.Put(Bytes.utf8("key" + i), Bytes.wrap(new byte[60])));
     }
@@ -294,7 +296,8 @@ class ScheduleTest {
   @Test
   void a_restored_store_has_no_obsolete_versions() throws IOException {
     KvStateMachine state =
-        new KvStateMachine(new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), new PageCache(0));
+        new KvStateMachine(
+            new StoreOptions(128, 50, 1 << 20, 1 << 20, 0), PageMemory.withCaches(0));
     state.useFiles(files);
     for (int i = 0; i < 1000; i++) {
       state.store().apply(new Command.Put(Bytes.utf8("a"), Bytes.wrap(new byte[60])));
@@ -314,7 +317,7 @@ class ScheduleTest {
   @Test
   void files_do_not_grow_with_each_restart() throws IOException {
     KvStateMachine state =
-        new KvStateMachine(new StoreOptions(128, 50, 8192, 512, 0), new PageCache(0));
+        new KvStateMachine(new StoreOptions(128, 50, 8192, 512, 0), PageMemory.withCaches(0));
     state.useFiles(files);
     long bytes = 0;
     for (int run = 0; run < 300; run++) {
@@ -340,7 +343,7 @@ class ScheduleTest {
   @Test
   void the_files_of_the_keys_do_not_grow_with_each_restart() throws IOException {
     StoreOptions options = new StoreOptions(128, 50, 1024, 8192, 0);
-    KvStateMachine state = new KvStateMachine(options, new PageCache(0));
+    KvStateMachine state = new KvStateMachine(options, PageMemory.withCaches(0));
     state.useFiles(files);
     for (int run = 0; run < 200; run++) {
       for (int i = 0; i < 40; i++) {

@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.UnavailableStateException;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// State files on a disk in memory. Background work waits until a test runs it.
@@ -27,6 +29,16 @@ final class TestFiles implements StateFiles {
   int requestedSnapshots;
   boolean isTakingSnapshot;
   boolean isUnusable;
+  boolean isDiskFull;
+  int pauses;
+  Runnable retry = () -> {};
+  ClusterVersion version = ClusterVersion.INITIAL;
+
+  /// What happens when a command is paused and no work is waiting.
+  Runnable whenIdleInPause =
+      () -> {
+        throw new AssertionError("a command waits for ever");
+      };
 
   /// What the store wants from other members.
   MissingParts missing = new NothingMissing();
@@ -64,6 +76,32 @@ final class TestFiles implements StateFiles {
       }
       works.addFirst(() -> done.accept(result));
     });
+  }
+
+  /// Does the waiting work until the command can continue.
+  @Override
+  public void pause(BooleanSupplier isDone) {
+    pauses++;
+    while (!isDone.getAsBoolean()) {
+      if (!proceed()) {
+        whenIdleInPause.run();
+      }
+    }
+  }
+
+  @Override
+  public void setDiskFull(boolean isFull) {
+    isDiskFull = isFull;
+  }
+
+  @Override
+  public void retryLater(Runnable action) {
+    retry = action;
+  }
+
+  @Override
+  public ClusterVersion clusterVersion() {
+    return version;
   }
 
   @Override

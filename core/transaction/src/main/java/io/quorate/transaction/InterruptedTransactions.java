@@ -13,7 +13,7 @@ import io.quorate.protocol.commit.decisionlog.DecisionLogCommand;
 import io.quorate.runtime.session.Sessions;
 import io.quorate.store.KvGroup;
 import io.quorate.store.KvStateMachine;
-import io.quorate.store.PageCache;
+import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -102,7 +102,7 @@ public final class InterruptedTransactions {
     ReplayedKeyspace replayed = new ReplayedKeyspace(keyspace, new NodeId(group));
     keyspaces.put(keyspace, replayed);
     return new KvStateMachine(
-            StoreOptions.DEFAULT, new PageCache(PageCache.DEFAULT_BYTES), replayed)
+            StoreOptions.DEFAULT, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES), replayed)
         .withSessions();
   }
 

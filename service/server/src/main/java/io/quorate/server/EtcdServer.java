@@ -116,8 +116,6 @@ public final class EtcdServer implements AutoCloseable {
             node.options().requestTimeout(),
             () -> newId(random),
             accounts,
-            bounds.bytes(Share.RESIDENT),
-            bounds.bytes(Share.CACHES),
             StoreOptions.ofProcess());
     this.inquiry =
         new MemberInquiry(

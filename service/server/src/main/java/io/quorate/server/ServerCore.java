@@ -36,10 +36,10 @@ import io.quorate.server.keyspace.GroupHealthSummary;
 import io.quorate.server.keyspace.GroupMetrics;
 import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.ReplicaMetrics;
 import io.quorate.server.keyspace.SessionIds;
-import io.quorate.server.keyspace.StoreMemory;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -103,8 +103,6 @@ public final class ServerCore {
   ///   cluster
   /// @param requestTimeout the node's timeout for requests
   /// @param newIds generates ids for members; see [Membership]
-  /// @param storeBytesMax memory limit for the keys of all keyspaces
-  /// @param pageBytes memory for values that are also in files
   /// @param files the sizes of each keyspace's files
   public ServerCore(
       ServerOptions options,
@@ -115,8 +113,6 @@ public final class ServerCore {
       Duration requestTimeout,
       LongSupplier newIds,
       MemoryAccounts accounts,
-      long storeBytesMax,
-      long pageBytes,
       StoreOptions files) {
     this.options = options;
     this.node = node;
@@ -125,7 +121,7 @@ public final class ServerCore {
     ClusterNames names = new ClusterNames(state, options.ids().memberIds());
     node.useNames(names);
     this.cluster = node.host(Keyspaces.CLUSTER_GROUP, founders, state);
-    StoreMemory memory = new StoreMemory(new Quota(storeBytesMax), pageBytes, files);
+    KeyspaceMemory memory = new KeyspaceMemory(accounts, files);
     KeyspaceEntry defaultEntry =
         new KeyspaceEntry(
             Keyspaces.DEFAULT,
@@ -134,8 +130,7 @@ public final class ServerCore {
             options.engine(),
             Quota.of(options.quotaBytes()));
     this.keyspaces =
-        new HostedKeyspaces(
-            node, clusterId, state, cluster, defaultEntry, memory, accounts, scheduler);
+        new HostedKeyspaces(node, clusterId, state, cluster, defaultEntry, memory, scheduler);
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =
         new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());

@@ -13,6 +13,8 @@ import io.quorate.api.etcd.AlarmType;
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server with memory for 12,000 bytes of keys, and two keyspaces with far higher quotas.
+/// A server with 12,000 bytes of resident memory, and two keyspaces with far higher quotas.
 class StoreMemoryTest {
   private static final long STORE_BYTES_MAX = 12_000;
   private static final String FULL =
@@ -59,9 +61,9 @@ class StoreMemoryTest {
     server.close();
   }
 
-  private void replaceServer(ServerLimits limits) {
+  private void replaceServer(ServerLimits limits, String... flags) {
     stop();
-    server = TestServer.alone(folder.resolve("another"), limits);
+    server = TestServer.alone(folder.resolve("another"), limits, flags);
     channel = server.newChannel();
   }
 
@@ -70,6 +72,14 @@ class StoreMemoryTest {
     metadata.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), keyspace);
     return KVGrpc.newBlockingStub(channel)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+  }
+
+  /// Takes 5,000 bytes of resident memory.
+  private void grantLeases(String keyspace) {
+    var leases = LeaseGrpc.newBlockingStub(kv(keyspace).getChannel());
+    for (int i = 0; i < 25; i++) {
+      var _ = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+    }
   }
 
   private static PutRequest put(String key) {
@@ -82,9 +92,10 @@ class StoreMemoryTest {
   @Test
   void all_keyspaces_together_are_limited_to_the_available_memory() {
     MaintenanceGrpc.MaintenanceBlockingStub maintenance = MaintenanceGrpc.newBlockingStub(channel);
-    kv("orders").put(put("a"));
+    grantLeases("orders");
     assertThat(maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList()).isEmpty();
     kv("default").put(put("a"));
+    grantLeases("default");
 
     assertThat(catchThrowable(() -> kv("orders").put(put("b")))).hasMessage(FULL);
     assertThat(catchThrowable(() -> kv("default").put(put("b")))).hasMessage(FULL);
@@ -112,7 +123,7 @@ class StoreMemoryTest {
   /// Each has too few changes for a write of its own, and all of them are obsolete.
   @Test
   void idle_keyspaces_do_not_keep_their_changes_in_memory() {
-    replaceServer(TestServer.TIGHT.with(Share.RESIDENT, 16 << 20));
+    replaceServer(TestServer.TIGHT.with(Share.PAGES, 8 << 20));
     PutRequest large =
         put("a").toBuilder().setValue(ByteString.copyFrom(new byte[450_000])).build();
     for (int i = 0; i < 30; i++) {
@@ -121,9 +132,11 @@ class StoreMemoryTest {
           KeyspacesGrpc.newBlockingStub(channel)
               .create(CreateKeyspaceRequest.newBuilder().setName(name).build());
       for (int version = 0; version < 2; version++) {
-        server.await("room in " + name, () -> catchThrowable(() -> kv(name).put(large)) == null);
+        var _ = kv(name).put(large);
       }
     }
+    server.await(
+        "written pages", () -> server.metric("quorate_memory_bytes{account=\"pages\"}") <= 5 << 20);
   }
 
   @Test
@@ -147,11 +160,14 @@ class StoreMemoryTest {
 
   @Test
   void a_full_store_frees_deleted_keys_although_a_write_came_before_the_compaction() {
-    replaceServer(TestServer.TIGHT.with(Share.RESIDENT, 4 << 20));
-    // No put is refused: at the limit it would wait for a snapshot.
-    for (int i = 0; server.metric("quorate_keys_bytes") < (4 << 20) - 200_000; i++) {
-      assertThat(i).as("puts until the memory is full").isLessThan(2000);
-      var _ = kv("default").put(put(i + "k".repeat(50_000)));
+    replaceServer(
+        TestServer.TIGHT, "--quota-backend-bytes=" + (4 << 20), "--quorate-disarm-alarms");
+    for (int i = 0; ; i++) {
+      assertThat(i).as("puts until the store is full").isLessThan(100);
+      PutRequest next = put(i + "k".repeat(50_000));
+      if (catchThrowable(() -> kv("default").put(next)) != null) {
+        break;
+      }
     }
     ByteString all = ByteString.copyFrom(new byte[1]);
     var first = DeleteRangeRequest.newBuilder().setKey(TestServer.bytes("1")).setRangeEnd(all);

@@ -163,7 +163,7 @@ public final class TestServer implements AutoCloseable {
   }
 
   /// Opens a separate connection.
-  ManagedChannel newChannel() {
+  public ManagedChannel newChannel() {
     return NettyChannelBuilder.forAddress("127.0.0.1", port)
         .usePlaintext()
         .maxInboundMessageSize(Integer.MAX_VALUE)

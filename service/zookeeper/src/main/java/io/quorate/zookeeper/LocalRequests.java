@@ -115,12 +115,18 @@ final class LocalRequests {
         yield Optional.of(
             new Answer(xid, zxid, TreeError.OK, Answer.Body.EMPTY, received.bytes(), missed));
       }
-      case Request.GetEphemerals(var prefix) -> {
-        List<String> paths = TreeReader.ephemerals(store.keysOf(session), prefix);
-        long size = paths.stream().mapToLong(String::length).sum();
-        yield Optional.of(
-            new Answer(xid, zxid, TreeError.OK, out -> out.strings(paths), size, List.of()));
-      }
+      case Request.GetEphemerals(var prefix) ->
+          Optional.of(
+              TreeReader.ephemerals(store.keysOf(session), prefix, port.answerBytesMax())
+                  .map(paths ->
+                      new Answer(
+                          xid,
+                          zxid,
+                          TreeError.OK,
+                          out -> out.strings(paths),
+                          paths.stream().mapToLong(String::length).sum(),
+                          List.of()))
+                  .orElseGet(() -> new Answer(xid, zxid, TreeError.MARSHALLING_ERROR)));
       case Request.WhoAmI() ->
           Optional.of(
               new Answer(

@@ -1,9 +1,10 @@
 package io.quorate.zookeeper;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.Lease;
-import io.quorate.kv.tree.TreeReader;
+import io.quorate.kv.tree.Tree;
 import io.quorate.transaction.Scheduler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,8 +39,14 @@ final class StatusLists {
     sessions.forEach(session -> line(id(session.id()) + "\t" + session.ttl() * 1000 + "ms"));
     Map<String, List<String>> ephemerals = new LinkedHashMap<>();
     for (Lease session : sessions) {
-      TreeReader.ephemerals(store.keysOf(session.id()), "")
-          .forEach(path -> add(ephemerals, id(session.id()) + ":", path));
+      for (Bytes key : store.keysOf(session.id())) {
+        if (room < 0) {
+          break;
+        }
+        if (Tree.isNode(key)) {
+          add(ephemerals, id(session.id()) + ":", key.toUtf8());
+        }
+      }
     }
     line("ephemeral nodes dump:");
     line("Sessions with Ephemerals (%d):".formatted(ephemerals.size()));

@@ -132,7 +132,7 @@ final class TreeRequests {
         answers.add(Results.answer(request.xid(), write(request), result));
         audit(() -> AuditLog.log(session.id(), request, result.results()));
       } else {
-        answers.add(new Answer(request.xid(), zxid, TreeError.QUOTA_EXCEEDED));
+        answers.add(new Answer(request.xid(), zxid, TreeError.SYSTEM_ERROR));
         audit(() -> AuditLog.log(session.id(), request, notExecuted(request)));
       }
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.quorate.memory.Share;
+import io.grpc.ManagedChannel;
+import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.server.TestServer;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.process.ServerLimits;
@@ -172,16 +174,29 @@ class ZooKeeperSettingsTest {
   /// All rounds together write several times what fits, with few revisions.
   @Test
   @SlowTest
-  void history_does_not_fill_the_memory_and_deletions_free_it() throws IOException {
-    try (TestServer server = start(TestServer.TIGHT.with(Share.RESIDENT, 4 << 20));
+  void history_does_not_fill_the_quota_and_deletions_free_it() throws IOException {
+    try (TestServer server = TestServer.alone(folder.resolve("data"), TestServer.TIGHT)) {
+      ManagedChannel channel = server.newChannel();
+      var _ =
+          KeyspacesGrpc.newBlockingStub(channel)
+              .create(
+                  CreateKeyspaceRequest.newBuilder()
+                      .setName("zookeeper")
+                      .setQuotaBytes(4 << 20)
+                      .build());
+      channel.shutdownNow();
+    }
+    try (TestServer server = start();
         RawTreeClient client = RawTreeClient.connected(port)) {
       for (int round = 0; round < 5; round++) {
         int first = round * 1000;
         server.await("room", () -> create(client, first) == 0);
         int end = first + 1;
-        while (create(client, end) == 0) {
+        int error;
+        while ((error = create(client, end)) == 0) {
           end++;
         }
+        assertThat(error).as("an error that clients before ZooKeeper 3.7 know").isEqualTo(-1);
         for (int number = first; number < end; number++) {
           assertThat(
                   client

@@ -25,7 +25,7 @@ import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvGroup;
 import io.quorate.store.KvStateMachine;
-import io.quorate.store.PageCache;
+import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -170,7 +170,7 @@ final class TransactionNodes implements Application, AutoCloseable {
     private Participant hostKeyspace(String name, long group) {
       KvGroup keys =
           KvGroup.host(
-              new KvStateMachine(SMALL_FILES, new PageCache(PageCache.DEFAULT_BYTES))
+              new KvStateMachine(SMALL_FILES, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES))
                   .withSessions(),
               sessions -> process.host(group, world.allNodes(), sessions));
       return new Participant(

@@ -146,6 +146,7 @@ public record Swarm(
             switch (random.next("workload").nextInt(OTHER_WORKLOADS)) {
               case 0 -> Workload.Kind.SESSIONS;
               case 1 -> Workload.Kind.REVISIONS;
+              case 2 -> Workload.Kind.HUGE;
               default -> kind;
             };
       }

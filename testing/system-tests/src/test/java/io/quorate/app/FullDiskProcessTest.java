@@ -135,7 +135,9 @@ class FullDiskProcessTest {
     AcknowledgedWrites writes = new AcknowledgedWrites(cluster);
     writes.during(() -> {
       disk.orElseThrow().fill();
-      writeMoreThanTheFirstSegment(others.getFirst());
+      while (Metrics.metric(preferred, "quorate_log_full") == 0) { // a segment may be prepared
+        writeMoreThanTheFirstSegment(others.getFirst());
+      }
       var _ = LocalCluster.leaderAmong(others);
       writes.awaitProgress();
       disk.orElseThrow().free();

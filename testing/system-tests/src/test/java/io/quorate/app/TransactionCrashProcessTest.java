@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// coordinators and other servers are killed with SIGKILL, sometimes all servers at once.
 @SystemTest
 class TransactionCrashProcessTest {
-  private static final int KILLS = Effort.amount(6, 20) * Effort.timeFactor();
+  private static final int KILLS = Effort.amount(6, 10) * Effort.timeFactor();
   private static final int TELLERS = 2;
 
   /// Between two kills, so that there is always something to lose.

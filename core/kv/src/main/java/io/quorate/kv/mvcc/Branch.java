@@ -214,7 +214,12 @@ final class Branch extends Node {
   }
 
   @Override
+  long keyBytes() {
+    return bounds.totalLength();
+  }
+
+  @Override
   long memory() {
-    return MEMORY + (long) size * (NodeRef.MEMORY + (size > 1 ? bound(1).length() : 0));
+    return MEMORY + (long) size * NodeRef.MEMORY + keyBytes();
   }
 }

@@ -19,8 +19,20 @@ public interface ChangeLog {
   /// before the next call of [#maintain].
   boolean isInMemory(long revision, int sub);
 
-  /// About how much memory it takes that cannot be freed at once.
+  /// About how much memory the log takes that writing pages does not free.
   long memory();
+
+  /// How many more bytes of changed pages a command may make before they have to be written.
+  default long room() {
+    return Long.MAX_VALUE;
+  }
+
+  /// Waits until changed pages are written if there is no [#room]. A command calls this between two
+  /// changes, but only if it does not run on the node's thread.
+  ///
+  /// @param isViewHeld whether the command keeps a view of its changes so far. Then their pages are
+  ///   written in any case, because the view would keep them in memory without being counted
+  default void makeRoom(KeyTree keys, boolean isViewHeld) {}
 
   /// Compactions have dropped versions of about this total size since the last call. `keys` knows
   /// which are still needed.

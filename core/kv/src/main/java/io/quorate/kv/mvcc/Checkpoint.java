@@ -5,6 +5,7 @@ import io.quorate.bytes.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the nodes of a [KeyTree] at one moment that are in no file yet: children before their
@@ -35,21 +36,42 @@ public final class Checkpoint {
     }
   }
 
-  private record Written(NodeRef ref, StoredNode at, @Nullable Branch branch) {}
+  /// The keys and their [LeaseIndex] in files.
+  ///
+  /// @param leaseIndex empty if there is no complete one
+  /// @param oldest the first file that has a page of either tree
+  /// @param bytes the length of all pages
+  public record Roots(Root keys, Optional<Root> leaseIndex, NodeFile oldest, long bytes) {
+    public static Roots of(Root keys, Optional<Root> leaseIndex) {
+      NodeFile oldest =
+          leaseIndex
+              .map(index -> index.node.oldest())
+              .filter(file -> file.number() < keys.node.oldest().number())
+              .orElse(keys.node.oldest());
+      long bytes = keys.node.bytes() + leaseIndex.map(index -> index.node.bytes()).orElse(0L);
+      return new Roots(keys, leaseIndex, oldest, bytes);
+    }
+  }
+
+  private record Written(NodeRef ref, StoredNode at, @Nullable TreePage parent) {}
 
   private final KeyTreeView keys;
   private final long footprint;
   private final long memory;
   private final boolean hadLeases;
+  private final Optional<Checkpoint> ofLeaseIndex;
+  private final boolean isLeaseIndexComplete;
   private final Runnable onDurable;
-  private final Encoder page = new Encoder();
+  private final Encoder encoded = new Encoder();
   private final List<Written> written = new ArrayList<>();
 
-  Checkpoint(KeyTree tree, Runnable onDurable) {
+  Checkpoint(KeyTree tree, Optional<Checkpoint> ofLeaseIndex, Runnable onDurable) {
     this.keys = tree.view();
     this.footprint = tree.footprint();
     this.memory = tree.memory();
     this.hadLeases = tree.hadLeases();
+    this.ofLeaseIndex = ofLeaseIndex;
+    this.isLeaseIndexComplete = tree.hasLeaseIndex();
     this.onDurable = onDurable;
   }
 
@@ -57,9 +79,15 @@ public final class Checkpoint {
     return keys;
   }
 
-  /// @param firstFile nodes in files with lower numbers are written again
-  public <E extends Exception> Root write(Output<E> out, long firstFile) throws E {
-    return new Root(write(keys.rootRef(), out, firstFile), footprint, memory, hadLeases);
+  /// @param firstFile pages in files with lower numbers are written again
+  public <E extends Exception> Roots write(Output<E> out, long firstFile) throws E {
+    Optional<Root> index =
+        ofLeaseIndex.isPresent()
+            ? Optional.of(ofLeaseIndex.get().write(out, firstFile).keys)
+            : Optional.empty();
+    Root root = new Root(write(keys.rootRef(), out, firstFile), footprint, memory, hadLeases);
+    Roots all = Roots.of(root, index);
+    return isLeaseIndexComplete ? all : new Roots(root, Optional.empty(), all.oldest, all.bytes);
   }
 
   private <E extends Exception> StoredNode write(NodeRef ref, Output<E> out, long firstFile)
@@ -68,44 +96,27 @@ public final class Checkpoint {
     if (before != null && before.oldest().number() >= firstFile) {
       return before;
     }
-    Node node = ref.get(NodeRef.Access.ONCE);
-    StoredNode at =
-        switch (node) {
-          case Leaf leaf -> write(leaf, out);
-          case Branch branch -> write(branch, out, firstFile);
-        };
-    written.add(new Written(ref, at, node instanceof Branch branch ? branch : null));
+    TreePage page = ref.page(NodeRef.Access.ONCE);
+    List<StoredNode> children = new ArrayList<>();
+    for (NodeRef child : NodePages.children(page)) {
+      children.add(write(child, out, firstFile));
+    }
+    encoded.clear();
+    NodePages.encode(page, children, encoded);
+    long offset = out.append(encoded.asBuffer());
+    StoredNode at = summary(page, children, offset, out.files());
+    written.add(new Written(ref, at, children.isEmpty() ? null : page));
     return at;
   }
 
-  private <E extends Exception> StoredNode write(Leaf leaf, Output<E> out) throws E {
-    page.clear();
-    NodePages.encode(leaf, page);
-    long offset = out.append(page.asBuffer());
-    int length = Math.toIntExact(page.size());
-    return new StoredNode(
-        List.of(out.files().getLast()),
-        offset,
-        length,
-        length,
-        leaf.obsoleteFrom(),
-        leaf.hasLeases());
-  }
-
-  private <E extends Exception> StoredNode write(Branch branch, Output<E> out, long firstFile)
-      throws E {
-    List<StoredNode> children = new ArrayList<>(branch.size());
-    for (int i = 0; i < branch.size(); i++) {
-      children.add(write(branch.ref(i), out, firstFile));
-    }
-    page.clear();
-    NodePages.encode(branch, children, page);
-    long offset = out.append(page.asBuffer());
-    long newest = out.files().getLast().number();
+  /// What a parent knows of the page that was just appended.
+  private StoredNode summary(
+      TreePage page, List<StoredNode> children, long offset, List<NodeFile> files) {
+    long newest = files.getLast().number();
     long oldest = newest;
-    long bytes = page.size();
-    long obsoleteFrom = StoredNode.NEVER;
-    boolean hasLeases = false;
+    long bytes = encoded.size();
+    long obsoleteFrom = page instanceof Leaf leaf ? leaf.obsoleteFrom() : StoredNode.NEVER;
+    boolean hasLeases = page instanceof Leaf leaf && leaf.hasLeases();
     for (StoredNode child : children) {
       oldest = Math.min(oldest, child.oldest().number());
       bytes += child.bytes();
@@ -113,17 +124,18 @@ public final class Checkpoint {
       hasLeases |= child.hasLeases();
     }
     return new StoredNode(
-        StoredNode.between(oldest, newest, out.files()),
+        oldest == newest ? List.of(files.getLast()) : StoredNode.between(oldest, newest, files),
         offset,
-        Math.toIntExact(page.size()),
+        Math.toIntExact(encoded.size()),
         bytes,
         obsoleteFrom,
         hasLeases);
   }
 
-  /// All pages are durable. Only now may their nodes leave memory.
+  /// All pages are durable. Only now may they leave memory.
   public void durable() {
-    written.forEach(each -> each.ref.written(each.at, each.branch));
+    ofLeaseIndex.ifPresent(Checkpoint::durable);
+    written.forEach(each -> each.ref.written(each.at, each.parent));
     written.clear();
     onDurable.run();
   }

@@ -8,17 +8,19 @@ import java.util.List;
 /// them, so that the writer of the tree does not wait for a disk.
 public final class ColdNodes {
   private static final int NODES_MAX = 64;
+  private static final int BYTES_MAX = 1 << 20;
 
   /// So many nodes in memory are passed at most.
   private static final int VISITS_MAX = 4096;
 
-  private record Read(NodeRef ref, Node node, StoredNode from) {}
+  private record Read(NodeRef ref, TreePage page, StoredNode from) {}
 
   private final KeyTreeView keys;
   private final Bytes from;
   private final long revision;
   private final List<Read> read = new ArrayList<>();
   private int visits;
+  private long bytes;
 
   public ColdNodes(KeyTreeView keys, Bytes from, long revision) {
     this.keys = keys;
@@ -33,26 +35,50 @@ public final class ColdNodes {
   }
 
   private void read(NodeRef ref) {
-    if (!ref.mayHaveObsolete(revision) || read.size() >= NODES_MAX || ++visits > VISITS_MAX) {
+    if (!ref.mayHaveObsolete(revision)
+        || read.size() >= NODES_MAX
+        || bytes > BYTES_MAX
+        || ++visits > VISITS_MAX) {
       return;
     }
-    StoredNode stored = ref.stored();
-    Node node = ref.get(NodeRef.Access.ONCE);
-    if (stored != null && (node instanceof Branch || ref.ifInMemory() == null)) {
-      read.add(new Read(ref, node, stored));
-    }
-    if (node instanceof Branch branch) {
-      for (int i = branch.slot(from); i < branch.size(); i++) {
-        read(branch.ref(i));
+    switch ((Node) load(ref)) {
+      case Branch branch -> {
+        for (int i = branch.slot(from); i < branch.size(); i++) {
+          read(branch.ref(i));
+        }
+      }
+      case Leaf leaf -> {
+        for (int i = 0; i < leaf.size(); i++) {
+          read(leaf.searchedRuns(i, revision));
+        }
       }
     }
+  }
+
+  private void read(VersionRuns runs) {
+    VersionRuns.Run run = runs.runAt(revision);
+    if (run != null) {
+      read(((VersionPage) load(run.ref())).runs);
+    }
+  }
+
+  /// A parent is kept even if it is in memory: a second copy of it would have other references.
+  private TreePage load(NodeRef ref) {
+    StoredNode stored = ref.stored();
+    TreePage page = ref.page(NodeRef.Access.ONCE);
+    boolean isCold = ref.ifInMemory() == null;
+    if (stored != null && (isCold || !(page instanceof Leaf leaf) || leaf.hasRuns())) {
+      read.add(new Read(ref, page, stored));
+      bytes += isCold ? page.memory() : 0;
+    }
+    return page;
   }
 
   /// Puts the nodes into the cache, even if that is full.
   ///
   /// @return how many steps a compaction may take to pass them
   public int keep() {
-    read.forEach(each -> each.ref.keep(each.node, each.from));
+    read.forEach(each -> each.ref.keep(each.page, each.from));
     return Node.CAPACITY + 2 * read.size();
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.RangeSize;
-import java.util.function.Consumer;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -136,19 +136,33 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
     return more;
   }
 
-  /// Visits the living keys that have a lease. Subtrees in files that have none are not read.
-  public final void visitLeased(Consumer<Version> visitor) {
+  /// Returns the first living key from `from` to `end`, exclusive; null if there is none.
+  final @Nullable Bytes firstLiving(Bytes from, Bytes end) {
+    @Nullable Bytes[] first = {null};
+    visitLiving(
+        from,
+        end,
+        version -> {
+          first[0] = version.key();
+          return false;
+        });
+    return first[0];
+  }
+
+  /// The first key that is greater than `key`.
+  public static Bytes successor(Bytes key) {
+    return Bytes.wrap(Arrays.copyOf(key.toArray(), key.length() + 1));
+  }
+
+  /// Visits the living keys from `from` on that have a lease, until `visitor` returns false.
+  /// Subtrees in files that have none are not read.
+  final void visitLeased(Bytes from, Predicate<Version> visitor) {
     visit(
         root(),
-        Bytes.EMPTY,
+        from,
         Bytes.EMPTY,
         (branch, at) -> branch.ref(at).mayHaveLeases(),
-        newest -> {
-          if (!newest.isDeletion() && newest.lease() != 0) {
-            visitor.accept(newest);
-          }
-          return true;
-        });
+        newest -> newest.isDeletion() || newest.lease() == 0 || visitor.test(newest));
   }
 
   /// Chooses the children that a visit enters.

@@ -66,7 +66,7 @@ public final class KeyPages {
                 next = key;
                 return false;
               }
-              encode(out, last[0], key, newest);
+              encode(out, last[0], key, newest, 0);
               last[0] = key;
               return true;
             });
@@ -80,20 +80,21 @@ public final class KeyPages {
     out.varint(shared).bytes(key.slice(shared, key.length() - shared));
   }
 
-  static void encode(Encoder out, Bytes before, Bytes key, Version newest) {
+  /// @param first the position of the oldest version to write
+  static void encode(Encoder out, Bytes before, Bytes key, Version newest, int first) {
     encodeKey(out, before, key);
-    out.varint(newest.age());
+    out.varint(newest.age() - (long) first);
     encode(out, newest.revision(), newest.place(newest.age()));
     boolean isLiving = !newest.isDeletion();
     out.varint(isLiving ? newest.createRevision() : 0)
         .varint(isLiving ? newest.version() : 0)
         .varint(isLiving ? newest.lease() : 0);
-    for (int i = newest.age() - 1; i >= 0; i--) {
+    for (int i = newest.age() - 1; i >= first; i--) {
       encode(out, newest.revision(i + 1) - newest.revision(i), newest.place(i));
     }
   }
 
-  private static void encode(Encoder out, long revision, long place) {
+  static void encode(Encoder out, long revision, long place) {
     int sub = Leaf.sub(place);
     out.varint(revision)
         .varint(
@@ -151,8 +152,7 @@ public final class KeyPages {
     return new Entry(key, older, revision, place, createRevision, version, lease);
   }
 
-  private static long place(Decoder<MalformedSnapshotException> in)
-      throws MalformedSnapshotException {
+  static long place(Decoder<MalformedSnapshotException> in) throws MalformedSnapshotException {
     long flags = in.varint();
     long length = flags >>> 2;
     long sub = (flags & 2) == 0 ? 0 : in.varint();

@@ -1,9 +1,11 @@
 package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.HeldViews;
 import io.quorate.kv.KeyValue;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,10 @@ public final class KeyTree extends KeyMap {
   private long memory;
   private boolean hadLeases;
   private long keptDeletions;
-  private long replacedLease;
+  private boolean usesRuns;
+
+  /// Null until a key has a lease.
+  private @Nullable LeaseIndex leaseIndex;
 
   private boolean waitsForNodes;
 
@@ -50,6 +55,9 @@ public final class KeyTree extends KeyMap {
   /// Grows by the memory of each node that changes for the first time after a checkpoint, and by
   /// what is added to such nodes.
   private long changed;
+
+  /// The most that a checkpoint under way can hold: the memory of the tree when it began.
+  private long memoryAtCheckpoint;
 
   private final Paging paging;
 
@@ -76,7 +84,19 @@ public final class KeyTree extends KeyMap {
   }
 
   /// A tree that is in files. Nothing is read yet.
-  public KeyTree(Checkpoint.Root stored, Paging paging) {
+  public KeyTree(Checkpoint.Roots stored, Paging paging) {
+    this(stored.keys(), paging);
+    if (hadLeases) {
+      KeyTree entries =
+          stored
+              .leaseIndex()
+              .map(index -> new KeyTree(index, paging.another()))
+              .orElseGet(() -> new KeyTree(paging.another()));
+      leaseIndex = new LeaseIndex(this, entries, stored.leaseIndex().isPresent());
+    }
+  }
+
+  private KeyTree(Checkpoint.Root stored, Paging paging) {
     this.paging = paging;
     root = paging.newRef().to(stored.node());
     footprint = stored.footprint();
@@ -112,64 +132,107 @@ public final class KeyTree extends KeyMap {
     return new KeyTreeView(root, epoch - 1, memory);
   }
 
+  /// How many views were taken.
+  public long views() {
+    return epoch;
+  }
+
   // ---- files
 
-  /// Begins to write the present nodes.
+  /// Begins to write the present nodes, and those of the lease index.
   public Checkpoint checkpoint() {
     Arrays.fill(path, null); // a branch that has left the tree would keep its files open
+    if (paging.written() < 0) {
+      changed = memory;
+      paging.setWritten(0);
+    }
     checkpointed = epoch;
+    memoryAtCheckpoint = memory;
     long present = changed;
-    return new Checkpoint(this, () -> paging.setWritten(present));
+    return new Checkpoint(
+        this,
+        Optional.ofNullable(leaseIndex).map(index -> index.entries().checkpoint()),
+        () -> paging.setWritten(present));
   }
 
-  /// About how much memory the nodes take that are in no file.
+  /// From now on long lists of versions get pages of their own, which release 0.4 cannot read.
+  public void useVersionPages() {
+    usesRuns = true;
+  }
+
+  /// About how much memory the pages take that are in no file, also those that only a checkpoint
+  /// under way still holds.
   public long unwrittenMemory() {
     long written = paging.written();
-    return written < 0 ? memory : Math.min(memory, changed - written);
+    long own = written < 0 ? memory : Math.min(memory + memoryAtCheckpoint, changed - written);
+    return leaseIndex == null ? own : own + leaseIndex.entries().unwrittenMemory();
   }
 
-  /// About how much memory the tree takes that a cache cannot free, also while so many scattered
-  /// keys are changed.
-  public long neededMemory(int keys) {
-    return isPinned() ? memory : Math.min(memory, unwrittenMemory() + (long) keys * Leaf.MEMORY);
+  /// As [#unwrittenMemory], but visits the pages of the present tree instead of counting changes.
+  public long measureUnwrittenMemory() {
+    long own = measureUnwritten(root);
+    return leaseIndex == null ? own : own + leaseIndex.entries().measureUnwrittenMemory();
   }
 
-  /// The part of [#neededMemory] that the next checkpoint frees.
-  public long memoryUntilCheckpoint(int keys) {
-    return isPinned() ? 0 : neededMemory(keys) - Math.min(memory, (long) keys * Leaf.MEMORY);
-  }
-
-  /// From now on no node leaves memory, if the files ask [#isPinned].
-  public void pin() {
-    paging.pin();
-  }
-
-  public boolean isPinned() {
-    return paging.isPinned();
+  private static long measureUnwritten(NodeRef ref) {
+    TreePage page = ref.ifInMemory();
+    if (ref.stored() != null || page == null) {
+      return 0;
+    }
+    long bytes = page.memory();
+    if (page instanceof Branch branch) {
+      for (int i = 0; i < branch.size(); i++) {
+        bytes += measureUnwritten(branch.ref(i));
+      }
+    } else {
+      for (NodeRef child : NodePages.children(page)) {
+        bytes += measureUnwritten(child);
+      }
+    }
+    return bytes;
   }
 
   /// Whether a key can be found and changed without a file.
   public boolean isInMemory(Bytes key) {
-    if (isPinned() || paging.written() < 0) {
+    if (!hasFiles()) {
       return true;
     }
-    Node node = root.ifInMemory();
+    Leaf leaf = leafInMemory(key);
+    int at = leaf == null || leaseIndex == null ? -1 : leaf.find(key);
+    return leaf != null && (at < 0 || leases().isInMemory(leaf.livingLease(at), key));
+  }
+
+  /// Whether the version of a key at this revision can be found without a file.
+  public boolean isInMemory(Bytes key, long revision) {
+    Leaf leaf = leafInMemory(key);
+    int at = leaf == null ? -1 : leaf.find(key);
+    return leaf != null && (at < 0 || leaf.searchedRuns(at, revision).isInMemory(revision));
+  }
+
+  /// Whether a page may be in a file only.
+  public boolean hasFiles() {
+    return paging.written() >= 0;
+  }
+
+  private @Nullable Leaf leafInMemory(Bytes key) {
+    TreePage node = root.ifInMemory();
     while (node instanceof Branch branch) {
       node = branch.ref(branch.slot(key)).ifInMemory();
     }
-    return node != null;
+    return (Leaf) node;
   }
 
   /// As [#isInMemory(Bytes)], for a range. False also if it has more than so many nodes.
   public boolean isInMemory(Bytes from, Bytes end, int nodesMax) {
-    return isPinned()
-        || paging.written() < 0
-        || (isInMemory(from) && isInMemory(end) && nodesLeft(root, from, end, nodesMax) >= 0);
+    return !hasFiles()
+        || (leafInMemory(from) != null
+            && leafInMemory(end) != null
+            && nodesLeft(root, from, end, nodesMax) >= 0);
   }
 
   /// Returns a negative number if a node of the range is not in memory.
   private static int nodesLeft(NodeRef ref, Bytes from, Bytes end, int nodesMax) {
-    Node node = ref.ifInMemory();
+    TreePage node = ref.ifInMemory();
     int left = node == null ? -1 : nodesMax - 1;
     if (node instanceof Branch branch) {
       for (int i = branch.slot(from);
@@ -179,6 +242,39 @@ public final class KeyTree extends KeyMap {
       }
     }
     return left;
+  }
+
+  // ---- leases
+
+  /// The keys by their leases.
+  public LeaseIndex leases() {
+    if (leaseIndex == null) {
+      leaseIndex = new LeaseIndex(this, new KeyTree(paging.another()), true);
+    }
+    return leaseIndex;
+  }
+
+  /// False while the [LeaseIndex] is incomplete.
+  public boolean hasLeaseIndex() {
+    return leaseIndex == null || leaseIndex.isComplete();
+  }
+
+  /// Adds an entry to a tree that is a lease index.
+  void add(Bytes entry) {
+    Version added = put(entry, 0, 0, 1, 0);
+    InvariantViolation.unless(added.age() == 0, "the lease index has %s twice", entry);
+  }
+
+  /// Removes an entry from a tree that is a lease index, without a deletion.
+  void remove(Bytes entry) {
+    Leaf leaf = descend(entry);
+    int at = leaf.find(entry);
+    InvariantViolation.unless(at >= 0, "the lease index lacks %s", entry);
+    footprint -= KeyValue.footprint(entry.length());
+    memory -= KEY_MEMORY + entry.length();
+    leaf.remove(at);
+    adjustPath(-1, 0);
+    shrink(leaf);
   }
 
   // ---- changes
@@ -210,14 +306,8 @@ public final class KeyTree extends KeyMap {
     boolean isNew = at < 0 || !leaf.isLiving(at);
     long createRevision = isNew ? revision : leaf.createRevision(at);
     long version = isNew ? 1 : leaf.version(at) + 1;
-    replacedLease = isNew ? 0 : leaf.lease(at);
     long place = Leaf.place(sub, key.length() + valueLength, false);
     return push(leaf, at, key, revision, place, createRevision, version, lease);
-  }
-
-  /// The lease that the key of the last [#put] had before it; 0 for none. Saves a second search.
-  public long replacedLease() {
-    return replacedLease;
   }
 
   /// Adds a deletion to `key`, which must be in the tree.
@@ -228,59 +318,29 @@ public final class KeyTree extends KeyMap {
     return push(leaf, at, key, revision, place, 0, 0, leaf.lease(at));
   }
 
-  /// Adds a deletion to each living key from `from` to `end`, exclusive. This is much faster than
-  /// finding them one by one.
+  /// Adds a deletion to the first living key from `from` to `end`, exclusive, and to those of the
+  /// range that follow in its leaf. Changed pages can be written between two calls.
   ///
   /// @param sub the position of the first change among those of `revision`
   /// @param deleted receives the new versions in the order of their keys
-  public void delete(Bytes from, Bytes end, long revision, int sub, Consumer<Version> deleted) {
-    appended = null;
-    new Deletion(from, end, revision, sub, deleted).in(ownedRoot());
-  }
-
-  /// The deletion of a range.
-  private final class Deletion {
-    private final Bytes from;
-    private final Bytes end;
-    private final long revision;
-    private final Consumer<Version> deleted;
-    private int sub;
-
-    Deletion(Bytes from, Bytes end, long revision, int sub, Consumer<Version> deleted) {
-      this.from = from;
-      this.end = end;
-      this.revision = revision;
-      this.sub = sub;
-      this.deleted = deleted;
+  /// @return where to continue; null if no key was left
+  public @Nullable Bytes deleteSome(
+      Bytes from, Bytes end, long revision, int sub, Consumer<Version> deleted) {
+    Bytes key = firstLiving(from, end);
+    if (key == null) {
+      return null;
     }
-
-    private void in(Node node) {
-      switch (node) {
-        case Leaf leaf -> inLeaf(leaf);
-        case Branch branch -> {
-          for (int i = branch.slot(from); i < branch.size() && !branch.beginsAfter(i, end); i++) {
-            if (branch.live(i) > 0) {
-              Node child = owned(branch.child(i));
-              in(child);
-              branch.set(i, child);
-            }
-          }
-        }
+    Leaf leaf = descend(key);
+    int last = end.isEmpty() ? leaf.size() : leaf.lowerBound(end);
+    int next = sub;
+    for (int i = leaf.find(key); i < last; i++) {
+      if (leaf.isLiving(i)) {
+        key = leaf.key(i);
+        long place = Leaf.place(next++, key.length(), true);
+        deleted.accept(push(leaf, i, key, revision, place, 0, 0, leaf.lease(i)));
       }
     }
-
-    private void inLeaf(Leaf leaf) {
-      int last = end.isEmpty() ? leaf.size() : leaf.lowerBound(end);
-      for (int i = leaf.lowerBound(from); i < last; i++) {
-        if (leaf.isLiving(i)) {
-          int length = leaf.keyLength(i);
-          leaf.push(i, revision, Leaf.place(sub++, length, true), 0, 0, leaf.lease(i));
-          footprint += KeyValue.footprint(length);
-          grow(OLDER_VERSION_MEMORY);
-          deleted.accept(Version.newest(leaf, i));
-        }
-      }
-    }
+    return successor(key);
   }
 
   /// Adds a version from a snapshot or from the change log.
@@ -315,6 +375,7 @@ public final class KeyTree extends KeyMap {
       long lease) {
     int before = leaf.live();
     long bytesBefore = leaf.valueBytes();
+    long leaseBefore = found < 0 ? 0 : leaf.livingLease(found);
     int at = found;
     if (at < 0) {
       at = -found - 1;
@@ -324,6 +385,12 @@ public final class KeyTree extends KeyMap {
       grow(OLDER_VERSION_MEMORY);
     }
     leaf.push(at, revision, place, createRevision, version, lease);
+    if (usesRuns && leaf.age(at) > VersionRuns.VERSIONS_PER_PAGE) {
+      leaf.older().moveToRuns(at, leaf.ref);
+    }
+    if (leaseBefore != leaf.livingLease(at)) {
+      leases().move(key, leaseBefore, leaf.livingLease(at));
+    }
     hadLeases |= lease != 0;
     footprint += KeyValue.footprint(Leaf.length(place));
     adjustPath(leaf.live() - before, leaf.valueBytes() - bytesBefore);
@@ -394,6 +461,11 @@ public final class KeyTree extends KeyMap {
           next = slot + 1 < branch.size() ? branch.bound(slot + 1) : next;
           ref = branch.ref(slot);
         }
+        case VersionPage _ -> throw new InvariantViolation("a branch refers to a page of versions");
+        case Leaf leaf when !leaf.hasVersionsInMemory(revision) -> {
+          waitsForNodes = true;
+          return from;
+        }
         case Leaf leaf -> {
           countDeletionsAt(leaf, revision);
           if (hasObsolete(leaf, revision)) {
@@ -458,15 +530,15 @@ public final class KeyTree extends KeyMap {
   private void compact(Leaf leaf, int at, long revision) {
     Version newest = Version.newest(leaf, at);
     int first = newest.firstNeeded(revision);
-    for (int i = 0; i < first; i++) {
-      footprint -= KeyValue.footprint(newest.at(i).length());
+    int older = Math.min(first, newest.age());
+    if (older > 0) {
+      footprint -= leaf.older().drop(at, older) + older * KeyValue.footprint(0);
+      memory -= (long) OLDER_VERSION_MEMORY * older;
     }
-    memory -= (long) OLDER_VERSION_MEMORY * Math.min(first, newest.age());
-    if (first > newest.age()) {
+    if (first > older) {
+      footprint -= KeyValue.footprint(Leaf.length(leaf.place(at)));
       memory -= KEY_MEMORY + leaf.keyLength(at);
       leaf.remove(at);
-    } else if (first > 0) {
-      leaf.older().drop(at, first);
     }
   }
 
@@ -554,11 +626,19 @@ public final class KeyTree extends KeyMap {
   private void splitChild(Branch branch, int slot, Bytes key) {
     Node left = owned(branch.child(slot));
     boolean last = slot == branch.size() - 1 && key.compareTo(lastKey(left)) > 0;
-    int from = last ? Node.CAPACITY - 1 : Node.CAPACITY / 2;
-    Bytes bound = firstKey(left, from);
+    int from = last && left.size() == Node.CAPACITY ? left.size() - 1 : left.size() / 2;
+    Bytes bound = boundBefore(left, from);
     Node right = left.split(from, epoch);
     branch.set(slot, left);
     branch.insert(slot + 1, bound, right);
+  }
+
+  /// The shortest bound between a position and the one before it.
+  private static Bytes boundBefore(Node node, int at) {
+    Bytes first = firstKey(node, at);
+    return node instanceof Leaf leaf
+        ? Bytes.wrap(first.slice(0, first.commonPrefixLength(leaf.key(at - 1)) + 1).toArray())
+        : first;
   }
 
   private static Bytes firstKey(Node node, int at) {
@@ -600,8 +680,9 @@ public final class KeyTree extends KeyMap {
 
   /// A neighbour is not worth reading it.
   private static boolean fits(NodeRef neighbour, Node node) {
-    Node other = neighbour.ifInMemory();
-    return other != null && other.size() + node.size() <= Node.CAPACITY;
+    return neighbour.ifInMemory() instanceof Node other
+        && other.size() + node.size() <= Node.CAPACITY
+        && other.keyBytes() + node.keyBytes() <= Node.KEY_BYTES_MAX;
   }
 
   private void merge(Branch parent, int slot, Node left, Node right) {

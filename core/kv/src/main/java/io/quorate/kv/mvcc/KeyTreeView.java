@@ -1,6 +1,5 @@
 package io.quorate.kv.mvcc;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.kv.ReadCancelledException;
 import java.util.function.BooleanSupplier;
 
@@ -36,21 +35,6 @@ public final class KeyTreeView extends KeyMap {
   /// See [KeyTree#memory].
   public long memory() {
     return memory;
-  }
-
-  /// About how much memory the living keys of a range take when they are deleted, if all are as
-  /// long as the first one.
-  public long memoryToDelete(Bytes from, Bytes end) {
-    int[] length = {0};
-    visitLiving(
-        from,
-        end,
-        first -> {
-          length[0] = first.key().length();
-          return false;
-        });
-    return (long) count(from, end)
-        * (KeyTree.KEY_MEMORY + KeyTree.OLDER_VERSION_MEMORY + length[0]);
   }
 
   @Override

@@ -147,6 +147,41 @@ final class Leaf extends Node {
     return older == null ? -1 : older.newestUpTo(at, revision);
   }
 
+  /// The oldest versions of a key, if it has many.
+  VersionRuns runs(int at) {
+    return older == null ? VersionRuns.NONE : older.runs(at);
+  }
+
+  boolean hasRuns() {
+    return older != null && older.hasRuns();
+  }
+
+  /// The runs of a key that a read or a compaction at this revision searches.
+  VersionRuns searchedRuns(int at, long revision) {
+    return older == null ? VersionRuns.NONE : older.searchedRuns(at, revision);
+  }
+
+  /// Whether a compaction at this revision needs no file.
+  boolean hasVersionsInMemory(long revision) {
+    boolean hasRuns = hasRuns();
+    for (int i = 0; hasRuns && i < size(); i++) {
+      if (!searchedRuns(i, revision).isInMemory(revision)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// The lease of a living key; 0 if it has none or is deleted.
+  long livingLease(int at) {
+    return leases != null && isLiving(at) ? leases[at] : 0;
+  }
+
+  @Override
+  long keyBytes() {
+    return keys.totalLength();
+  }
+
   boolean isLiving(int at) {
     return !isDeletion(place(at));
   }
@@ -247,7 +282,9 @@ final class Leaf extends Node {
   long obsoleteFrom() {
     long first = StoredNode.NEVER;
     for (int i = 0; i < size(); i++) {
-      if (isDeletion(place(i, 0))) {
+      if (!runs(i).isEmpty()) {
+        first = Math.min(first, runs(i).firstRevision());
+      } else if (isDeletion(place(i, 0))) {
         first = Math.min(first, revision(i, 0));
       } else if (age(i) > 0) {
         first = Math.min(first, revision(i, 1));
@@ -333,6 +370,6 @@ final class Leaf extends Node {
     return MEMORY
         + keys.bytes()
         + (long) CAPACITY * perKey
-        + (long) OLDER_VERSION_MEMORY * (older == null ? 0 : older.total());
+        + (older == null ? 0 : (long) OLDER_VERSION_MEMORY * older.total() + older.runMemory());
   }
 }

@@ -4,19 +4,17 @@ import org.jspecify.annotations.Nullable;
 
 /// For a tree that is never written to files, so that only its writer changes anything.
 final class NoPaging implements Paging {
-  private boolean isPinned;
-
   private static final class Ref extends NodeRef {
-    private @Nullable Node node;
+    private @Nullable TreePage page;
 
     @Override
-    protected @Nullable Node ifInMemory() {
-      return node;
+    protected @Nullable TreePage ifInMemory() {
+      return page;
     }
 
     @Override
-    protected void setNode(@Nullable Node inMemory) {
-      node = inMemory;
+    protected void setPage(@Nullable TreePage inMemory) {
+      page = inMemory;
     }
 
     @Override
@@ -51,12 +49,7 @@ final class NoPaging implements Paging {
   }
 
   @Override
-  public boolean isPinned() {
-    return isPinned;
-  }
-
-  @Override
-  public void pin() {
-    isPinned = true;
+  public Paging another() {
+    return new NoPaging();
   }
 }

@@ -6,10 +6,16 @@ import io.quorate.bytes.Bytes;
 ///
 /// A node belongs to the epoch in which it was created. The writer changes nodes of the current
 /// epoch in place and copies all others first, because views may read them.
-public abstract sealed class Node permits Leaf, Branch {
+public abstract sealed class Node extends TreePage permits Leaf, Branch {
   /// The maximum number of keys or children. Larger nodes make the copies after a view more
   /// expensive, smaller ones make the tree deeper.
   static final int CAPACITY = 32;
+
+  /// A node whose keys are longer together is split, so that long keys make no huge pages.
+  static final int KEY_BYTES_MAX = 64 << 10;
+
+  /// Both halves of a split branch need two children, or the tree could become a list.
+  private static final int SPLIT_SIZE_MIN = 4;
 
   /// The epoch of a node that was read from a file.
   static final long STORED = -1;
@@ -26,7 +32,7 @@ public abstract sealed class Node permits Leaf, Branch {
   /// Ends a constructor. A node from a file enters its reference only if the cache keeps it.
   final void attach() {
     if (epoch != STORED) {
-      ref.setNode(this);
+      ref.setPage(this);
     }
   }
 
@@ -34,8 +40,11 @@ public abstract sealed class Node permits Leaf, Branch {
   abstract int size();
 
   final boolean isFull() {
-    return size() == CAPACITY;
+    return size() == CAPACITY || (keyBytes() > KEY_BYTES_MAX && size() >= SPLIT_SIZE_MIN);
   }
+
+  /// The total length of the keys or bounds.
+  abstract long keyBytes();
 
   abstract Node copy(long epoch);
 
@@ -52,7 +61,4 @@ public abstract sealed class Node permits Leaf, Branch {
 
   /// The total length of the values of the living keys.
   abstract long valueBytes();
-
-  /// About how much memory the node takes, without its children.
-  abstract long memory();
 }

@@ -11,9 +11,6 @@ public interface NodeFile {
   /// May wait for a disk.
   Bytes read(long offset, int length);
 
-  /// Whether no node of this tree leaves memory.
-  boolean isPinned();
-
   /// Whether a node that was read may stay in memory.
   ///
   /// @param isScan whether it was read with many others, which must not displace any

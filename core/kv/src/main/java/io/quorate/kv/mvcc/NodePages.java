@@ -4,37 +4,91 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.MalformedSnapshotException;
+import io.quorate.kv.mvcc.VersionRuns.Run;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// The nodes of a [KeyTree] as pages of a file.
 ///
 /// ```
 /// leaf   = 1, keys as in [KeyPages]
 /// branch = 2, first child, then for each other child: its lower bound as a key of [KeyPages], child
+/// leaf with runs = 3, then for each key: the key as in a leaf, without the versions of its runs; runs
+/// versions = 4, runs, then for each version: revision minus that of the one before, as in [KeyPages]
+/// runs   = number of runs, then for each: level, first revision, child (with versions for keys)
 /// child  = living keys, length of their values, number of the oldest file of its subtree,
 ///          how much higher that of its own file is, offset, length, length of the pages below it,
 ///          revision from which a compaction drops something (0 for none), whether it has leases (u8)
 /// ```
 ///
-/// All other numbers are varints.
+/// All other numbers are varints. The kinds 3 and 4 need cluster version 0.5.
 final class NodePages {
   private static final int LEAF = 1;
   private static final int BRANCH = 2;
+  private static final int LEAF_WITH_RUNS = 3;
+  private static final int VERSIONS = 4;
 
   private NodePages() {}
 
-  static void encode(Leaf leaf, Encoder out) {
-    out.u8(LEAF);
+  /// The pages that a page refers to, in the order in which it names them.
+  static List<NodeRef> children(TreePage page) {
+    return switch (page) {
+      case Branch branch -> IntStream.range(0, branch.size()).mapToObj(branch::ref).toList();
+      case Leaf leaf ->
+          leaf.hasRuns()
+              ? IntStream.range(0, leaf.size())
+                  .mapToObj(leaf::runs)
+                  .flatMap(runs -> runs.list().stream())
+                  .map(Run::ref)
+                  .toList()
+              : List.of();
+      case VersionPage versions -> versions.runs.list().stream().map(Run::ref).toList();
+    };
+  }
+
+  /// @param children the places of the page's [#children]
+  static void encode(TreePage page, List<StoredNode> children, Encoder out) {
+    switch (page) {
+      case Branch branch -> encodeBranch(branch, children, out);
+      case Leaf leaf -> encodeLeaf(leaf, children.iterator(), out);
+      case VersionPage versions -> encodeVersions(versions, children.iterator(), out);
+    }
+  }
+
+  private static void encodeLeaf(Leaf leaf, Iterator<StoredNode> children, Encoder out) {
+    boolean hasRuns = children.hasNext();
+    out.u8(hasRuns ? LEAF_WITH_RUNS : LEAF);
     Bytes last = Bytes.EMPTY;
     for (int i = 0; i < leaf.size(); i++) {
       Bytes key = leaf.key(i);
-      KeyPages.encode(out, last, key, Version.newest(leaf, i));
+      KeyPages.encode(out, last, key, Version.newest(leaf, i), leaf.runs(i).count());
+      if (hasRuns) {
+        encodeRuns(leaf.runs(i), children, out);
+      }
       last = key;
     }
   }
 
-  static void encode(Branch branch, List<StoredNode> children, Encoder out) {
+  private static void encodeVersions(VersionPage page, Iterator<StoredNode> children, Encoder out) {
+    encodeRuns(page.runs, children, out.u8(VERSIONS));
+    for (int i = 0; i < page.versions.length; i += 2) {
+      long before = i == 0 ? 0 : page.versions[i - 2];
+      KeyPages.encode(out, page.versions[i] - before, page.versions[i + 1]);
+    }
+  }
+
+  private static void encodeRuns(VersionRuns runs, Iterator<StoredNode> children, Encoder out) {
+    out.varint(runs.list().size());
+    for (Run run : runs.list()) {
+      out.varint(run.level()).varint(run.firstRevision()).varint(run.count()).varint(run.length());
+      children.next().encode(out);
+    }
+  }
+
+  private static void encodeBranch(Branch branch, List<StoredNode> children, Encoder out) {
     out.u8(BRANCH);
     for (int i = 0; i < branch.size(); i++) {
       if (i > 0) {
@@ -45,12 +99,13 @@ final class NodePages {
   }
 
   /// @param ref stands for the node
-  static Node decode(Bytes page, StoredNode at, NodeRef ref) {
+  static TreePage decode(Bytes page, StoredNode at, NodeRef ref) {
     Decoder<MalformedSnapshotException> in = Decoder.of(page, MalformedSnapshotException::new);
     try {
       int kind = in.u8();
       return switch (kind) {
-        case LEAF -> leaf(in, ref);
+        case LEAF, LEAF_WITH_RUNS -> leaf(in, kind == LEAF_WITH_RUNS, at.files(), ref);
+        case VERSIONS -> versions(in, at.files(), ref);
         case BRANCH -> branch(in, at.files(), ref);
         default -> throw in.malformed("unknown kind of node %d".formatted(kind));
       };
@@ -59,13 +114,49 @@ final class NodePages {
     }
   }
 
-  private static Leaf leaf(Decoder<MalformedSnapshotException> in, NodeRef ref)
+  private static Leaf leaf(
+      Decoder<MalformedSnapshotException> in, boolean hasRuns, List<NodeFile> files, NodeRef ref)
       throws MalformedSnapshotException {
     List<KeyPages.Entry> entries = new ArrayList<>(Node.CAPACITY);
+    List<VersionRuns> runs = new ArrayList<>();
     while (!in.atEnd()) {
       entries.add(KeyPages.decode(in, entries.isEmpty() ? Bytes.EMPTY : entries.getLast().key()));
+      if (hasRuns) {
+        runs.add(runs(in, files, ref));
+      }
     }
-    return Leaf.of(entries, ref);
+    Leaf leaf = Leaf.of(entries, ref);
+    for (int i = 0; i < runs.size(); i++) {
+      leaf.older().setRuns(i, runs.get(i));
+    }
+    return leaf;
+  }
+
+  private static VersionPage versions(
+      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
+      throws MalformedSnapshotException {
+    VersionRuns runs = runs(in, files, ref);
+    LongStream.Builder versions = LongStream.builder();
+    for (long revision = 0; !in.atEnd(); ) {
+      revision += in.varint();
+      versions.add(revision).add(KeyPages.place(in));
+    }
+    return new VersionPage(runs, versions.build().toArray());
+  }
+
+  private static VersionRuns runs(
+      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
+      throws MalformedSnapshotException {
+    List<Run> runs = new ArrayList<>();
+    for (int left = in.varintCount(); left > 0; left--) {
+      int level = Math.toIntExact(in.varint());
+      long firstRevision = in.varint();
+      int count = Math.toIntExact(in.varint());
+      long length = in.varint();
+      NodeRef child = ref.another().to(StoredNode.decode(in, files));
+      runs.add(new Run(child, level, count, firstRevision, length));
+    }
+    return VersionRuns.of(runs);
   }
 
   private static Branch branch(

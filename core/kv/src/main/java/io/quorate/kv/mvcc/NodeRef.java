@@ -3,13 +3,13 @@ package io.quorate.kv.mvcc;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A node that is in memory, in a file, or both. All copies of its parent share this object, so
-/// they all see when the node is written or evicted.
+/// A [TreePage] that is in memory, in a file, or both. All copies of its parent share this object,
+/// so they all see when the node is written or evicted.
 ///
 /// Only nodes of views are written, and those never change. So any thread may read one again, and
 /// two copies of it in memory do no harm. The [Paging] of a tree makes its references, which hold
 /// the two variables so that all threads see their changes in one order.
-public abstract class NodeRef {
+public abstract class NodeRef implements Evictable {
   /// What refers to a node in a file takes about so much memory.
   static final int MEMORY = 96;
 
@@ -26,9 +26,9 @@ public abstract class NodeRef {
 
   protected NodeRef() {}
 
-  protected abstract @Nullable Node ifInMemory();
+  protected abstract @Nullable TreePage ifInMemory();
 
-  protected abstract void setNode(@Nullable Node inMemory);
+  protected abstract void setPage(@Nullable TreePage inMemory);
 
   /// Null if the node was never written.
   public abstract @Nullable StoredNode stored();
@@ -46,7 +46,12 @@ public abstract class NodeRef {
 
   /// Returns the node, from its file if necessary.
   Node get(Access access) {
-    Node known = ifInMemory();
+    return (Node) page(access);
+  }
+
+  /// As [#get], for any page.
+  TreePage page(Access access) {
+    TreePage known = ifInMemory();
     if (known == null) {
       return read(access);
     }
@@ -56,9 +61,9 @@ public abstract class NodeRef {
     return known;
   }
 
-  private Node read(Access access) {
+  private TreePage read(Access access) {
     StoredNode from = Objects.requireNonNull(stored());
-    Node read = NodePages.decode(from.file().read(from.offset(), from.length()), from, this);
+    TreePage read = NodePages.decode(from.file().read(from.offset(), from.length()), from, this);
     if (access != Access.ONCE && from.file().hasRoom(access == Access.SCAN)) {
       keep(read, from);
     }
@@ -67,26 +72,27 @@ public abstract class NodeRef {
 
   /// Keeps a node that was read in memory, unless it has moved to another file meanwhile: its
   /// children would keep the old files open.
-  void keep(Node read, StoredNode from) {
+  void keep(TreePage read, StoredNode from) {
     if (ifInMemory() == null) {
-      setNode(read);
+      setPage(read);
       if (from.equals(stored())) {
         from.file().cache(this, read.memory() + from.length());
       } else {
-        setNode(null);
+        setPage(null);
       }
     }
   }
 
   /// The node is durable at a new place.
   ///
-  /// @param branch the copy in memory whose children have learnt their places; null for a leaf
-  void written(StoredNode at, @Nullable Branch branch) {
+  /// @param parent the copy in memory whose children have learnt their places; null if the page has
+  ///   no children
+  void written(StoredNode at, @Nullable TreePage parent) {
     boolean wasStored = stored() != null;
     setStored(at);
-    Node known = ifInMemory();
-    if (branch != null && known != branch) {
-      setNode(null);
+    TreePage known = ifInMemory();
+    if (parent != null && known != parent) {
+      setPage(null);
     } else if (!wasStored && known != null && !isReplaced) {
       at.file().cache(this, known.memory() + at.length());
     }
@@ -97,12 +103,11 @@ public abstract class NodeRef {
   /// @return whether it stays in memory as long as a view has it
   boolean replaced() {
     isReplaced = true;
-    StoredNode at = stored();
-    if (at == null || at.file().isPinned()) {
+    if (stored() == null) {
       return true;
     }
     if (ifInMemory() instanceof Leaf) {
-      setNode(null);
+      setPage(null);
     }
     return false;
   }
@@ -119,22 +124,20 @@ public abstract class NodeRef {
 
   // ---- for the cache
 
-  /// Whether the node is in memory, and the present tree may have it.
+  @Override
   public boolean isCurrent() {
     return ifInMemory() != null && !isReplaced;
   }
 
-  /// Whether it was looked at since the last call.
+  @Override
   public boolean takeWasRead() {
     boolean was = wasRead;
     wasRead = false;
     return was;
   }
 
-  /// Frees the memory of a node that is in a file.
+  @Override
   public void evict() {
-    if (!Objects.requireNonNull(stored()).file().isPinned()) {
-      setNode(null);
-    }
+    setPage(null);
   }
 }

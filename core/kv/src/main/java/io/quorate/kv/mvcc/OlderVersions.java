@@ -1,9 +1,12 @@
 package io.quorate.kv.mvcc;
 
+import static io.quorate.kv.mvcc.VersionRuns.VERSIONS_PER_PAGE;
+
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The older versions that are still needed of the keys of a [Leaf]: for each key a list, the
-/// oldest first.
+/// oldest first. The older part of a long list is in [VersionRuns]; its newest version never is.
 ///
 /// A copy shares the lists, but has its own counts. So a version is added in place, and views do
 /// not see it. With room for three, the list of a key after its second, third and fourth put is:
@@ -22,6 +25,9 @@ final class OlderVersions {
   private final int[] counts;
   private int total;
 
+  /// What precedes each list; null if no key has any. Copies share the array until they change it.
+  private VersionRuns @Nullable [] runs;
+
   OlderVersions() {
     this(new long[Node.CAPACITY][], new int[Node.CAPACITY], 0);
     Arrays.fill(lists, NONE);
@@ -34,36 +40,67 @@ final class OlderVersions {
   }
 
   OlderVersions copy() {
-    return new OlderVersions(lists.clone(), counts.clone(), total);
+    OlderVersions copy = new OlderVersions(lists.clone(), counts.clone(), total);
+    copy.runs = runs;
+    return copy;
   }
 
-  /// The number of versions of all keys.
+  /// The number of versions of all keys, without those in runs.
   int total() {
     return total;
   }
 
+  VersionRuns runs(int key) {
+    return runs == null ? VersionRuns.NONE : runs[key];
+  }
+
+  boolean hasRuns() {
+    return runMemory() > 0;
+  }
+
+  long runMemory() {
+    long bytes = 0;
+    for (int key = 0; runs != null && key < runs.length; key++) {
+      bytes += runs[key].memory();
+    }
+    return bytes;
+  }
+
   int count(int key) {
-    return counts[key];
+    return runs(key).count() + counts[key];
   }
 
   long revision(int key, int position) {
-    return lists[key][2 * position];
+    int listed = position - runs(key).count();
+    return listed < 0 ? runs(key).revision(position) : lists[key][2 * listed];
   }
 
   long place(int key, int position) {
-    return lists[key][2 * position + 1];
+    int listed = position - runs(key).count();
+    return listed < 0 ? runs(key).place(position) : lists[key][2 * listed + 1];
   }
 
   /// Returns the position of the newest version up to `revision`, or -1 if there is none.
   int newestUpTo(int key, long revision) {
+    int listed = newestUpTo(lists[key], counts[key], revision);
+    return listed < 0 ? runs(key).newestUpTo(revision) : runs(key).count() + listed;
+  }
+
+  /// The runs in which [#newestUpTo(int, long)] searches.
+  VersionRuns searchedRuns(int key, long revision) {
+    return counts[key] > 0 && lists[key][0] <= revision ? VersionRuns.NONE : runs(key);
+  }
+
+  /// Searches among the first `count` versions of a list.
+  static int newestUpTo(long[] list, int count, long revision) {
     int low = 0;
-    int high = counts[key];
-    if (high > 0 && revision(key, high - 1) <= revision) {
+    int high = count;
+    if (high > 0 && list[2 * (high - 1)] <= revision) {
       return high - 1; // what each put asks; a search would load more from memory
     }
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (revision(key, middle) <= revision) {
+      if (list[2 * middle] <= revision) {
         low = middle + 1;
       } else {
         high = middle;
@@ -99,9 +136,52 @@ final class OlderVersions {
     counts[key] = count;
   }
 
+  void setRuns(int key, VersionRuns next) {
+    if (runs != null || !next.isEmpty()) {
+      ownRuns()[key] = next;
+    }
+  }
+
+  private VersionRuns[] ownRuns() {
+    if (runs == null) {
+      runs = new VersionRuns[Node.CAPACITY];
+      Arrays.fill(runs, VersionRuns.NONE);
+    } else {
+      runs = runs.clone();
+    }
+    return runs;
+  }
+
+  /// Moves the full pages of a key's list into runs, except for the newest version.
+  ///
+  /// @param sibling any reference of the same tree
+  void moveToRuns(int key, NodeRef sibling) {
+    int moved = 0;
+    for (; counts[key] - moved > VERSIONS_PER_PAGE; moved += VERSIONS_PER_PAGE) {
+      long[] page = Arrays.copyOfRange(lists[key], 2 * moved, 2 * (moved + VERSIONS_PER_PAGE));
+      setRuns(key, runs(key).with(page, sibling));
+    }
+    if (moved > 0) {
+      set(key, Arrays.copyOfRange(lists[key], 2 * moved, 2 * counts[key]));
+    }
+  }
+
   /// Drops the oldest versions of a key.
-  void drop(int key, int count) {
-    set(key, Arrays.copyOfRange(lists[key], 2 * count, 2 * counts[key]));
+  ///
+  /// @return the total length of their keys and values
+  long drop(int key, int count) {
+    VersionRuns before = runs(key);
+    long length = 0;
+    if (!before.isEmpty()) {
+      setRuns(key, before.without(count));
+      length = before.length() - runs(key).length();
+    }
+    int listed = Math.max(0, count - before.count());
+    for (int i = 0; i < listed; i++) {
+      length += Leaf.length(lists[key][2 * i + 1]);
+    }
+    set(key, Arrays.copyOfRange(lists[key], 2 * listed, 2 * counts[key]));
+    return length;
   }
 
   // ---- the keys
@@ -114,6 +194,11 @@ final class OlderVersions {
     System.arraycopy(counts, key, counts, key + 1, size - key);
     lists[key] = NONE;
     counts[key] = 0;
+    if (runs != null) {
+      VersionRuns[] own = ownRuns();
+      System.arraycopy(own, key, own, key + 1, size - key);
+      own[key] = VersionRuns.NONE;
+    }
   }
 
   /// @param size the number of keys before
@@ -123,17 +208,24 @@ final class OlderVersions {
     System.arraycopy(counts, key + 1, counts, key, size - key - 1);
     lists[size - 1] = NONE;
     counts[size - 1] = 0;
+    if (runs != null) {
+      VersionRuns[] own = ownRuns();
+      System.arraycopy(own, key + 1, own, key, size - key - 1);
+      own[size - 1] = VersionRuns.NONE;
+    }
   }
 
   /// Gives a key the versions of one in another leaf.
   void set(int key, OlderVersions other, int otherKey) {
     set(key, other.lists[otherKey], other.counts[otherKey]);
+    setRuns(key, other.runs(otherKey));
   }
 
   /// Drops the versions of the keys from this one on.
   void removeFrom(int key) {
     for (int i = key; i < Node.CAPACITY; i++) {
       set(i, NONE);
+      setRuns(i, VersionRuns.NONE);
     }
   }
 }

@@ -54,6 +54,11 @@ final class PackedKeys {
     return end();
   }
 
+  /// The total length of the keys.
+  long totalLength() {
+    return end() + (long) shared * (size - 1);
+  }
+
   /// The length of a key.
   int length(int at) {
     return shared + ends[at] - start(at);

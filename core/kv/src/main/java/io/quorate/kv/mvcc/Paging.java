@@ -11,8 +11,6 @@ public interface Paging {
 
   void setWritten(long changed);
 
-  /// Whether all nodes have to stay in memory.
-  boolean isPinned();
-
-  void pin();
+  /// One of the same kind, for another tree.
+  Paging another();
 }

@@ -18,6 +18,7 @@ final class SortedKeys {
   private final @Nullable Bytes[] keys;
   private final long[] words;
   private int size;
+  private long totalLength;
 
   // A copy, because reaching a key takes three loads from memory. It is never changed.
   private byte[] shared;
@@ -35,6 +36,10 @@ final class SortedKeys {
 
   int size() {
     return size;
+  }
+
+  long totalLength() {
+    return totalLength;
   }
 
   Bytes get(int at) {
@@ -79,12 +84,14 @@ final class SortedKeys {
     keys[at] = key;
     words[at] = key.word(shared.length);
     size++;
+    totalLength += key.length();
     if (at == 0 || at == size - 1) {
       share();
     }
   }
 
   void remove(int at) {
+    totalLength -= get(at).length();
     System.arraycopy(keys, at + 1, keys, at, size - at - 1);
     System.arraycopy(words, at + 1, words, at, size - at - 1);
     size--;
@@ -97,6 +104,7 @@ final class SortedKeys {
     right.append(this, from);
     Arrays.fill(keys, from, size, null);
     size = from;
+    totalLength -= right.totalLength;
     share();
     return right;
   }
@@ -106,11 +114,16 @@ final class SortedKeys {
     int count = other.size - from;
     System.arraycopy(other.keys, from, keys, size, count);
     size += count;
+    for (int i = from; i < other.size; i++) {
+      totalLength += other.get(i).length();
+    }
     share(commonPrefix());
   }
 
   SortedKeys copy() {
-    return new SortedKeys(keys.clone(), words.clone(), size, shared);
+    SortedKeys copy = new SortedKeys(keys.clone(), words.clone(), size, shared);
+    copy.totalLength = totalLength;
+    return copy;
   }
 
   /// All keys between the first and the last share the common prefix of these two.

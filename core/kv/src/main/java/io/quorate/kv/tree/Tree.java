@@ -8,6 +8,7 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Executes the commands that concern a tree of nodes, with the rules of ZooKeeper. The nodes are
 /// keys of a store ([TreeKeys]).
@@ -107,6 +108,22 @@ public final class Tree {
           return false;
         });
     return isAttached[0];
+  }
+
+  /// Tests the keys near those that a change of a node reads: its own, and those that belong to it
+  /// and to its parent. Each of these groups is mostly in one page.
+  public static boolean allKeysMatch(String path, Predicate<Bytes> condition) {
+    Bytes node = TreeKeys.node(path);
+    return condition.test(node)
+        && condition.test(TreeKeys.first(node))
+        && (!TreePath.hasParent(path)
+            || condition.test(TreeKeys.first(TreeKeys.node(TreePath.parent(path)))));
+  }
+
+  /// Whether a session has its own key, which is the first one that its end deletes.
+  public boolean hasSession(long session) {
+    Bytes prefix = TreeKeys.session(session);
+    return store.size(prefix, TreeKeys.endOfPrefix(prefix)).keys() > 0;
   }
 
   /// Whether a key is that of a node.

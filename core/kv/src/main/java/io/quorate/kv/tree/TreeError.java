@@ -6,6 +6,8 @@ import java.util.Optional;
 /// Why a request about a tree was refused, with ZooKeeper's numbers.
 public enum TreeError {
   OK(0),
+  /// For a request that finds no room. Clients before ZooKeeper 3.7 do not know [#QUOTA_EXCEEDED].
+  SYSTEM_ERROR(-1),
   RUNTIME_INCONSISTENCY(-2),
   MARSHALLING_ERROR(-5),
   UNIMPLEMENTED(-6),

@@ -20,8 +20,8 @@ import java.util.Optional;
 /// | `\0quota/a\0...` | ends with the encoded [QuotaLimits] for `/a` |
 /// | `\0tree` | the keyspace contains a tree; its revisions tell of a restore ([Tree#markerAfterRestore]) |
 ///
-/// Keys and the numbers of their versions are always in memory, and values may be in files. So no
-/// request waits for a disk to be decided, and a damaged file has no effect on what it changes.
+/// Requests are decided by keys and the numbers of their versions, whose files are mirrored. So a
+/// damaged value has no effect on what a request changes.
 final class TreeKeys {
   static final Bytes TREE = Bytes.utf8("\0tree");
 

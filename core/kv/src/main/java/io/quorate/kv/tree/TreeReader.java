@@ -19,6 +19,9 @@ public final class TreeReader {
   /// To list so many children takes some milliseconds.
   private static final int MANY_CHILDREN = 1_000;
 
+  /// The memory of a path in a list besides its length.
+  private static final int PATH_BYTES = 48;
+
   private final TreeSource store;
 
   /// See [io.quorate.kv.KvStore#nodes] and [io.quorate.kv.KvView#nodes].
@@ -30,9 +33,13 @@ public final class TreeReader {
 
   /// Whether a read of a node has to wait for a disk, or lists many children.
   public boolean takesLong(String path, boolean listsChildren) {
+    Bytes key = TreeKeys.node(path);
+    if (!store.isInMemory(key) || !store.isInMemory(TreeKeys.first(key))) {
+      return true;
+    }
     Node node = listsChildren ? find(path) : null;
-    return (node != null && node.childCount() > MANY_CHILDREN)
-        || !store.isInMemory(TreeKeys.node(path));
+    return node != null
+        && (node.childCount() > MANY_CHILDREN || !store.isInMemory(TreeKeys.firstChild(path)));
   }
 
   /// Reads the data of a node.
@@ -92,12 +99,22 @@ public final class TreeReader {
   /// Returns the ephemeral nodes of a session whose paths begin with `prefix`.
   ///
   /// @param keys those of the session's lease ([io.quorate.kv.KvStore#keysOf])
-  public static List<String> ephemerals(List<Bytes> keys, String prefix) {
-    return keys.stream()
-        .filter(TreeKeys::isNode)
-        .map(Bytes::toUtf8)
-        .filter(path -> path.startsWith(prefix))
-        .toList();
+  ///
+  /// @return empty if they take more than `bytesMax`
+  public static Optional<List<String>> ephemerals(
+      Iterable<Bytes> keys, String prefix, long bytesMax) {
+    List<String> paths = new ArrayList<>();
+    long bytes = 0;
+    for (Bytes key : keys) {
+      if (TreeKeys.isNode(key) && key.toUtf8().startsWith(prefix)) {
+        paths.add(key.toUtf8());
+        bytes += PATH_BYTES + key.length();
+      }
+      if (bytes > bytesMax) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(paths);
   }
 
   private TreeRead read(

@@ -18,7 +18,7 @@ public interface TreeSource {
   /// Measures the present keys from `from` to `end`, exclusive, in logarithmic time.
   RangeSize size(Bytes from, Bytes end);
 
-  /// Whether the value of a key can be read without waiting for a disk.
+  /// Whether a key and its value can be read without waiting for a disk.
   boolean isInMemory(Bytes key);
 
   /// Reads the value of an existing key.

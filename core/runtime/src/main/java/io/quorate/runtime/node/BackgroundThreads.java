@@ -1,8 +1,11 @@
 package io.quorate.runtime.node;
 
 import io.quorate.net.NodeLoop;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -47,6 +50,18 @@ public record BackgroundThreads(ExecutorService works, NodeLoop loop, Consumer<T
         loop.execute(() -> failed.accept(e));
       }
     });
+  }
+
+  @Override
+  public void pause(Consumer<Runnable> onNodeThread) {
+    CountDownLatch resumed = new CountDownLatch(1);
+    loop.execute(() -> end(onNodeThread, resumed::countDown));
+    try {
+      resumed.await();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new UncheckedIOException(new InterruptedIOException("the node stops"));
+    }
   }
 
   private void start(Runnable work) {

@@ -3,7 +3,9 @@ package io.quorate.runtime.node;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
 import io.quorate.runtime.event.NodeEvent;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Tells whether a node's log has room and its disk works, and reports changes as events.
@@ -14,13 +16,25 @@ public final class DiskState {
   private final Consumer<NodeEvent> events;
   private final Ports.Log log;
   private final Writes writes;
+  private final Runnable wakeUp;
   private boolean hadRoom = true;
+
+  /// The groups that cannot write their state files, and have little memory left.
+  private final Set<Long> groupsWithoutRoom = new HashSet<>();
+
+  private volatile boolean areFilesFull;
 
   /// Since when a write has been under way, if that is longer than an election timeout. Read by any
   /// thread.
   private volatile Optional<Long> stalledSince = Optional.empty();
 
-  DiskState(Ports.Log log, Writes writes, Duration stallTimeout, Consumer<NodeEvent> events) {
+  DiskState(
+      Ports.Log log,
+      Writes writes,
+      Duration stallTimeout,
+      Consumer<NodeEvent> events,
+      Runnable wakeUp) {
+    this.wakeUp = wakeUp;
     this.stallNanos = stallTimeout.toNanos();
     this.events = events;
     this.log = log;
@@ -32,15 +46,31 @@ public final class DiskState {
     return stalledSince.isPresent();
   }
 
+  /// Whether the log or state files have no room. May be called by any thread.
+  public boolean isFull() {
+    return areFilesFull || log.full();
+  }
+
+  /// See [io.quorate.runtime.StateFiles#setDiskFull].
+  public void setFullFor(long group, boolean isFull) {
+    if (isFull || areFilesFull) {
+      var _ = isFull ? groupsWithoutRoom.add(group) : groupsWithoutRoom.remove(group);
+      if (areFilesFull == groupsWithoutRoom.isEmpty()) {
+        areFilesFull = !areFilesFull;
+        wakeUp.run();
+      }
+    }
+  }
+
   LogSpace room() {
-    if (!log.full()) {
+    if (!isFull()) {
       return LogSpace.COMMANDS;
     }
     return log.reserveExhausted() ? LogSpace.VOTES : LogSpace.ENTRIES;
   }
 
   void run(long now) {
-    boolean hasRoom = !log.full();
+    boolean hasRoom = !isFull();
     if (hasRoom != hadRoom) {
       hadRoom = hasRoom;
       events.accept(hasRoom ? new NodeEvent.DiskSpaceFreed() : new NodeEvent.DiskFull());

@@ -50,7 +50,7 @@ public final class LogCompaction {
   boolean run(long now) {
     long segment = log.segment();
     boolean told = false;
-    if (!log.full()) {
+    if (!node.disk.isFull()) {
       relieveAt = now;
     } else if (relieveAt - now <= 0) {
       relieveAt = now + RELIEF_AGAIN.toNanos();

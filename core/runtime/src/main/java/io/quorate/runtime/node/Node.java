@@ -142,7 +142,9 @@ public final class Node {
             options.requestBytesMax(),
             ports.wakeUp());
     this.writes = new Writes(log, options.requestBytesMax());
-    this.disk = new DiskState(log, writes, options.engineOptions().electionTimeout(), events);
+    this.disk =
+        new DiskState(
+            log, writes, options.engineOptions().electionTimeout(), events, ports.wakeUp());
     this.upgrade = new ClusterUpgrade(this);
     this.versions = new PeerVersions(ports.network(), upgrade::version);
     this.placement = new LeaderPlacement(this);

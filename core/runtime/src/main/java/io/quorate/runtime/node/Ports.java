@@ -98,5 +98,18 @@ public record Ports(
     /// Runs some work on another thread, and then passes its result to `done` on the node's thread.
     /// Several works may be under way at once. If one throws, the node stops.
     <T> void run(Callable<T> work, Consumer<T> done);
+
+    /// As [#run], for work that may [#pause].
+    default <T> void runPausable(Callable<T> work, Consumer<T> done) {
+      run(work, done);
+    }
+
+    /// Blocks the calling work until the node's thread resumes it.
+    ///
+    /// @param onNodeThread gets the action that resumes the work
+    /// @throws java.io.UncheckedIOException if the node stops meanwhile
+    default void pause(Consumer<Runnable> onNodeThread) {
+      throw new UnsupportedOperationException("this work runs on the node's thread");
+    }
   }
 }

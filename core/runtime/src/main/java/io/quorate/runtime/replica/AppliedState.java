@@ -16,10 +16,12 @@ import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.request.ClientRequests;
 import io.quorate.runtime.snapshot.Snapshots;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The state of a replica after the log entries that it has applied: the state machine, the group's
@@ -33,6 +35,9 @@ import java.util.function.Supplier;
 /// ended ([#complete]), and nobody uses the state machine meanwhile ([#isBusy]). Before the next
 /// commands are applied ([#continueApplying]), all others who need the state have their turn: many
 /// such commands may follow each other.
+///
+/// Such a command can [#pause], so that the node's thread writes the pages that it has changed. It
+/// still counts as being executed then.
 ///
 /// A command that needs a damaged part of the state is postponed until that is repaired. If only a
 /// member has that part which has applied more, the replica continues with that member's state
@@ -71,6 +76,18 @@ public final class AppliedState<S extends StateMachine<R>, R> {
 
   /// What has to be done when no command is being executed.
   private final ArrayDeque<Runnable> actions = new ArrayDeque<>();
+
+  private record Pause(BooleanSupplier isDone, Runnable resume) {}
+
+  /// Present while the command that is being executed waits for the node's thread.
+  private Optional<Pause> pause = Optional.empty();
+
+  /// What has to be done when that command pauses or ends.
+  private final ArrayDeque<Runnable> untilPause = new ArrayDeque<>();
+
+  private Runnable retry = () -> {};
+  private long retryAt = Long.MAX_VALUE;
+  private volatile boolean isDropped;
 
   /// @param snapshot the one that the state machine's state has come from, if one has
   AppliedState(Replica<S, R> replica, Optional<SnapshotMetadata> snapshot) {
@@ -201,20 +218,86 @@ public final class AppliedState<S extends StateMachine<R>, R> {
       long index, Content.Command command, Execution.InBackground<T, R> rest) {
     busy = true;
     Bytes payload = command.payload();
-    node.background(
-        () -> unlessUnavailable(() -> explained(index, payload, rest.work())),
-        done -> {
-          ended =
-              Optional.of(() ->
-                  done.ifPresentOrElse(
-                      value ->
-                          applied(
-                              index,
-                              command,
-                              explained(index, payload, () -> rest.end().apply(value))),
-                      () -> postpone(index, command)));
-          replica.requestStep();
+    node.ports
+        .background()
+        .runPausable(
+            () -> unlessUnavailable(() -> explained(index, payload, rest.work())),
+            done -> {
+              ended =
+                  Optional.of(() ->
+                      done.ifPresentOrElse(
+                          value ->
+                              applied(
+                                  index,
+                                  command,
+                                  explained(index, payload, () -> rest.end().apply(value))),
+                          () -> postpone(index, command)));
+              replica.requestStep();
+              node.ports.wakeUp().run();
+            });
+  }
+
+  /// See [io.quorate.runtime.StateFiles#pause]. Called by the thread that executes a command.
+  public void pause(BooleanSupplier isDone) {
+    node.ports
+        .background()
+        .pause(resume -> {
+          pause = Optional.of(new Pause(isDone, resume));
+          while (!isDropped && !untilPause.isEmpty()) {
+            untilPause.remove().run();
+          }
+          continuePause();
+          node.ports.wakeUp().run();
         });
+    if (isDropped) {
+      throw new UnavailableStateException(new IOException("the group was dropped"));
+    }
+  }
+
+  /// Resumes a paused command if it can continue.
+  void continuePause() {
+    Optional<Pause> over = pause.filter(paused -> isDropped || paused.isDone.getAsBoolean());
+    if (over.isPresent()) {
+      pause = Optional.empty();
+      over.get().resume.run();
+    }
+  }
+
+  /// As [#betweenCommands], but also while a command is paused.
+  void betweenChanges(Runnable action) {
+    if (!busy) {
+      betweenCommands(action);
+    } else if (pause.isPresent()) {
+      action.run();
+    } else {
+      untilPause.add(action);
+    }
+  }
+
+  /// See [io.quorate.runtime.StateFiles#retryLater].
+  public void retryLater(Runnable action) {
+    retry = action;
+    retryAt = node.now() + node.options.engineOptions().electionTimeout().toNanos();
+    node.replicas.activate(replica);
+    node.ports.wakeUp().run();
+  }
+
+  long nextDeadline() {
+    return retryAt;
+  }
+
+  void due(long now) {
+    if (retryAt <= now) {
+      retryAt = Long.MAX_VALUE;
+      betweenChanges(retry);
+    }
+  }
+
+  /// The node has dropped the group: a paused command ends without a result.
+  void drop() {
+    isDropped = true;
+    node.disk.setFullFor(replica.group, false);
+    continuePause();
   }
 
   private static <T> Optional<T> unlessUnavailable(Supplier<T> work) {
@@ -268,6 +351,10 @@ public final class AppliedState<S extends StateMachine<R>, R> {
     Runnable completion = ended.get();
     ended = Optional.empty();
     completion.run();
+    while (!untilPause.isEmpty()) {
+      untilPause.remove().run();
+      isRetryDue = true;
+    }
     while (!actions.isEmpty()) {
       actions.remove().run();
       isRetryDue = true;

@@ -249,6 +249,7 @@ public final class Replica<S extends StateMachine<R>, R> {
       input(new Input.Expired(timer));
     }
     snapshots.due(now);
+    state.due(now);
     if (consistency.nextDeadline() - now <= 0) {
       requestStep();
     }
@@ -258,7 +259,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// When [#expireTimers] has something to do next, at the latest.
   public long nextDeadline() {
     return Math.min(
-        Math.min(timers.earliest(), requests.nextDeadline()),
+        Math.min(Math.min(timers.earliest(), state.nextDeadline()), requests.nextDeadline()),
         Math.min(snapshots.nextDeadline(), consistency.nextDeadline()));
   }
 
@@ -526,6 +527,14 @@ public final class Replica<S extends StateMachine<R>, R> {
     }
   }
 
+  /// As [#betweenCommands], but also while a long command is paused.
+  public void betweenChanges(Runnable action) {
+    if (node.replicas.hosts(this)) {
+      state.betweenChanges(action);
+      node.replicas.activate(this);
+    }
+  }
+
   /// A snapshot of another member is durable here.
   ///
   /// @param state makes the state in it the replica's
@@ -538,6 +547,7 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   /// See [StateMachine#runMaintenance].
   public boolean runMaintenance() {
+    state.continuePause();
     return !state.isBusy() && stateMachine.runMaintenance();
   }
 
@@ -547,6 +557,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   public void leave(long now) {
     snapshots.drop();
     held.close();
+    state.drop();
     quiescence.end(now);
     stop();
   }

@@ -141,7 +141,7 @@ public final class Commands<R> {
       proposeWhatFreesSpace(now);
       return;
     }
-    if (leader.isSelf() && (node.log.full() || hasTooMuch())) {
+    if (leader.isSelf() && (node.disk.isFull() || hasTooMuch())) {
       return; // another leader may take them
     }
     send(now, waiting);
@@ -245,7 +245,7 @@ public final class Commands<R> {
     }
     boolean leadsThem = leader.isSelf() && leader.epoch() == forward.epoch();
     boolean logIsFull = leadsThem && !quorumHasRoom();
-    boolean takesThem = leadsThem && !node.log.full() && !logIsFull && !hasTooMuch();
+    boolean takesThem = leadsThem && !node.disk.isFull() && !logIsFull && !hasTooMuch();
     List<RequestId> refused = new ArrayList<>();
     List<Content> taken = new ArrayList<>();
     for (Content.Command command : forward.commands()) {
@@ -396,7 +396,7 @@ public final class Commands<R> {
     heldBack = false;
     endWaitingIf(
         command -> command.isOverdue(now),
-        leader.isSelf() && node.log.full() ? Reason.LOG_FULL : Reason.NO_LEADER);
+        leader.isSelf() && node.disk.isFull() ? Reason.LOG_FULL : Reason.NO_LEADER);
     endInFlightIf(command -> command.isOverdue(now), Doubt.TIMED_OUT);
     earlierAttempts.values().removeIf(PendingCommand::hasEnded);
     if (!leader.isSelf() && !replica.state.isDelayed()) {

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,26 @@ final class GroupStateFiles implements StateFiles {
   @Override
   public <T> void background(Callable<T> work, Consumer<T> done) {
     node.background(work, result -> replica.betweenCommands(() -> done.accept(result)));
+  }
+
+  @Override
+  public <T> void write(Callable<T> work, Consumer<T> done) {
+    node.background(work, result -> replica.betweenChanges(() -> done.accept(result)));
+  }
+
+  @Override
+  public void pause(BooleanSupplier isDone) {
+    replica.state.pause(isDone);
+  }
+
+  @Override
+  public void setDiskFull(boolean isFull) {
+    node.disk.setFullFor(replica.group, isFull);
+  }
+
+  @Override
+  public void retryLater(Runnable action) {
+    replica.state.retryLater(action);
   }
 
   @Override

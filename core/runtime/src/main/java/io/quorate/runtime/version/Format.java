@@ -30,7 +30,7 @@ public enum Format {
   SESSION_COMMANDS(since("0.4", 2)),
   KV_COMMANDS(since("0.4", 4)),
   KV_RESULTS(since("0.4", 1)),
-  KEYSPACE_FILES(since("0.4", 2)),
+  KEYSPACE_FILES(since("0.4", 2), since("0.5", 3)),
   SNAPSHOT_KEYS(since("0.4", 2)),
   TRANSACTION_METADATA(since("0.4", 2)),
   DATABASE_DECISION(since("0.4", 1)),

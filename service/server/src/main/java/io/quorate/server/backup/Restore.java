@@ -26,7 +26,7 @@ import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvStateMachine;
-import io.quorate.store.PageCache;
+import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;
 import io.quorate.wal.Disk;
 import io.quorate.wal.Identity;
@@ -312,7 +312,8 @@ public final class Restore {
       throws IOException {
     KeyspaceLoader loader = loader(name);
     KvStateMachine keys =
-        new KvStateMachine(StoreOptions.LOADING, new PageCache(PageCache.DEFAULT_BYTES));
+        new KvStateMachine(
+            StoreOptions.LOADING, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES));
     keys.useFiles(node.files(group));
     KeyspaceLoader.Loaded loaded = loader.load(keys, loader.users(), more);
     node.addGroup(group, FIRST_INDEX, keys.withSessions(), EngineKind.of(engineOf(name)));

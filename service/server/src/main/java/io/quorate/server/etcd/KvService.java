@@ -139,15 +139,8 @@ final class KvService {
 
   private void put(PutRequest message, Reply<PutResponse> reply) {
     Command.Put request = RequestMapper.put(message);
-    keyspace.size().admit(request, objection -> put(message, request, objection, reply));
-  }
-
-  private void put(
-      PutRequest message,
-      Command.Put request,
-      Optional<KvError> objection,
-      Reply<PutResponse> reply) {
-    if (!isRefused(objection, reply) && !isRefused(RequestCheck.check(request), reply)) {
+    if (!isRefused(keyspace.size().objectionTo(request), reply)
+        && !isRefused(RequestCheck.check(request), reply)) {
       write(
           message,
           request,
@@ -172,15 +165,7 @@ final class KvService {
 
   private void txn(TxnRequest message, Reply<TxnResponse> reply) {
     Command.Txn request = RequestMapper.txn(message);
-    keyspace.size().admit(request, objection -> txn(message, request, objection, reply));
-  }
-
-  private void txn(
-      TxnRequest message,
-      Command.Txn request,
-      Optional<KvError> objection,
-      Reply<TxnResponse> reply) {
-    if (isRefused(objection, reply)
+    if (isRefused(keyspace.size().objectionTo(request), reply)
         || isRefused(RequestCheck.check(request, limits.txnOpsMax()), reply)) {
       return;
     }

@@ -19,6 +19,7 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.Lease;
+import io.quorate.memory.Account;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
@@ -35,6 +36,7 @@ import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -44,6 +46,9 @@ final class LeaseService {
 
   /// As in etcd.
   private static final long BYTES_PER_LEASE = 64;
+
+  /// The memory of a key in a response besides its length.
+  private static final int KEY_BYTES = 48;
 
   private static final Status TTL_TOO_LARGE =
       Status.OUT_OF_RANGE.withDescription("etcdserver: too large lease TTL");
@@ -158,7 +163,7 @@ final class LeaseService {
 
   private void timeToLive(
       Keyspace keyspace, LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
-    record Found(long revision, List<Bytes> keys) {}
+    record Found(long revision, Iterable<Bytes> keys) {}
     long id = request.getID();
     keyspace
         .requests()
@@ -179,10 +184,49 @@ final class LeaseService {
                                   .setID(id)
                                   .setTTL(time.ttl() == 0 ? -1 : time.rest() / 1000)
                                   .setGrantedTTL(time.ttl());
-                          found.keys.forEach(key -> answer.addKeys(ResponseMapper.bytes(key)));
-                          reply.answer(answer.build());
+                          if (request.getKeys()) {
+                            answerWithKeys(keyspace.responses(), found.keys, answer, reply);
+                          } else {
+                            reply.answer(answer.build());
+                          }
                         },
                         reply));
+  }
+
+  /// The keys may be in files, and too many for a response. So another thread measures them first.
+  private void answerWithKeys(
+      Account responses,
+      Iterable<Bytes> keys,
+      LeaseTimeToLiveResponse.Builder answer,
+      Reply<LeaseTimeToLiveResponse> reply) {
+    Executor background = scheduler::runInBackground;
+    reply.answerBy(
+        background,
+        () -> {
+          long bytes = 0;
+          for (Bytes key : keys) {
+            bytes += KEY_BYTES + key.length();
+            if (bytes > responses.bytesMax()) {
+              reply.fail(Errors.ANSWER_TOO_LARGE);
+              return;
+            }
+          }
+          responses.reserve(
+              bytes,
+              reservation ->
+                  background.execute(() -> {
+                    try {
+                      reply.answerBy(
+                          Runnable::run,
+                          () -> {
+                            keys.forEach(key -> answer.addKeys(ResponseMapper.bytes(key)));
+                            reply.answer(answer.build());
+                          });
+                    } finally {
+                      reservation.close();
+                    }
+                  }));
+        });
   }
 
   private void list(

@@ -48,6 +48,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
 
 /// Executes the requests in the log of an etcd server, with the result that they had there. etcd
@@ -152,7 +153,8 @@ public final class LogReplay implements LaterChanges {
                   && keys.read().stream().allMatch(rights::mayRead)
                   && keys.written().stream().allMatch(rights::mayWrite)
                   && keys.attached().stream()
-                      .flatMap(each -> store.keysOf(each.lease().orElseThrow()).stream())
+                      .map(each -> store.keysOf(each.lease().orElseThrow()))
+                      .flatMap(attached -> StreamSupport.stream(attached.spliterator(), false))
                       .map(key -> KeyRange.oneKey(Keyspaces.DEFAULT, key))
                       .allMatch(rights::mayWrite);
           default -> true;

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 
 /// Checks whether a client may make a request. Only a request that is refused, or the first one in
 /// a while, waits for another member; see [AuthStore].
@@ -354,7 +355,7 @@ public final class AccessGuard {
 
   private static boolean isAllowed(
       AttachedKeys needed, KvStore store, long lease, UserRights rights) {
-    return store.keysOf(lease).stream()
+    return StreamSupport.stream(store.keysOf(lease).spliterator(), false)
         .map(key -> KeyRange.oneKey(needed.keyspace(), key))
         .allMatch(needed.needed() == Permission.READ ? rights::mayRead : rights::mayWrite);
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.keyspace;
 
-import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Account;
+import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
 import io.quorate.runtime.Consistency;
@@ -58,8 +59,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final long clusterId;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
-  private final StoreMemory memory;
-  private final MemoryAccounts accounts;
+  private final KeyspaceMemory memory;
   private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
   private final Scheduler scheduler;
   private final Participants participants = new ForTransactions();
@@ -90,15 +90,13 @@ public final class HostedKeyspaces implements Keyspaces {
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       KeyspaceEntry defaultEntry,
-      StoreMemory memory,
-      MemoryAccounts accounts,
+      KeyspaceMemory memory,
       Scheduler scheduler) {
     this.node = node;
     this.clusterId = clusterId;
     this.state = state;
     this.cluster = cluster;
     this.memory = memory;
-    this.accounts = accounts;
     this.scheduler = scheduler;
     this.sessionIds = new SessionIds(scheduler);
     this.hosted = Map.of(DEFAULT, host(defaultEntry));
@@ -262,14 +260,19 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// Metrics of all keyspaces.
   public KeyspaceMetrics metrics() {
-    return new KeyspaceMetrics(() -> new TreeMap<>(hosted), memory, accounts);
+    return new KeyspaceMetrics(() -> new TreeMap<>(hosted), memory.accounts());
   }
 
   /// The keyspaces that have reached their quota, and whether all together have reached the memory
   /// limit, each with a remedy; for operators.
   public List<String> shortages() {
     List<String> shortages = new ArrayList<>();
-    memory.shortage().ifPresent(shortages::add);
+    Account resident = memory.resident();
+    if (KeyspaceSize.isNearlyFull(resident)) {
+      shortages.add(
+          "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
+              .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()));
+    }
     hosted.values().forEach(each -> each.size().shortage().ifPresent(shortages::add));
     return shortages;
   }
@@ -408,13 +411,7 @@ public final class HostedKeyspaces implements Keyspaces {
 
   private Keyspace host(KeyspaceEntry entry) {
     return Keyspace.host(
-        node,
-        cluster.status().engine().self(),
-        clusterId,
-        entry,
-        memory,
-        accounts,
-        scheduler::execute);
+        node, cluster.status().engine().self(), clusterId, entry, memory, scheduler::execute);
   }
 
   /// Runs the action after the current step of the node, when this server follows the catalogue.

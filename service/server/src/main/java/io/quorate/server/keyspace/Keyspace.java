@@ -2,7 +2,7 @@ package io.quorate.server.keyspace;
 
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.kv.Command;
-import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
@@ -17,6 +17,7 @@ import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
 import io.quorate.store.KvGroup;
+import io.quorate.store.KvStateMachine;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.ReadReservations;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class Keyspace {
   private final long clusterId;
   private final KvGroup keys;
   private final LocalKeys local;
+  private final Account responses;
   private final OpenViews views;
   private final KeyspaceSize size;
   private final Participant participant;
@@ -59,6 +61,7 @@ public final class Keyspace {
       long clusterId,
       KvGroup keys,
       LocalKeys local,
+      KeyspaceMemory memory,
       OpenViews views,
       LongSupplier now,
       Executor nodeThread) {
@@ -66,10 +69,11 @@ public final class Keyspace {
     this.clusterId = clusterId;
     this.keys = keys;
     this.deletions = new KeptDeletions(keys);
-    this.ownHistory = new OwnHistory(keys, entry.quota(), local.memory());
+    this.ownHistory = new OwnHistory(keys, entry.quota(), memory.resident());
     this.local = local;
+    this.responses = memory.accounts().of(Share.RESPONSES);
     this.views = views;
-    this.size = new KeyspaceSize(entry, keys, local.memory(), now);
+    this.size = new KeyspaceSize(entry, keys, memory.resident());
     ReadReservations reservations = new ReadReservations(keys, now);
     this.participant =
         new Participant(
@@ -99,19 +103,18 @@ public final class Keyspace {
       NodeId self,
       long clusterId,
       KeyspaceEntry entry,
-      StoreMemory memory,
-      MemoryAccounts accounts,
+      KeyspaceMemory memory,
       Executor nodeThread) {
     Configuration founders =
         entry.founders().isMember(self) ? entry.founders() : Configuration.UNKNOWN;
-    OpenViews views = new OpenViews(accounts.of(Share.VIEWS));
-    LocalKeys local = new LocalKeys(memory, views, node::now);
+    OpenViews views = new OpenViews(memory.accounts().of(Share.VIEWS));
+    LocalKeys local = new LocalKeys(views, node::now);
     KvGroup keys =
         KvGroup.host(
-            local.stateMachine().withSessions(),
+            new KvStateMachine(memory.files(), memory.pages(), local).withSessions(),
             sessions ->
                 node.host(entry.group(), EngineKind.of(entry.engine()), founders, sessions));
-    return new Keyspace(entry, clusterId, keys, local, views, node::now, nodeThread);
+    return new Keyspace(entry, clusterId, keys, local, memory, views, node::now, nodeThread);
   }
 
   /// What the catalogue says about this keyspace.
@@ -142,6 +145,11 @@ public final class Keyspace {
     return size;
   }
 
+  /// The server's account for responses that are being built.
+  public Account responses() {
+    return responses;
+  }
+
   /// The keyspace as transactions see it.
   Participant participant() {
     return participant;
@@ -155,7 +163,7 @@ public final class Keyspace {
   /// Frees the memory of a dropped keyspace. Called on the node's thread.
   public void release() {
     local.release();
-    size.backpressure().end();
+    keys.replica().release();
     leases.end();
   }
 
@@ -203,10 +211,6 @@ public final class Keyspace {
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
     compactIfDue(compaction);
-    size.backpressure().release();
-    if (size.lacksMemory()) {
-      keys.replica().writeKeysSoon();
-    }
     if (status().engine().leads()) {
       deletions.free(size.isNearLimit());
       ownHistory.limit();

@@ -15,24 +15,32 @@ public final class KeyspaceMetrics implements MetricSource {
   private static final String LABEL = "keyspace";
 
   private final Supplier<Map<String, Keyspace>> keyspaces;
-  private final StoreMemory memory;
   private final MemoryAccounts accounts;
 
   /// @param keyspaces all keyspaces that this node hosts, by name
-  public KeyspaceMetrics(
-      Supplier<Map<String, Keyspace>> keyspaces, StoreMemory memory, MemoryAccounts accounts) {
+  public KeyspaceMetrics(Supplier<Map<String, Keyspace>> keyspaces, MemoryAccounts accounts) {
     this.keyspaces = keyspaces;
-    this.memory = memory;
     this.accounts = accounts;
   }
 
   @Override
   public void writeTo(MetricsText text) {
-    text.gauge("quorate_keys_bytes", memory.inUse(), "Memory that the keys of all keyspaces take.");
+    text.family("quorate_memory_bytes", Kind.GAUGE, "Memory that an account holds.");
+    for (Share share : Share.values()) {
+      text.sample(accounts.of(share).bytes(), "account", share.word());
+    }
+    text.family("quorate_memory_bytes_max", Kind.GAUGE, "Size of an account of the memory.");
+    for (Share share : Share.values()) {
+      text.sample(accounts.of(share).bytesMax(), "account", share.word());
+    }
+    text.gauge(
+        "quorate_keys_bytes",
+        accounts.of(Share.RESIDENT).bytes(),
+        "Memory of all keyspaces that is not paged: the account resident.");
     text.gauge(
         "quorate_keys_bytes_max",
-        memory.limit().number(),
-        "Limit for the memory of all keys, which depends on the heap; -1 for no limit.");
+        accounts.of(Share.RESIDENT).bytesMax(),
+        "Size of the account resident, which depends on the heap.");
     text.gauge(
         "quorate_keys_views_bytes",
         accounts.of(Share.VIEWS).bytes(),

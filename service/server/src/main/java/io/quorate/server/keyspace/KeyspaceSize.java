@@ -3,31 +3,29 @@ package io.quorate.server.keyspace;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.StorageGrowth;
+import io.quorate.memory.Account;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.KvGroup;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// The space that the keys of a keyspace take on this server, and its limits: the keyspace's quota,
-/// and the memory of the server.
+/// and the account for resident memory. Every write that adds data asks [#hasRoomFor]. Changed
+/// pages need no check, because the replica bounds them when it applies the write.
 ///
 /// Thread-safe, where methods do not say otherwise.
 public final class KeyspaceSize {
   private final KeyspaceEntry entry;
   private final KvGroup keys;
-  private final StoreMemory memory;
+  private final Account resident;
   private final SpaceRefusals refusals;
-  private final Backpressure backpressure;
 
-  /// @param memory shared by all keyspaces of the server
-  KeyspaceSize(KeyspaceEntry entry, KvGroup keys, StoreMemory memory, LongSupplier now) {
+  /// @param resident shared by all keyspaces of the server
+  KeyspaceSize(KeyspaceEntry entry, KvGroup keys, Account resident) {
     this.entry = entry;
     this.keys = keys;
-    this.memory = memory;
-    this.refusals = new SpaceRefusals(keys, growth -> allows(growth) || awaitsSnapshot(growth));
-    this.backpressure = new Backpressure(this::awaitsSnapshot, now);
+    this.resident = resident;
+    this.refusals = new SpaceRefusals(keys, this::allows);
   }
 
   public Quota quota() {
@@ -55,44 +53,28 @@ public final class KeyspaceSize {
     return hasRoom;
   }
 
-  /// The limit for the memory of all keyspaces.
-  long memoryMax() {
-    return memory.limit().bytes();
-  }
-
-  /// Whether that limit is reached, or will be soon.
-  boolean lacksMemory() {
-    return memory.shortage().isPresent();
-  }
-
   private boolean allows(long growth) {
-    return quota().allows(growth, bytesInUse()) && memory.allows(growth);
+    return quota().allows(growth, bytesInUse()) && (growth == 0 || growth <= resident.room());
   }
 
-  private boolean awaitsSnapshot(long growth) {
-    return memory.awaitsSnapshot(growth) && quota().allows(growth, bytesInUse());
+  /// The reason to refuse a request without submitting it, if there is one. As in etcd, the quota
+  /// is checked before the request is validated.
+  public Optional<KvError> objectionTo(KvOperation request) {
+    return hasRoomFor(StorageGrowth.of(request)) ? Optional.empty() : Optional.of(KvError.NO_SPACE);
   }
 
-  /// Passes on the reason to refuse a request without submitting it, or empty. That happens at
-  /// once, unless the request has to wait for the disk ([Backpressure]). As in etcd, the quota is
-  /// checked before the request is validated.
-  public void admit(KvOperation request, Consumer<Optional<KvError>> then) {
-    long growth = StorageGrowth.of(request);
-    backpressure.pass(
-        growth,
-        () -> then.accept(hasRoomFor(growth) ? Optional.empty() : Optional.of(KvError.NO_SPACE)));
-  }
-
-  Backpressure backpressure() {
-    return backpressure;
+  /// Whether the account for resident memory refuses requests of ordinary size, or will soon.
+  static boolean isNearlyFull(Account resident) {
+    return new Quota(resident.bytesMax()).isReached(resident.bytes());
   }
 
   /// Whether requests of ordinary size are refused now, or will be soon.
   boolean isNearLimit() {
-    return quota().isReached(bytesInUse()) || memory.shortage().isPresent();
+    return quota().isReached(bytesInUse()) || isNearlyFull(resident);
   }
 
-  /// As [StoreMemory#shortage], for the keyspace's own quota.
+  /// If the keyspace's quota refuses requests of ordinary size, or will soon: the reason and a
+  /// remedy, for operators.
   Optional<String> shortage() {
     long used = bytesInUse();
     return quota().isReached(used)

@@ -6,6 +6,7 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.KvGroup;
 
@@ -18,7 +19,7 @@ import io.quorate.store.KvGroup;
 ///
 /// Used on the node's thread.
 final class OwnHistory {
-  /// The history may take this part of the memory for keys.
+  /// The history may take this part of the quota, or of the resident memory.
   private static final int MEMORY_PART = 16;
 
   /// This part of the revisions stays in a keyspace that has other clients.
@@ -32,7 +33,7 @@ final class OwnHistory {
 
   private final KvGroup keys;
   private final Quota quota;
-  private final StoreMemory memory;
+  private final Account resident;
 
   /// The smallest sizes of the store since the last compaction. What it has grown since may be
   /// history.
@@ -41,16 +42,16 @@ final class OwnHistory {
   private long leastBytes = Long.MAX_VALUE;
   private boolean isCompacting;
 
-  OwnHistory(KvGroup keys, Quota quota, StoreMemory memory) {
+  OwnHistory(KvGroup keys, Quota quota, Account resident) {
     this.quota = quota;
     this.keys = keys;
-    this.memory = memory;
+    this.resident = resident;
   }
 
   /// To be called regularly while this node leads.
   void limit() {
     KvStore store = keys.replica().store();
-    leastMemory = Math.min(leastMemory, store.memoryInUse());
+    leastMemory = Math.min(leastMemory, store.residentMemory());
     leastBytes = Math.min(leastBytes, store.bytesInUse());
     boolean isPossible =
         !isCompacting && store.isCompactionDone() && store.revision() > store.compactRevision();
@@ -68,7 +69,7 @@ final class OwnHistory {
 
   private void compact(KvStore store, long revision) {
     isCompacting = true;
-    leastMemory = store.memoryInUse();
+    leastMemory = store.residentMemory();
     leastBytes = store.bytesInUse();
     keys.submit(new Command.Compact(revision, false), _ -> isCompacting = false);
   }
@@ -76,25 +77,23 @@ final class OwnHistory {
   /// Whether a limit is reached, or half used while the store has grown enough for a compaction to
   /// be worth while.
   private boolean isHalfFull(KvStore store) {
-    long memoryMax = memory.limit().bytes();
+    long memoryMax = resident.bytesMax();
     return quota.isReached(store.bytesInUse())
-        || memory.limit().isReached(memory.inUse())
+        || KeyspaceSize.isNearlyFull(resident)
         || (store.bytesInUse() > quota.bytes() / 2
             && store.bytesInUse() - leastBytes > quota.bytes() / MEMORY_PART)
-        || (memory.inUse() > memoryMax / 2
-            && store.memoryInUse() - leastMemory > memoryMax / MEMORY_PART);
+        || (resident.bytes() > memoryMax / 2
+            && store.residentMemory() - leastMemory > memoryMax / MEMORY_PART);
   }
 
   private static boolean hasDecisionLog(KvStore store) {
     return store.range(DECISION_LOG) instanceof KvResponse.Range found && !found.kvs().isEmpty();
   }
 
-  /// Near the limit every deletion has to free its memory.
+  /// Near a limit every deletion has to free its space.
   private boolean isDue(KvStore store) {
-    long memoryMax =
-        memory.limit().equals(Quota.NONE) ? BYTES_MAX : memory.limit().bytes() / MEMORY_PART;
-    return store.memoryInUse() - leastMemory > memoryMax
-        || store.bytesInUse() - leastBytes > BYTES_MAX
-        || !memory.allows(memoryMax);
+    return store.bytesInUse() - leastBytes > Math.min(BYTES_MAX, quota.bytes() / MEMORY_PART)
+        || !quota.allows(quota.bytes() / MEMORY_PART, store.bytesInUse())
+        || resident.room() < resident.bytesMax() / MEMORY_PART;
   }
 }

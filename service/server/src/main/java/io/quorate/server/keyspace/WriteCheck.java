@@ -34,7 +34,6 @@ public record WriteCheck(
       C request, Reply<?> reply, Consumer<Command> submission) {
     if (!ResponseSize.canExceed(request, answerBytesMax, valueBytesMax)
         && !StorageGrowth.keepsValues(request)
-        && !StorageGrowth.deletesRange(request)
         && !(isAlone() && request instanceof Command.Txn txn && txn.comparesValues())) {
       submission.accept(request);
       return;
@@ -56,8 +55,6 @@ public record WriteCheck(
                         estimate.fail(Errors.ANSWER_TOO_LARGE);
                       } else if (!keyspace.size().hasRoomFor(StorageGrowth.of(request, view))) {
                         estimate.fail(Errors.withoutEffect(Errors.of(KvError.NO_SPACE)));
-                      } else if (view.deletesTooMany(request, keyspace.size().memoryMax())) {
-                        estimate.fail(Errors.withoutEffect(Errors.DELETES_TOO_MANY));
                       } else if (hasLostValue(request, view)) {
                         estimate.fail(Errors.withoutEffect(Errors.of(KvError.VALUE_LOST)));
                       } else {

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
 import io.quorate.runtime.NodeOptions;
+import io.quorate.store.PageMemory;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -28,10 +29,6 @@ public record ServerLimits(
     MemoryTable memory) {
   public static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
-  /// The caches of a server that was given no memory budget. They would fill any larger account,
-  /// and the heap may be a quarter of the machine.
-  private static final long UNBUDGETED_CACHE_BYTES = 32 << 20;
-
   /// File descriptors that are not available for clients: libraries, the log, snapshots, and
   /// connections of peers and monitoring.
   private static final long RESERVED_FILES = 256;
@@ -48,7 +45,8 @@ public record ServerLimits(
   /// Memory for connections that one request in progress needs, with a margin.
   private static final int REQUEST_BYTES = 64 << 10;
 
-  /// The limits for the current process.
+  /// The limits for the current process. Its caches grow only into a budget that was given: they
+  /// would fill any account, and the heap may be a quarter of the machine.
   public static ServerLimits ofProcess() {
     long files =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
@@ -56,7 +54,8 @@ public record ServerLimits(
             : Long.MAX_VALUE;
     ServerLimits limits = of(Runtime.getRuntime().maxMemory(), files);
     return System.getenv().getOrDefault("QUORATE_MEMORY", "").isEmpty()
-        ? limits.with(Share.CACHES, Math.min(UNBUDGETED_CACHE_BYTES, limits.bytes(Share.CACHES)))
+        ? limits.with(
+            Share.CACHES, Math.min(PageMemory.DEFAULT_CACHE_BYTES, limits.bytes(Share.CACHES)))
         : limits;
   }
 

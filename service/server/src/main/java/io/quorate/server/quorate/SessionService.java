@@ -141,13 +141,10 @@ public final class SessionService {
     // ending the command.
     keyspace
         .size()
-        .admit(
-            (KvOperation) command.get(),
-            lack ->
-                lack.or(() -> check(command.get()))
-                    .ifPresentOrElse(
-                        objection -> reply.fail(Errors.withoutEffect(Errors.of(objection))),
-                        submission));
+        .objectionTo((KvOperation) command.get())
+        .or(() -> check(command.get()))
+        .ifPresentOrElse(
+            objection -> reply.fail(Errors.withoutEffect(Errors.of(objection))), submission);
   }
 
   private <C extends Command & KvOperation> void submit(

@@ -30,11 +30,6 @@ public final class Errors {
       Status.RESOURCE_EXHAUSTED.withDescription(
           "quorate: the request reads too much; ask for less");
 
-  public static final Status DELETES_TOO_MANY =
-      Status.RESOURCE_EXHAUSTED.withDescription(
-          "quorate: the range has more keys than this server has memory to delete at once; delete"
-              + " smaller ranges, or give the servers more memory");
-
   public static final Status READ_ENDED =
       Status.UNAVAILABLE.withDescription(
           "quorate: this member had no memory for a read that takes so long while keys change; try"

@@ -21,6 +21,7 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.flags.AutoCompaction;
+import io.quorate.store.StoreOptions;
 import io.quorate.transaction.DecisionLogMachine;
 import io.quorate.transaction.NodeScheduler;
 import io.quorate.transaction.Scheduler;
@@ -222,8 +223,7 @@ class HostedKeyspacesTest {
             Configuration.of(List.of(SELF)),
             EngineName.RAFT,
             Quota.of(0)),
-        new StoreMemory(Quota.NONE),
-        new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
+        new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
         scheduler);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
+import io.quorate.store.StoreOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,7 @@ public final class LoneNode {
             Configuration.of(List.of(members)),
             EngineName.RAFT,
             quota),
-        new StoreMemory(Quota.NONE),
-        new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
+        new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
         node.handle().loop());
   }
 }

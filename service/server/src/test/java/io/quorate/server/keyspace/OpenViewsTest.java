@@ -10,9 +10,10 @@ import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.KvView;
 import io.quorate.memory.Account;
-import io.quorate.server.cluster.Quota;
 import io.quorate.server.rpc.ReadEndedException;
 import io.quorate.store.KvStateMachine;
+import io.quorate.store.PageMemory;
+import io.quorate.store.StoreOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -163,8 +164,9 @@ class OpenViewsTest {
   void a_keyspace_ends_reads_when_they_overdraw_the_account() {
     account = new Account(40_000);
     reads = new OpenViews(account);
-    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), reads, () -> 0);
-    KvStateMachine state = local.stateMachine();
+    LocalKeys local = new LocalKeys(reads, () -> 0);
+    KvStateMachine state =
+        new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(0), local);
     for (int i = 0; i < 1000; i++) {
       var _ = state.apply(1 + i, KvCodec.encode(put(i)));
     }
@@ -181,8 +183,9 @@ class OpenViewsTest {
   /// Old keys, new keys and what reads hold would not fit into memory together.
   @Test
   void reads_end_when_another_state_is_loaded() throws IOException {
-    LocalKeys local = new LocalKeys(new StoreMemory(Quota.NONE), reads, () -> 0);
-    KvStateMachine state = local.stateMachine();
+    LocalKeys local = new LocalKeys(reads, () -> 0);
+    KvStateMachine state =
+        new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(0), local);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.view().writeTo(out);
     LongRead read = reads.newRead(() -> false).begin(state.store());

@@ -2,6 +2,7 @@ package io.quorate.simulator.server;
 
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -11,7 +12,6 @@ import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.NodeConnection;
 import io.quorate.simulator.server.inprocess.NodePort;
 import io.quorate.simulator.world.NodeProcess;
-import io.quorate.store.PageCache;
 import io.quorate.store.StoreOptions;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +36,11 @@ final class SimulatedServer extends SimulatedScheduler {
   /// A file is little longer than one write, so its end mostly waits in memory for the next write.
   static final StoreOptions UNFINISHED_FILES = new StoreOptions(256, 2048, 2400, 6000, 0);
 
-  private static final int SMALL_PAGE_BYTES = 2048;
+  private static final MemoryTable USUAL_MEMORY = MemoryTable.ofHeap(1L << 30);
+
+  /// Few pages are cached, and commands often wait for their writes.
+  private static final MemoryTable TINY_MEMORY =
+      USUAL_MEMORY.with(Share.CACHES, 8 << 10).with(Share.PAGES, 48 << 10);
 
   private final NodeProcess life;
   private final ServerCore core;
@@ -62,9 +66,7 @@ final class SimulatedServer extends SimulatedScheduler {
             this,
             requestTimeout,
             newIds,
-            new MemoryAccounts(MemoryTable.ofHeap(1L << 30)),
-            Long.MAX_VALUE,
-            files.equals(StoreOptions.DEFAULT) ? PageCache.DEFAULT_BYTES : SMALL_PAGE_BYTES,
+            new MemoryAccounts(files.equals(StoreOptions.DEFAULT) ? USUAL_MEMORY : TINY_MEMORY),
             files);
     this.services = new InProcessServer(core, life::runAsReader);
     execute(() -> {

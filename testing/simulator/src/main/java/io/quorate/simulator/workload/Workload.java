@@ -40,6 +40,8 @@ public interface Workload {
     REVISIONS(() -> new KeysAndTxns(true)),
     /// ZooKeeper's sessions and nodes.
     TREE(TreeSessions::new),
+    /// Commands that change more pages than a replica may hold.
+    HUGE(HugeCommands::new),
 
     /// Sessions and transactions in keyspaces that are dropped and created again.
     TRANSACTIONS,

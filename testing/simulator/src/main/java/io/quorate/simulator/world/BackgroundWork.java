@@ -3,10 +3,12 @@ package io.quorate.simulator.world;
 import io.quorate.runtime.node.Ports;
 import io.quorate.wal.memory.MemoryDisk;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -32,6 +34,8 @@ final class BackgroundWork implements Ports.Background {
     private int operationsLeft;
     private boolean started;
     private boolean finished;
+    private boolean mayPause;
+    private boolean isPaused;
 
     Task(Runnable code, Runnable done) {
       this.code = code;
@@ -44,7 +48,7 @@ final class BackgroundWork implements Ports.Background {
       operationsLeft = operations;
       running = this;
       try {
-        if (!started && operations == UNINTERRUPTED) {
+        if (!started && !mayPause && operations == UNINTERRUPTED) {
           finished = true; // also if it throws
           code.run();
         } else {
@@ -73,6 +77,7 @@ final class BackgroundWork implements Ports.Background {
   private @Nullable Task running;
   private @Nullable SimulatedProcess process;
   private boolean begun;
+  private boolean isEnding;
 
   BackgroundWork(Machine machine, MemoryDisk disk, RandomGenerator random) {
     this.machine = machine;
@@ -122,7 +127,7 @@ final class BackgroundWork implements Ports.Background {
     task.run(random.nextBoolean() ? UNINTERRUPTED : random.nextInt(1, TURN_MAX + 1));
     if (task.finished) {
       task.done.run();
-    } else {
+    } else if (!task.isPaused) {
       schedule(task);
     }
   }
@@ -131,6 +136,35 @@ final class BackgroundWork implements Ports.Background {
 
   @Override
   public <T> void run(Callable<T> work, Consumer<T> done) {
+    var _ = start(work, done);
+  }
+
+  @Override
+  public <T> void runPausable(Callable<T> work, Consumer<T> done) {
+    start(work, done).mayPause = true;
+  }
+
+  /// A task that runs again before it is resumed is being ended with its process.
+  @Override
+  public void pause(Consumer<Runnable> onNodeThread) {
+    Task task = Objects.requireNonNull(running);
+    SimulatedProcess owner = Objects.requireNonNull(process);
+    task.isPaused = true;
+    if (!isEnding) {
+      machine.schedule(owner, () -> onNodeThread.accept(() -> resume(task)));
+      task.coroutine.suspend();
+    }
+    if (task.isPaused) {
+      throw new UncheckedIOException(new InterruptedIOException("the node stops"));
+    }
+  }
+
+  private void resume(Task task) {
+    task.isPaused = false;
+    schedule(task);
+  }
+
+  private <T> Task start(Callable<T> work, Consumer<T> done) {
     begun = true;
     Result<T> result = new Result<>();
     Task[] task = new Task[1];
@@ -147,6 +181,7 @@ final class BackgroundWork implements Ports.Background {
             });
     nodeTasks.add(task[0]);
     schedule(task[0]);
+    return task[0];
   }
 
   private static final class Result<T> {
@@ -224,6 +259,7 @@ final class BackgroundWork implements Ports.Background {
   }
 
   private void runToEnd(Task task) {
+    isEnding = true;
     if (!task.finished) {
       try {
         task.run(UNINTERRUPTED);

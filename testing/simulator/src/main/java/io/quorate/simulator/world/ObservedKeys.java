@@ -2,16 +2,29 @@ package io.quorate.simulator.world;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvResult;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.store.KvStateMachine;
-import io.quorate.store.PageCache;
+import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;
 import io.quorate.store.StoreStatus;
 
-/// Tells observers what happens to the keys of a replica.
+/// Tells observers what happens to the keys of a replica, and checks that it holds no more pages
+/// than its accounts allow.
 final class ObservedKeys implements KvStateMachine.Listener {
   /// Small enough that all of its files are often written, copied and deleted.
   private static final StoreOptions OPTIONS = new StoreOptions(256, 1024, 4096, 6000, 0);
 
+  private static final MemoryTable MEMORY =
+      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 12 << 10).with(Share.PAGES, 32 << 10);
+
+  private static final Rule MEMORY_CEILING = new Rule("MemoryCeiling");
+
+  /// One change copies a path in the tree of the keys, and one in the lease index.
+  private static final int CHANGE_BYTES = 24 << 10;
+
+  private final MemoryAccounts accounts = new MemoryAccounts(MEMORY);
   private final Member member;
   private StoreStatus stored = new StoreStatus(0, 0, 0, 0);
 
@@ -20,7 +33,8 @@ final class ObservedKeys implements KvStateMachine.Listener {
   }
 
   static KvStateMachine of(Member member) {
-    return new KvStateMachine(OPTIONS, new PageCache(4096, 2000), new ObservedKeys(member));
+    ObservedKeys observed = new ObservedKeys(member);
+    return new KvStateMachine(OPTIONS, new PageMemory(observed.accounts), observed);
   }
 
   @Override
@@ -30,11 +44,21 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {
+    requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
     member.observers().onApply(member, index, command, result);
+  }
+
+  private void requireWithin(Share share, long bytes) {
+    if (bytes > MEMORY.bytes(share)) {
+      throw MEMORY_CEILING.broken(
+          "node %s exceeds its account %s by %d bytes"
+              .formatted(member.id(), share.word(), bytes - MEMORY.bytes(share)));
+    }
   }
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
+    requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes());
     StoreStatus before = stored;
     stored = keys.status();
     if (!stored.equals(before)) {
@@ -44,6 +68,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onLoaded(KvStateMachine keys) {
+    requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
     stored = keys.status();
     member.observers().tell(each -> each.onLoaded(member, member.machine().isStarting(), stored));
   }

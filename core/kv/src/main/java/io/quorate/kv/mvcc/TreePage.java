@@ -1,0 +1,9 @@
+package io.quorate.kv.mvcc;
+
+/// What a [KeyTree] writes, evicts and reads again as a whole.
+public abstract sealed class TreePage permits Node, VersionPage {
+  TreePage() {}
+
+  /// About how much memory the page takes, without the pages below it.
+  abstract long memory();
+}

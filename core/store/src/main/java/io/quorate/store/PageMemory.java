@@ -1,0 +1,113 @@
+package io.quorate.store;
+
+import io.quorate.memory.Account;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The accounts that all keyspaces of a node share for their pages: the caches, the changed pages,
+/// and what stays resident.
+///
+/// | all changed pages take | what happens |
+/// | --- | --- |
+/// | half of their account, or 32 MiB | the keyspaces with most write theirs in the background |
+/// | three quarters | a keyspace that has more than its fair part waits for its writes |
+///
+/// The fair parts add up to the last quarter. So a keyspace waits only for its own writes, and the
+/// account is exceeded by one change at most.
+///
+/// Owned by the node's thread, except for [#room] and the caches.
+public final class PageMemory {
+  /// Caches for a node that was given no memory budget.
+  public static final long DEFAULT_CACHE_BYTES = 36 << 20;
+
+  /// More changed pages would save few writes, and make each snapshot long.
+  private static final long UNWRITTEN_BYTES_MAX = 32 << 20;
+
+  private final PageCache keys;
+  private final PageCache values;
+  private final Account changed;
+  private final Account resident;
+
+  /// The keyspaces that have changed pages.
+  private final Set<ChangedPages> holders = new LinkedHashSet<>();
+
+  private volatile int holderCount;
+
+  /// The lowest total since keyspaces were last asked to write.
+  private long reclaimedAt;
+
+  public PageMemory(MemoryAccounts accounts) {
+    Account caches = accounts.of(Share.CACHES);
+    long bytes = caches.bytesMax();
+    long valueBytes = bytes / (bytes > 2 * DEFAULT_CACHE_BYTES ? 2 : 4);
+    this.keys = new PageCache(caches.part(), bytes - valueBytes);
+    this.values = new PageCache(caches.part(), valueBytes);
+    this.changed = accounts.of(Share.PAGES);
+    this.resident = accounts.of(Share.RESIDENT);
+  }
+
+  /// For a process without a server's accounts: the shares of its heap, with caches of this size.
+  public static PageMemory withCaches(long cacheBytes) {
+    MemoryTable table = MemoryTable.ofHeap(Runtime.getRuntime().maxMemory());
+    return new PageMemory(new MemoryAccounts(table.with(Share.CACHES, cacheBytes)));
+  }
+
+  PageCache keys() {
+    return keys;
+  }
+
+  PageCache values() {
+    return values;
+  }
+
+  Account changed() {
+    return changed;
+  }
+
+  Account resident() {
+    return resident;
+  }
+
+  /// How many more bytes a keyspace may change before it waits for its writes.
+  ///
+  /// @param own the bytes of its changed pages
+  long room(long own) {
+    long quarter = changed.bytesMax() / 4;
+    return Math.max(changed.room() - quarter, quarter / Math.max(1, holderCount) - own);
+  }
+
+  /// Whether the changed pages take so much that failed writes must stop further commands.
+  boolean isHalfFull() {
+    return changed.bytes() > changed.bytesMax() / 2;
+  }
+
+  void setHolder(ChangedPages keyspace, boolean hasPages) {
+    var _ = hasPages ? holders.add(keyspace) : holders.remove(keyspace);
+    holderCount = holders.size();
+  }
+
+  /// Trims the caches, and lets keyspaces write if all together have changed much, also idle ones.
+  void reclaim() {
+    keys.trim();
+    values.trim();
+    long threshold = Math.min(UNWRITTEN_BYTES_MAX, changed.bytesMax() / 2);
+    long bytes = changed.bytes();
+    reclaimedAt = Math.min(reclaimedAt, bytes);
+    if (bytes <= threshold || bytes - reclaimedAt < threshold / 8) {
+      return;
+    }
+    reclaimedAt = bytes;
+    List<ChangedPages> largestFirst = new ArrayList<>(holders);
+    largestFirst.sort(Comparator.comparingLong(ChangedPages::reportedBytes).reversed());
+    for (int i = 0; i < largestFirst.size() && bytes > threshold / 2; i++) {
+      bytes -= largestFirst.get(i).reportedBytes();
+      largestFirst.get(i).writeSoon();
+    }
+  }
+}
