@@ -96,7 +96,19 @@ final class TailRepair {
     if (remains.isPresent() && remains.get().segment() == segment.number()) {
       boolean hasEnd = segment.number() == found.end().segment();
       long from = hasEnd ? found.end().offset() : Segment.HEADER_BYTES;
+      clearHeaderMark(segment, from, remains.get().offset());
       segment.zero(from, remains.get().offset());
+    }
+  }
+
+  /// Durably sets the last byte of the tail's header to zero. A write that fails may leave only its
+  /// first zeros, and a header that begins with zeros but still has that byte counts as damage.
+  private static void clearHeaderMark(Segment segment, long tailStart, long tailEnd)
+      throws IOException {
+    long headerEnd = tailStart + BatchHeader.BYTES;
+    if (headerEnd <= tailEnd) {
+      segment.zero(headerEnd - 1, headerEnd);
+      segment.file().sync();
     }
   }
 

@@ -132,6 +132,41 @@ class TornTailTest {
     assertThat(cut.disk().afterCrash(bits(0)).content(Segment.name(1))).isEqualTo(left);
   }
 
+  /// A write that fails leaves a part of its zeros, which may end within the header. The power may
+  /// fail as well, and keep only some of the sectors.
+  @Test
+  void a_tail_whose_removal_fails_is_removed_by_the_next_start() {
+    for (int before = 8; before <= 80; before += 8) {
+      // The next batch begins so many bytes before byte 1024.
+      int payload = 512 - BatchHeader.OVERHEAD - before - 40;
+      TestLog log = tornAfter(TestLog.create().append(payload), 300);
+      byte[] whole = log.disk().content(Segment.name(1));
+      for (int length = BatchHeader.BYTES; length < 2 * BatchHeader.BYTES; length += 4) {
+        for (int writes = 0; writes < 2; writes++) {
+          MemoryDisk disk = log.disk().copy();
+          disk.put(Segment.name(1), zeroed(whole, 1024 - before + length, whole.length));
+          disk.plan(failingSegmentWrite(writes));
+          assertThatThrownBy(() -> log.reopenedOn(disk)).isInstanceOf(DiskFailureException.class);
+
+          for (int kept = 0; kept < 4; kept++) {
+            TestLog reopened = log.reopenedOn(disk.afterCrash(bits(kept)));
+
+            assertThat(reopened.records()).hasSize(1);
+            reopened.append(30).reopenedOnCopy();
+          }
+        }
+      }
+    }
+  }
+
+  private static FaultPlan failingSegmentWrite(int writesBefore) {
+    int[] left = {writesBefore};
+    return operation ->
+        operation.kind() == Kind.WRITE && operation.file().equals(Segment.name(1)) && left[0]-- == 0
+            ? Fault.FAILURE
+            : Fault.NONE;
+  }
+
   /// Appends a batch that loses its power before it is synced.
   private static TestLog tornAfter(TestLog log, int... payloadBytes) {
     log.disk().plan(POWER_LOSS_AT_SYNC);
