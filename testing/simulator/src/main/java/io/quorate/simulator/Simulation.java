@@ -206,7 +206,7 @@ public final class Simulation {
     requireAllServe(soon, left, GroupUnderTest::read);
     requireAllServe(soon, left, GroupUnderTest::write);
     awaitAll("ReplicasCatchUp", soon, left, ReplicatedGroup::isConverged);
-    left.forEach(tested -> world.reportIdle(tested.group()));
+    left.forEach(tested -> world.awaitIdle(tested.group(), soon));
     left.forEach(GroupUnderTest::rememberLeader);
     world.advance(world.settings().electionTimeout().multipliedBy(QUIET_TIMEOUTS));
     left.forEach(GroupUnderTest::requireSameLeader);

@@ -3,9 +3,8 @@ package io.quorate.simulator.invariant;
 import io.quorate.kv.HashResult;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
-import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
-import io.quorate.simulator.world.World;
+import java.util.Map;
 import java.util.Optional;
 
 /// When no more writes arrive, all replicas reach the same state, byte for byte (M3.3).
@@ -13,14 +12,14 @@ final class ReplicasConverge implements Observer {
   private static final Rule RULE = Rule.of(ReplicasConverge.class);
 
   @Override
-  public void onIdle(World world, ReplicatedGroup group) {
+  public void onIdle(Map<Member, HashResult> hashes) {
     Optional<HashResult> expected = Optional.empty();
-    for (Member member : group.healthy()) {
-      HashResult hash = member.replica().orElseThrow().hash();
+    for (Map.Entry<Member, HashResult> member : hashes.entrySet()) {
+      HashResult hash = member.getValue();
       RULE.require(
           expected.isEmpty() || expected.get().equals(hash),
           "the idle node %s has state %s, but another has %s",
-          member.id(),
+          member.getKey().id(),
           hash,
           expected);
       expected = Optional.of(hash);

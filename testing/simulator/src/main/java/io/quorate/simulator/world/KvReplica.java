@@ -21,17 +21,17 @@ public final class KvReplica extends HostedReplica {
     return group;
   }
 
-  /// A hash over the whole content of the store. This reads all keys.
-  public HashResult hash() {
-    return group.replica().store().view().hash(0);
+  /// A hash over the whole content of the store; empty if a value is damaged. This reads all keys.
+  Optional<HashResult> hash() {
+    try {
+      return Optional.of(group.replica().store().view().hash(0));
+    } catch (LostValueException | UnavailableValueException | UncheckedIOException _) {
+      return Optional.empty();
+    }
   }
 
-  /// Whether no value is damaged. This reads all of them.
+  /// Whether no value is damaged, as far as it is not in a cache. This reads all of them.
   boolean isReadable() {
-    try {
-      return hash() instanceof KvHash;
-    } catch (LostValueException | UnavailableValueException | UncheckedIOException _) {
-      return false;
-    }
+    return hash().filter(KvHash.class::isInstance).isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.simulator.world;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.HashResult;
 import io.quorate.kv.KvResult;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
@@ -8,6 +9,7 @@ import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.store.StoreStatus;
+import java.util.Map;
 
 /// Receives the actions of nodes and clients as they happen. Invariants and probes are observers.
 /// Nodes do not know them.
@@ -87,5 +89,7 @@ public interface Observer {
   default void onRetriedResult(Bytes command, KvResult result) {}
 
   /// All requests have ended, and all replicas that can have caught up.
-  default void onIdle(World world, ReplicatedGroup group) {}
+  ///
+  /// @param hashes of the state of each healthy member
+  default void onIdle(Map<Member, HashResult> hashes) {}
 }

@@ -1,5 +1,6 @@
 package io.quorate.simulator.world;
 
+import io.quorate.kv.HashResult;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
@@ -25,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,9 +171,25 @@ public final class World {
     return healed;
   }
 
-  /// Tells observers that a group is idle and its replicas have caught up.
-  public void reportIdle(ReplicatedGroup group) {
-    group.tell(each -> each.onIdle(this, group));
+  /// Waits until the replicas of an idle group have caught up and can read all values, and tells
+  /// observers their hashes. These come from the very reads that succeed: a cache may hide damage
+  /// from one read and not from the next.
+  public void awaitIdle(ReplicatedGroup group, Duration atMost) {
+    await("DamageIsRepaired", atMost, () -> group.isConverged() && reportIdle(group));
+  }
+
+  /// @return false if a value cannot be read
+  private static boolean reportIdle(ReplicatedGroup group) {
+    Map<Member, HashResult> hashes = new LinkedHashMap<>();
+    for (Member member : group.healthy()) {
+      Optional<HashResult> hash = member.replica().orElseThrow().hash();
+      if (hash.isEmpty()) {
+        return false;
+      }
+      hashes.put(member, hash.get());
+    }
+    group.tell(each -> each.onIdle(hashes));
+    return true;
   }
 
   /// Creates a group. Each running node founds or joins it when it learns of it.

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.Compare;
+import io.quorate.kv.HashResult;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,6 +90,33 @@ class DamageTest {
         "the damage is repaired",
         Duration.ofSeconds(10),
         () -> world.isConverged() && world.group().isIntact());
+  }
+
+  /// A cache hides damage until later writes displace its pages.
+  @Test
+  void the_comparison_of_idle_replicas_waits_for_the_repair_of_damage_that_it_finds() {
+    List<HashResult> compared = new ArrayList<>();
+    Observer comparison =
+        new Observer() {
+          @Override
+          public void onIdle(Map<Member, HashResult> hashes) {
+            compared.addAll(hashes.values());
+          }
+        };
+    World world = new World(1, 3, Settings.TIGHT, false, List.of(comparison));
+    world.start();
+    world.await("ReplicasCatchUp", Duration.ofSeconds(3), world::isConverged);
+    for (int i = 0; i < VALUES; i++) {
+      Puts.put(world, "key " + i, "value " + i);
+    }
+    world.advance(Duration.ofSeconds(3));
+    damageMostValues(world, 1);
+    Duration damagedAt = world.time();
+
+    world.awaitIdle(world.group(), Duration.ofSeconds(10));
+
+    assertThat(world.time()).isGreaterThan(damagedAt);
+    assertThat(compared).hasSize(3).containsOnly(compared.getFirst());
   }
 
   /// Nobody has most values. Each member has to be sure of that, which takes some seconds, but not
