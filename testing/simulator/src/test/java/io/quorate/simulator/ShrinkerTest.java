@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.fault.ProcessFault;
+import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
@@ -83,14 +84,18 @@ class ShrinkerTest {
     assertThat(Shrinker.shrink(fine, Simulation::run, () -> true, _ -> {})).isSameAs(fine);
   }
 
-  /// Of a node that the smallest cluster has, too.
+  /// Of a node that the smallest cluster has, too. Two early kills among the drawn faults keep the
+  /// search and all runs of the shrinker short.
   private static SimulationResult firstFailure() {
     for (long seed = 1; ; seed++) {
-      SimulationResult run = run(SHORT_RUNS.scenario(seed));
+      Scenario drawn = SHORT_RUNS.scenario(seed);
+      List<ScheduledFault> faults = new ArrayList<>(drawn.faults());
+      faults.add(new ScheduledFault(300_000, 100_000, new ProcessFault.Kill(1)));
+      faults.add(new ScheduledFault(900_000, 100_000, new ProcessFault.Kill(1)));
+      SimulationResult run = run(drawn.withFaults(faults));
       if (run.failure().isPresent()
           && run.failure().get().message().matches("node [123] .*")
-          && run.scenario().faults().stream()
-              .anyMatch(strike -> strike.fault() instanceof ProcessFault)) {
+          && !drawn.faults().isEmpty()) {
         return run;
       }
     }
