@@ -1,7 +1,9 @@
 package io.quorate.simulator.server;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
+import io.quorate.simulator.Swarm;
 import io.quorate.simulator.Totals;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.workload.ReadLevel;
@@ -11,6 +13,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -97,6 +100,31 @@ final class ServerTotals {
         .flatMap(names -> names)
         .distinct()
         .toList();
+  }
+
+  /// Whether a scenario is worth running for one of the names of [#neverReached].
+  static boolean suits(Scenario scenario, String missing) {
+    Workload.Kind workload = scenario.workload();
+    EngineName engine = scenario.settings().engine();
+    if (missing.contains(" on ")) {
+      return missing.startsWith("%s on %s: ".formatted(workload, engine));
+    }
+    if (libraryResponses().anyMatch(missing::equals)) {
+      return workload == Workload.Kind.VERIFY;
+    }
+    Optional<Probe> probe = PROBES.stream().filter(each -> each.word().equals(missing)).findAny();
+    if (probe.isPresent()) {
+      return probe.get().concerns(engine)
+          && Swarm.founders(scenario.seed()) > 1
+          && !scenario.faults().isEmpty();
+    }
+    return switch (missing) {
+      case "wiped" -> workload == Workload.Kind.WIPED;
+      case "restored" -> workload == Workload.Kind.RESTORED;
+      case "histories: UNAVAILABLE" -> workload == Workload.Kind.FILES;
+      case "expired sessions of nodes" -> workload == Workload.Kind.ZOOKEEPER;
+      default -> true;
+    };
   }
 
   private static Stream<String> absent(List<String> outcomes, Totals totals) {

@@ -27,6 +27,8 @@ class ServersUnderFaultsTest {
   /// So many consecutive seeds run each workload on each engine.
   private static final int ROUND = WORKLOADS.size() * ENGINES.size();
 
+  private static final int DIRECTED_RUNS_MAX = 400;
+
   static Scenario scenario(Workload.Kind workload, EngineName engine, long seed) {
     return Swarm.of(engine).withWorkload(workload).scenario(seed).withEngine(engine);
   }
@@ -45,19 +47,31 @@ class ServersUnderFaultsTest {
   void each_workload_gets_responses_and_keeps_its_rules_on_each_engine() {
     ServerTotals totals = new ServerTotals();
 
-    long runs =
-        Seeds.of(ROUND, ROUND, 80)
-            .forEachUntil(
-                () -> totals.neverReached().isEmpty(),
-                seed -> {
-                  int turn = Math.floorMod(seed, ROUND);
-                  Workload.Kind workload = WORKLOADS.get(turn / ENGINES.size());
-                  totals.add(run(scenario(workload, ENGINES.get(turn % ENGINES.size()), seed)));
-                });
+    Seeds.of(ROUND, ROUND, 50).forEach(seed -> totals.add(run(inTurn(seed))));
 
-    assertThat(Seeds.areFresh() ? totals.neverReached() : totals.withoutResponses())
-        .as("missing after %d runs", runs)
-        .isEmpty();
+    if (Seeds.areFresh()) {
+      totals.neverReached().forEach(missing -> aimAt(missing, totals));
+    }
+    assertThat(Seeds.areFresh() ? totals.neverReached() : totals.withoutResponses()).isEmpty();
+  }
+
+  private static Scenario inTurn(long seed) {
+    int turn = Math.floorMod(seed, ROUND);
+    return scenario(WORKLOADS.get(turn / ENGINES.size()), ENGINES.get(turn % ENGINES.size()), seed);
+  }
+
+  /// Runs fresh seeds until one reaches what is missing, and skips those that cannot.
+  private static void aimAt(String missing, ServerTotals totals) {
+    int runs = 0;
+    for (long seed = Seeds.fresh();
+        runs < DIRECTED_RUNS_MAX && totals.neverReached().contains(missing);
+        seed++) {
+      Scenario scenario = inTurn(seed);
+      if (ServerTotals.suits(scenario, missing)) {
+        totals.add(run(scenario));
+        runs++;
+      }
+    }
   }
 
   @Test
@@ -93,7 +107,9 @@ class ServersUnderFaultsTest {
   private static SimulationResult run(Scenario scenario) {
     SimulationResult run = Simulation.run(scenario);
     assertThat(run.failure())
-        .as("%s on %s: %s", scenario.workload(), scenario.settings().engine(), run.outcomes())
+        .as(
+            "seed %d, %s on %s: %s",
+            scenario.seed(), scenario.workload(), scenario.settings().engine(), run.outcomes())
         .isEmpty();
     return run;
   }
