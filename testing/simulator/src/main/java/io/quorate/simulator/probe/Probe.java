@@ -61,7 +61,7 @@ public enum Probe {
   DISK_REBUILT("a node has rebuilt its disk from its peers"),
   REBUILD_MEETS_DROPPED_GROUP(
       "a node that rebuilds its disk asks for a snapshot of a dropped group"),
-  UNREADABLE_DISK("a node does not start because a read fails"),
+  UNREADABLE_DISK("a node does not start because its disk fails"),
   WIPED_NODE_REFUSED("a peer rejects a node that has lost its disk"),
   CORRUPT_FRAME_DROPPED("a corrupted frame is detected"),
   KEYS_COPIED("a store writes its keys to a file"),

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// Draws the scenarios of a cluster that the faults and [DefectSettings] of a defect describe.
-final class DefectScenarios {
+public final class DefectScenarios {
   /// A log segment has this much room for each client.
   private static final int SEGMENT_BYTES_PER_CLIENT = 1024;
 
@@ -28,15 +28,21 @@ final class DefectScenarios {
   private final EngineName engine;
 
   DefectScenarios(PlantedDefect defect) {
-    this.numbers = defect.settings();
-    this.kinds =
+    this(
         defect.faults().isEmpty()
             ? List.copyOf(FaultKind.defaults())
-            : defect.faults().stream().map(FaultKind::of).toList();
-    this.engine = numbers.is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT;
+            : defect.faults().stream().map(FaultKind::of).toList(),
+        defect.settings(),
+        defect.settings().is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT);
   }
 
-  Scenario of(long seed) {
+  public DefectScenarios(List<FaultKind> kinds, DefectSettings numbers, EngineName engine) {
+    this.numbers = numbers;
+    this.kinds = kinds;
+    this.engine = engine;
+  }
+
+  public Scenario of(long seed) {
     Scenario drawn = swarm().scenario(seed);
     RandomGenerator random = new RandomStreams(seed).next("steering");
     return new Scenario(
