@@ -40,10 +40,13 @@ class StatusCommandTest {
       LocalCluster.await(
           "a leader",
           () -> status("127.0.0.1:" + port) == 0 ? Optional.of(true) : Optional.empty());
-      assertThat(out.toString()).contains("ENDPOINT", "leader", "voters ", "3 of 3");
+      assertThat(out.toString()).contains("ENDPOINT", "leader", "voters ", "3 of 3", "RESIDENT");
       assertThat(out.toString()).doesNotContain("reported by");
 
       assertThat(status("127.0.0.1:" + port, "--json")).isZero();
+      JsonNode account = JsonMapper.shared().readTree(out.toString()).get(0).get("memory").get(0);
+      assertThat(account.get("name").asString()).isEqualTo("clients");
+      assertThat(account.get("bytesMax").asLong()).isGreaterThan(account.get("bytes").asLong());
       JsonNode member = JsonMapper.shared().readTree(out.toString()).get(0).get("member");
       assertThat(member.get("role").asString()).isEqualTo("leader");
       assertThat(member.get("leader").asString()).isEqualTo(member.get("id").asString());

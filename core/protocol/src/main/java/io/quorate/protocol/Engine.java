@@ -2,6 +2,7 @@ package io.quorate.protocol;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.bytes.InvariantViolation;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -73,7 +73,7 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
 
   @Override
   public boolean logIsFull() {
-    return driver.logIsFull();
+    return driver.diskIsFull();
   }
 
   @Override

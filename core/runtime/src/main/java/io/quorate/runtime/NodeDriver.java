@@ -137,8 +137,12 @@ final class NodeDriver {
   }
 
   /// See [io.quorate.runtime.node.NodeHandle#logIsFull].
-  boolean logIsFull() {
-    return node.disk.isFull() || margin.isReached();
+  boolean diskIsFull() {
+    return node.disk.areFilesFull() || logIsFull();
+  }
+
+  private boolean logIsFull() {
+    return log.full() || margin.isReached();
   }
 
   private void checkMargin() {

@@ -1,9 +1,9 @@
 package io.quorate.store;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.NodeFile;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
 import io.quorate.store.KeyFile.Durable;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ final class KeyFiles {
   /// fails.
   private volatile boolean isRequested;
 
+  private final AtomicBoolean isWriting = new AtomicBoolean();
   private volatile boolean hasFailed;
   private volatile boolean hasRetired;
   private volatile boolean isClosed;
@@ -157,6 +159,7 @@ final class KeyFiles {
 
   /// @throws io.quorate.wal.DiskFullException if there is no room
   Saved write(Checkpoint checkpoint, long revision) throws IOException {
+    InvariantViolation.unless(!isWriting.getAndSet(true), "two writers have the files of the keys");
     long firstFile = firstFileToKeep();
     Writer writer = new Writer(firstFile);
     boolean isWritten = false;
@@ -181,6 +184,7 @@ final class KeyFiles {
       hasFailed = !isWritten;
       writer.created.forEach(this::release);
       replaceFormerCopy(null);
+      isWriting.set(false);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.quorate.store;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
-import io.quorate.protocol.InvariantViolation;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;

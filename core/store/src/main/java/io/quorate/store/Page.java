@@ -38,9 +38,6 @@ final class Page {
 
   private final Bytes content;
 
-  /// Whether it was read since the cache has looked at it last.
-  boolean wasRead;
-
   /// Keeps the cache's weak reference alive while the page is in its segment.
   @Nullable Evictable cached;
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /// chance" algorithm).
 final class PageCache {
   /// @param page a weak reference, because a page keeps the files of a dropped keyspace open
-  private record Entry(WeakReference<Evictable> page, long bytes) {}
+  private record Entry(WeakReference<Evictable> page, Evictable.Usage usage, long bytes) {}
 
   private final Account account;
   private final long bytesMax;
@@ -40,26 +40,26 @@ final class PageCache {
   ///
   /// @param isScan whether it was read with many others, which must not displace any
   boolean hasRoom(boolean isScan) {
-    return account.bytes() < (isScan ? trimmedBytes : bytesMax);
+    return account.bytes() < (isScan ? trimmedBytes : bytesMax) && account.room() > 0;
   }
 
   /// @param page its owner has to refer to it until it is evicted
   void add(Evictable page, long memory) {
     account.add(memory);
-    added.add(new Entry(new WeakReference<>(page), memory));
+    added.add(new Entry(new WeakReference<>(page), page.usage(), memory));
   }
 
-  /// Called on the node's thread.
+  /// Also gives way while the log has borrowed from the account. Called on the node's thread.
   void trim() {
     takeAdded();
     if (unswept > entries.size() / 4) {
       unswept = 0;
-      evictIf(page -> !page.isCurrent());
+      sweep();
     }
-    for (int spared = 0; account.bytes() > trimmedBytes && !entries.isEmpty(); ) {
+    for (int spared = 0; isTooLarge() && !entries.isEmpty(); ) {
       Entry oldest = entries.remove();
-      Evictable page = oldest.page.get();
-      if (page != null && page.takeWasRead() && page.isCurrent() && spared++ < entries.size()) {
+      if (oldest.usage.wasRead && !oldest.usage.isStale && spared++ < entries.size()) {
+        oldest.usage.wasRead = false;
         entries.add(oldest);
       } else {
         evict(oldest);
@@ -67,16 +67,28 @@ final class PageCache {
     }
   }
 
-  /// Called on the node's thread.
-  void evictIf(Predicate<Evictable> condition) {
-    takeAdded();
+  private boolean isTooLarge() {
+    return account.bytes() > trimmedBytes || account.room() < 0;
+  }
+
+  private void sweep() {
     for (int left = entries.size(); left > 0; left--) {
       Entry next = entries.remove();
-      Evictable page = next.page.get();
-      if (page == null || condition.test(page)) {
+      if (next.usage.isStale) {
         evict(next);
       } else {
         entries.add(next);
+      }
+    }
+  }
+
+  /// Frees some pages at once. They count until it is their turn. Called on the node's thread.
+  void evictIf(Predicate<Evictable> condition) {
+    takeAdded();
+    for (Entry entry : entries) {
+      Evictable page = entry.page.get();
+      if (page != null && condition.test(page)) {
+        page.evict();
       }
     }
   }

@@ -1,11 +1,11 @@
 package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.kv.mvcc.Evictable;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -206,6 +206,7 @@ final class Segment {
   private final class CachedPage implements Evictable {
     private final int at;
     private final Page page;
+    private final Usage usage = new Usage();
 
     CachedPage(int at, Page page) {
       this.at = at;
@@ -213,15 +214,8 @@ final class Segment {
     }
 
     @Override
-    public boolean isCurrent() {
-      return true;
-    }
-
-    @Override
-    public boolean takeWasRead() {
-      boolean wasRead = page.wasRead;
-      page.wasRead = false;
-      return wasRead;
+    public Usage usage() {
+      return usage;
     }
 
     @Override
@@ -293,8 +287,9 @@ final class Segment {
     if (page == null) {
       return read(at);
     }
-    if (!page.wasRead) {
-      page.wasRead = true;
+    Evictable cached = page.cached;
+    if (cached != null && !cached.usage().wasRead) {
+      cached.usage().wasRead = true;
     }
     return page;
   }

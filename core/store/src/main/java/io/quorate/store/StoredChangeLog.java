@@ -1,11 +1,11 @@
 package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.memory.Account;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.version.Format;
 import io.quorate.wal.snapshot.StateFile;

@@ -553,6 +553,12 @@ public final class EtcdClient implements AutoCloseable {
     return describe(ClusterVersions::of);
   }
 
+  /// The accounts of the member's memory; empty if it runs 0.4 or an earlier release.
+  @API(status = API.Status.INTERNAL)
+  public List<MemoryAccount> memory() {
+    return describe(MemoryAccount::of);
+  }
+
   private <T> T describe(Function<DescribeResponse, T> part) {
     return calls.await(
         calls.read(ReplicaGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance(), part));

@@ -84,6 +84,7 @@ public final class ServerCore {
 
   private final ServerOptions options;
   private final GroupHost node;
+  private final MemoryAccounts accounts;
   private final Scheduler scheduler;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
@@ -116,6 +117,7 @@ public final class ServerCore {
       StoreOptions files) {
     this.options = options;
     this.node = node;
+    this.accounts = accounts;
     this.scheduler = scheduler;
     this.state = new ClusterState();
     ClusterNames names = new ClusterNames(state, options.ids().memberIds());
@@ -285,7 +287,8 @@ public final class ServerCore {
             options.leaderPriority(),
             node::now,
             node::clusterVersion,
-            node::memberVersions);
+            node::memberVersions,
+            accounts);
     SessionIds sessionIds = keyspaces.sessionIds();
     KeyspaceSelector selector = new KeyspaceSelector(keyspaces, sessionIds);
     AccessGuard access = new AccessGuard(users, logins, keyspaces, commands, workers.answers());

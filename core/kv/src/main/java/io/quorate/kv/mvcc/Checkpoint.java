@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.bytes.InvariantViolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,8 @@ public final class Checkpoint {
   public void durable() {
     ofLeaseIndex.ifPresent(Checkpoint::durable);
     written.forEach(each -> each.ref.written(each.at, each.parent));
+    InvariantViolation.unless(
+        keys.rootRef().stored() != null, "a checkpoint is durable without its root");
     written.clear();
     onDurable.run();
   }

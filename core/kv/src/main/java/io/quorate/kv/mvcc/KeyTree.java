@@ -489,6 +489,8 @@ public final class KeyTree extends KeyMap {
     for (int i = leaf.size() - 1; i >= 0; i--) {
       compact(leaf, i, revision);
     }
+    InvariantViolation.unless(
+        footprint >= 0 && memory >= 0, "a compaction has dropped more than the tree had");
     leaf.trim();
     adjustPath(leaf.live() - before, leaf.valueBytes() - bytesBefore);
     shrink(leaf);

@@ -20,8 +20,9 @@ public abstract class NodeRef implements Evictable {
     ONCE
   }
 
-  // Hints for the cache.
-  private boolean wasRead;
+  /// Null until the page enters a cache.
+  private @Nullable Usage usage;
+
   private boolean isReplaced;
 
   protected NodeRef() {}
@@ -55,8 +56,9 @@ public abstract class NodeRef implements Evictable {
     if (known == null) {
       return read(access);
     }
-    if (!wasRead && access == Access.LOOKUP) {
-      wasRead = true;
+    Usage cached = usage;
+    if (cached != null && !cached.wasRead && access == Access.LOOKUP) {
+      cached.wasRead = true;
     }
     return known;
   }
@@ -76,7 +78,7 @@ public abstract class NodeRef implements Evictable {
     if (ifInMemory() == null) {
       setPage(read);
       if (from.equals(stored())) {
-        from.file().cache(this, read.memory() + from.length());
+        enterCache(read, from);
       } else {
         setPage(null);
       }
@@ -92,9 +94,10 @@ public abstract class NodeRef implements Evictable {
     setStored(at);
     TreePage known = ifInMemory();
     if (parent != null && known != parent) {
+      markStale();
       setPage(null);
     } else if (!wasStored && known != null && !isReplaced) {
-      at.file().cache(this, known.memory() + at.length());
+      enterCache(known, at);
     }
   }
 
@@ -103,6 +106,7 @@ public abstract class NodeRef implements Evictable {
   /// @return whether it stays in memory as long as a view has it
   boolean replaced() {
     isReplaced = true;
+    markStale();
     if (stored() == null) {
       return true;
     }
@@ -124,16 +128,23 @@ public abstract class NodeRef implements Evictable {
 
   // ---- for the cache
 
-  @Override
-  public boolean isCurrent() {
-    return ifInMemory() != null && !isReplaced;
+  private void enterCache(TreePage page, StoredNode at) {
+    Usage fresh = new Usage();
+    fresh.isStale = isReplaced;
+    usage = fresh;
+    at.file().cache(this, page.memory() + at.length());
+  }
+
+  private void markStale() {
+    Usage cached = usage;
+    if (cached != null) {
+      cached.isStale = true;
+    }
   }
 
   @Override
-  public boolean takeWasRead() {
-    boolean was = wasRead;
-    wasRead = false;
-    return was;
+  public Usage usage() {
+    return Objects.requireNonNull(usage);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.quorate.protocol.leadership;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
-import io.quorate.protocol.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.quorate.protocol.multipaxos;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.protocol.Input;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.Timer;
 import io.quorate.protocol.leadership.LeaderRole;

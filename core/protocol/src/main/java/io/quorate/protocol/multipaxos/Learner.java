@@ -1,8 +1,8 @@
 package io.quorate.protocol.multipaxos;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.leadership.ConfigurationHistory;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.protocol.multipaxos;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import java.util.ArrayList;
 import java.util.Optional;

@@ -8,8 +8,8 @@
 /// `SafeValues` is the rule that makes Paxos safe; it, `Preparing` and `Learner` explain themselves
 /// with examples. `Quorums` has the sizes of quorums.
 ///
-/// Invariants, which are always checked and fail with an [io.quorate.protocol.InvariantViolation]:
-/// one leader per ballot; one value per ballot and slot; a chosen value is never replaced.
+/// Invariants, which are always checked and fail with an [io.quorate.bytes.InvariantViolation]: one
+/// leader per ballot; one value per ballot and slot; a chosen value is never replaced.
 ///
 /// The differences from Raft are those of the papers: any node may become leader, even if it lacks
 /// part of the log, and proposes again what it finds; slots are accepted and chosen independently,

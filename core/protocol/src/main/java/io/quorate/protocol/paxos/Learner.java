@@ -1,10 +1,10 @@
 package io.quorate.protocol.paxos;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Event;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.paxos.PaxosMessage.Accepted;
 import io.quorate.protocol.paxos.PaxosMessage.Chosen;

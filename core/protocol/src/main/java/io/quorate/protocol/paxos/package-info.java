@@ -10,7 +10,7 @@
 ///
 /// Tests check the paper's invariants P1, P2, P2a, P2b and P2c in all states of small groups, and
 /// that no number is used twice. A learner that learns two different values fails with an
-/// [io.quorate.protocol.InvariantViolation].
+/// [io.quorate.bytes.InvariantViolation].
 ///
 /// Intended differences from the paper: an acceptance also promises its number; a rejection
 /// contains the promised number, and the proposer continues above it.

@@ -1,6 +1,6 @@
 package io.quorate.protocol.raft;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 

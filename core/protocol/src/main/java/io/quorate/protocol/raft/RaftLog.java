@@ -1,7 +1,7 @@
 package io.quorate.protocol.raft;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Content;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.leadership.ConfigurationHistory;
 import java.util.ArrayDeque;

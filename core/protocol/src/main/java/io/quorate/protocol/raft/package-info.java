@@ -6,9 +6,9 @@
 /// view of another server, and `RaftLog` is the log. Membership changes are in `Leader` and
 /// `ChangeRules`, majorities in [io.quorate.protocol.Configuration].
 ///
-/// Invariants, which are always checked and fail with an [io.quorate.protocol.InvariantViolation]:
-/// one leader per term; committed entries are never replaced; a commit index is never beyond the
-/// log; an acknowledgement is never beyond the leader's log.
+/// Invariants, which are always checked and fail with an [io.quorate.bytes.InvariantViolation]: one
+/// leader per term; committed entries are never replaced; a commit index is never beyond the log;
+/// an acknowledgement is never beyond the leader's log.
 ///
 /// Intended differences from the paper:
 ///

@@ -1,9 +1,9 @@
 package io.quorate.protocol.scenario;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.Input;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;

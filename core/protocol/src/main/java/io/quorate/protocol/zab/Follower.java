@@ -1,9 +1,9 @@
 package io.quorate.protocol.zab;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Event;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.zab.ZabMessage.Ack;
 import io.quorate.protocol.zab.ZabMessage.AckEpoch;

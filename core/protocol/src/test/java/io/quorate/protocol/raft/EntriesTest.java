@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Event;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.Message;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.raft.RaftMessage.AppendAccepted;

@@ -7,9 +7,9 @@ import static io.quorate.protocol.raft.TestServer.opening;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.leadership.ConfigurationHistory;
 import io.quorate.protocol.scenario.MembersText;

@@ -5,9 +5,9 @@ import static io.quorate.protocol.raft.TestServer.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Input;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;

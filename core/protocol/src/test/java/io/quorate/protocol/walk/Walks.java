@@ -2,8 +2,8 @@ package io.quorate.protocol.walk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.Seeds;
 import java.time.Duration;

@@ -46,7 +46,12 @@ public final class DiskState {
     return stalledSince.isPresent();
   }
 
-  /// Whether the log or state files have no room. May be called by any thread.
+  /// Whether a group cannot write its state files. May be called by any thread.
+  public boolean areFilesFull() {
+    return areFilesFull;
+  }
+
+  /// Whether the log or state files have no room.
   public boolean isFull() {
     return areFilesFull || log.full();
   }

@@ -1,6 +1,6 @@
 package io.quorate.runtime.node;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.wal.LogRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.runtime.register;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Effect;
 import io.quorate.protocol.Event;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.paxos.Learners;
 import io.quorate.protocol.paxos.PaxosMessage;

@@ -1,11 +1,11 @@
 package io.quorate.runtime.replica;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.Execution;

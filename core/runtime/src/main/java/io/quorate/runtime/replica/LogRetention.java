@@ -1,6 +1,6 @@
 package io.quorate.runtime.replica;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.runtime.recovery.SegmentIndex;
 
 /// Which part of the node's log a group still needs. All groups write into one log, and its old

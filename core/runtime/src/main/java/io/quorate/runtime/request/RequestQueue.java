@@ -1,7 +1,7 @@
 package io.quorate.runtime.request;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.memory.Account;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.quorate.runtime.snapshot;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.runtime.SnapshotOptions;
 import java.time.Duration;
 import java.util.Collections;

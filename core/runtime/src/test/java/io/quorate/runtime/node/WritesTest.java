@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.bytes.Parcel;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.wal.LogRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.quorate.runtime.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.memory.Account;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.runtime.Outcome.Reason;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.quorate.runtime.snapshot.SnapshotPolicy.RETRY_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Taking;

@@ -4,6 +4,7 @@ import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.wal.Disk;
 import io.quorate.wal.DiskFile;
 import io.quorate.wal.WriteMeter;
@@ -293,6 +294,8 @@ public final class StateFile {
     var _ = room(0);
     write();
     syncFile();
+    InvariantViolation.unless(
+        synced == length(), "%s is synced up to %d of %d bytes", path, synced, length());
     tail = new Tail(tail.offset, ByteBuffer.allocate(0)); // nothing may follow for a long time
     return part(length(), digest);
   }

@@ -6,6 +6,8 @@ import io.quorate.api.replica.FileCheck;
 import io.quorate.api.replica.GroupTrouble;
 import io.quorate.api.replica.Groups;
 import io.quorate.api.replica.ReplicaGrpc;
+import io.quorate.memory.Account;
+import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
@@ -102,6 +104,14 @@ public final class ReplicaService {
           .setRelease(member.release().map(ClusterVersion::toString).orElse(""))
           .setPin(member.pin().map(ClusterVersion::toString).orElse(""))
           .setTakesPart(member.takesPart());
+    }
+    for (Share share : Share.values()) {
+      Account account = settings.memory().of(share);
+      builder
+          .addMemoryBuilder()
+          .setName(share.word())
+          .setBytes(account.bytes())
+          .setBytesMax(account.bytesMax());
     }
     status
         .divergence()

@@ -1,5 +1,6 @@
 package io.quorate.server.quorate;
 
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
 import java.time.Duration;
@@ -14,10 +15,12 @@ import java.util.function.Supplier;
 /// @param now the node's clock, to which times in a replica's status refer
 /// @param clusterVersion the present one
 /// @param memberVersions the releases of the members, as far as the node knows them now
+/// @param memory the accounts of the node
 public record ReplicaSettings(
     Duration electionTimeout,
     int leaseDriftPercent,
     int leaderPriority,
     LongSupplier now,
     Supplier<ClusterVersion> clusterVersion,
-    Supplier<List<MemberVersion>> memberVersions) {}
+    Supplier<List<MemberVersion>> memberVersions,
+    MemoryAccounts memory) {}

@@ -154,7 +154,7 @@ final class ServerTotals {
       case DELAYS -> List.of("requests in time");
       case ZOOKEEPER -> List.of("writes of nodes", "events of nodes");
       case VERIFY -> List.of(); // each run draws other library workloads
-      case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE ->
+      case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
           throw new IllegalArgumentException(workload + " runs without servers");
     };
   }

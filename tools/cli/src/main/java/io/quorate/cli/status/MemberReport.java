@@ -7,6 +7,7 @@ import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.FileCheckProgress;
 import io.quorate.client.HostedGroups;
+import io.quorate.client.MemoryAccount;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.ReplicaDescription;
 import io.quorate.server.keyspace.GroupNames;
@@ -26,18 +27,20 @@ import org.jspecify.annotations.Nullable;
 /// @param version the member's release
 /// @param clusterVersion null also if the member runs 0.4 or an earlier release
 /// @param memberVersions what the member knows about the releases of all members
+/// @param memory the accounts of its heap
 record MemberReport(
     String endpoint,
     @Nullable String problem,
     @Nullable Member member,
     @Nullable String version,
     @Nullable String clusterVersion,
-    List<Versions.OfMember> memberVersions) {
+    List<Versions.OfMember> memberVersions,
+    List<MemoryAccount> memory) {
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
   /// Without versions.
   MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
-    this(endpoint, problem, member, null, null, List.of());
+    this(endpoint, problem, member, null, null, List.of(), List.of());
   }
 
   /// The answer of a member.
@@ -153,7 +156,8 @@ record MemberReport(
               ofKeyspace.fileCheck(),
               client.status(),
               MemberNames.of(client))
-          .with(ofKeyspace.versions());
+          .with(ofKeyspace.versions())
+          .with(ofKeyspace.memory());
     } catch (EtcdException e) {
       return unreachable(endpoint.toString(), problem(e.failure()));
     }
@@ -163,11 +167,23 @@ record MemberReport(
   MemberReport with(ClusterVersions said) {
     List<Versions.OfMember> all = said.members().stream().map(Versions.OfMember::of).toList();
     return new MemberReport(
-        endpoint, problem, member, said.release().orElse(null), said.cluster().orElse(null), all);
+        endpoint,
+        problem,
+        member,
+        said.release().orElse(null),
+        said.cluster().orElse(null),
+        all,
+        memory);
+  }
+
+  MemberReport with(List<MemoryAccount> accounts) {
+    return new MemberReport(
+        endpoint, problem, member, version, clusterVersion, memberVersions, accounts);
   }
 
   MemberReport withVersion(@Nullable String release) {
-    return new MemberReport(endpoint, problem, member, release, clusterVersion, memberVersions);
+    return new MemberReport(
+        endpoint, problem, member, release, clusterVersion, memberVersions, memory);
   }
 
   /// If the member does not answer at all, the text says it without the code.

@@ -4,10 +4,14 @@ import io.quorate.cli.Advice;
 import io.quorate.cli.Table;
 import io.quorate.cli.status.MemberReport.FileCheck;
 import io.quorate.cli.status.MemberReport.Member;
+import io.quorate.client.MemoryAccount;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +65,7 @@ final class StatusText {
     if (reports.stream().anyMatch(report -> report.member() != null)) {
       leading.print(out);
     }
+    printMemory(reports, out);
     out.println();
     reports.stream()
         .filter(report -> report.problem() != null)
@@ -75,6 +80,25 @@ final class StatusText {
         .forEach(out::println);
     Versions.lines(reports).forEach(out::println);
     ClusterProblems.of(reports).lines().forEach(out::println);
+  }
+
+  /// How full each account is. Members of one release have the same accounts.
+  private static void printMemory(List<MemberReport> reports, PrintWriter out) {
+    Map<List<String>, Table> tables = new LinkedHashMap<>();
+    for (MemberReport report : reports) {
+      List<String> titles = new ArrayList<>(List.of("MEMORY OF"));
+      List<String> cells = new ArrayList<>(List.of(report.endpoint()));
+      for (MemoryAccount account : report.memory()) {
+        titles.add(account.name().toUpperCase(Locale.ROOT));
+        cells.add(100 * account.bytes() / Math.max(1, account.bytesMax()) + "%");
+      }
+      if (!report.memory().isEmpty()) {
+        tables
+            .computeIfAbsent(titles, _ -> new Table(titles.toArray(String[]::new)))
+            .row(cells.toArray(String[]::new));
+      }
+    }
+    tables.values().forEach(table -> table.print(out));
   }
 
   private static String[] replica(String endpoint, Member member) {

@@ -1,6 +1,6 @@
 package io.quorate.simulator.commit.paxoscommit;
 
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitEffect;
 import io.quorate.protocol.commit.CommitInput;

@@ -1,9 +1,9 @@
 package io.quorate.simulator.commit.paxoscommit;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Effect;
-import io.quorate.protocol.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitEffect;
 import io.quorate.protocol.commit.CommitEvent;

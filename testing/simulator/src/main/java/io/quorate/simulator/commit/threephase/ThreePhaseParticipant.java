@@ -1,7 +1,7 @@
 package io.quorate.simulator.commit.threephase;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitEffect;
 import io.quorate.protocol.commit.CommitEvent;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.protocol.InvariantViolation;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitEffect;
 import io.quorate.protocol.commit.CommitEffect.Force;
