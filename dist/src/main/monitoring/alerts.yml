@@ -76,8 +76,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The keys on {{ $labels.instance }} use {{ $value | humanizePercentage }} of the memory for keys."
-          description: Give all members a larger heap (QUORATE_JAVA_OPTS=-Xmx...), or delete keys and compact.
+          summary: "Leases and the index of the values on {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory."
+          description: Give all members more memory (QUORATE_MEMORY=...), or delete keys and compact.
       - alert: QuorateDiskFull
         expr: quorate_log_full == 1
         for: 1m

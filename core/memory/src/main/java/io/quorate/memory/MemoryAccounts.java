@@ -1,17 +1,20 @@
 package io.quorate.memory;
 
-import java.util.Arrays;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 
 /// The accounts of one node: one for each [Share] of a [MemoryTable]. Thread-safe.
 public final class MemoryAccounts {
-  private final List<Account> accounts;
+  private final Map<Share, Account> accounts = new EnumMap<>(Share.class);
 
   public MemoryAccounts(MemoryTable table) {
-    accounts = Arrays.stream(Share.values()).map(share -> new Account(table.bytes(share))).toList();
+    for (Share share : Share.values()) {
+      accounts.put(share, new Account(table.bytes(share)));
+    }
   }
 
   public Account of(Share share) {
-    return accounts.get(share.ordinal());
+    return Objects.requireNonNull(accounts.get(share));
   }
 }

@@ -22,7 +22,7 @@ record PortContext(
     ConnectionLog refusals,
     Scheduler scheduler,
     Executor readers) {
-  /// The length of the longest answer to a read: an eighth of the heap.
+  /// The length of the longest answer to a read: the account for responses.
   long answerBytesMax() {
     return Math.min(bounds.bytes(Share.RESPONSES), 1 << 30);
   }

@@ -6,11 +6,14 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Deleted;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -83,15 +86,15 @@ class SmallHeapProcessTest {
               .extracting(KeyValue::value)
               .isEqualTo(key(i));
         }
-        assertThat(client.delete(KeyRange.prefix(Bytes.utf8("key"))).toString())
-            .contains("delete smaller ranges");
-        assertThat(client.delete(KeyRange.prefix(Bytes.utf8("key100"))))
-            .isInstanceOf(Outcome.Done.class);
+        assertThat(client.delete(KeyRange.prefix(Bytes.utf8("key"))))
+            .isInstanceOfSatisfying(
+                Outcome.Done.class,
+                done -> assertThat(((Deleted) done.value()).count()).isEqualTo(keys));
       }
     }
   }
 
-  /// Keys with leases stay in memory.
+  /// Leases stay in memory.
   @Test
   void a_full_server_restarts_with_the_same_heap_and_names_the_heap_it_needs_if_smaller()
       throws Exception {
@@ -104,20 +107,14 @@ class SmallHeapProcessTest {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
       try (EtcdClient client = clientOf(server)) {
-        Lease lease = client.lease(Duration.ofHours(1));
-        int written = fill(client, lease, 0);
-        assertThat(written * KEY_BYTES).isBetween(10 << 20, 36 << 20);
-
+        assertThat(client.put(key(0), key(0))).isInstanceOf(Outcome.Done.class);
+        int granted = atOnce(32, () -> grantLeases(client)).stream().mapToInt(each -> each).sum();
+        assertThat(granted).isBetween(80_000, 100_000);
         server.kill();
         cluster.start();
-        for (int i = 0; i < written; i++) {
-          assertThat(client.get(longKey(i), ReadLevel.SERIALIZABLE).keyValues())
-              .singleElement()
-              .extracting(KeyValue::value)
-              .isEqualTo(key(i));
-        }
-        assertThat((written + fill(client, lease, written)) * KEY_BYTES).isLessThan(36 << 20);
-        assertThat(client.delete(longKey(0))).isInstanceOf(Outcome.Done.class);
+        assertThat(client.get(key(0), ReadLevel.LINEARIZABLE).keyValues()).hasSize(1);
+        assertThat(grantLeases(client)).isLessThan(1000);
+        assertThat(client.delete(key(0))).isInstanceOf(Outcome.Done.class);
         server.kill();
       }
       Files.writeString(options, "-Xmx32m");
@@ -132,12 +129,18 @@ class SmallHeapProcessTest {
 
   /// A long read holds the keys meanwhile, and the log has each deleted key once more.
   @Test
-  void the_remedy_for_full_memory_works_at_the_limit() throws Exception {
+  void the_remedy_for_a_full_keyspace_works_with_a_small_heap() throws Exception {
     List<String> command = Quorate.java(Main.class.getName(), "-Xmx96m");
     command.add(ServerCommand.NAME);
     try (LocalCluster cluster =
         new LocalCluster(
-            folder, 1, command, List.of("--log-format=console", "--quorate-disarm-alarms"))) {
+            folder,
+            1,
+            command,
+            List.of(
+                "--log-format=console",
+                "--quorate-disarm-alarms",
+                "--quota-backend-bytes=" + (32 << 20)))) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
       try (EtcdClient client = clientOf(server)) {
@@ -256,6 +259,19 @@ class SmallHeapProcessTest {
   private static int readAll(ServerProcess server) {
     try (EtcdClient client = clientOf(server)) {
       return client.getPrefix(Bytes.EMPTY, ReadLevel.SERIALIZABLE).keyValues().size();
+    }
+  }
+
+  /// Grants leases until the server refuses one, and returns how many it granted.
+  private static int grantLeases(EtcdClient client) {
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(3600).build();
+    for (int granted = 0; true; granted++) {
+      try {
+        var _ = client.call(LeaseGrpc.getLeaseGrantMethod(), request);
+      } catch (EtcdException e) {
+        assertThat(e.failure()).isEqualTo(FULL);
+        return granted;
+      }
     }
   }
 

@@ -1,13 +1,12 @@
 package io.quorate.verify;
 
 import com.google.protobuf.ByteString;
-import io.quorate.api.etcd.AlarmMember;
-import io.quorate.api.etcd.AlarmRequest;
+import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseLeasesRequest;
 import io.quorate.api.etcd.LeaseRevokeRequest;
-import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
@@ -24,17 +23,17 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
-/// Keys fill the memory of all servers. Then the remedy of the manual must work: delete, compact,
-/// disarm.
+/// One lease gets so many keys that its end changes more pages than a server may hold. The servers
+/// must accept the keys, and delete all of them when the lease ends.
 final class MemoryFault {
   private static final String KEYSPACE = "verify-memory";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /// Only keys with a lease stay in memory.
   private static final long LEASE = 1;
 
   private static final int KEY_BYTES = 4000;
   private static final int KEYS_PER_TXN = 100;
+  private static final int KEYS = 6000;
 
   private MemoryFault() {}
 
@@ -49,26 +48,15 @@ final class MemoryFault {
           }
           return true;
         });
-    repeat(nodes, "the memory to be full", client -> fill(client.inKeyspace(KEYSPACE)));
+    repeat(nodes, "the keys to be accepted", client -> fill(client.inKeyspace(KEYSPACE)));
     return new Happening(
-        "keys fill the memory",
+        "a lease has more keys than fit into the memory for pages",
         false,
-        () -> {
-          repeat(nodes, "the keys to be deleted", client -> empty(client.inKeyspace(KEYSPACE)));
-          // A member that is still full would raise the alarm again.
-          for (ServerProcess node : nodes) {
-            repeat(
-                List.of(node),
-                "room at " + node.name(),
-                client ->
-                    client.inKeyspace(KEYSPACE).put(Bytes.utf8("k"), Bytes.wrap(new byte[1 << 20]))
-                        instanceof Outcome.Done<?>);
-          }
-          repeat(nodes, "the alarms to end", MemoryFault::disarm);
-        });
+        () ->
+            repeat(nodes, "the keys to be deleted", client -> empty(client.inKeyspace(KEYSPACE))));
   }
 
-  /// Whether the servers refuse more.
+  /// Whether the keyspace has all keys.
   private static boolean fill(EtcdClient keyspace) {
     if (!hasLease(keyspace)) {
       var _ =
@@ -79,7 +67,7 @@ final class MemoryFault {
                   .setTTL(Duration.ofHours(1).toSeconds())
                   .build());
     }
-    while (true) {
+    while (count(keyspace) < KEYS) {
       TxnRequest.Builder puts = TxnRequest.newBuilder();
       for (int i = 0; i < KEYS_PER_TXN; i++) {
         byte[] key = new byte[KEY_BYTES];
@@ -89,12 +77,18 @@ final class MemoryFault {
             .setKey(ByteString.copyFrom(key))
             .setLease(LEASE);
       }
-      Outcome<?> outcome = keyspace.txn(puts.build());
-      if (!(outcome instanceof Outcome.Done<?>)) {
-        return outcome instanceof Outcome.Failed<?>(var failure)
-            && failure.message().contains("space exceeded");
+      if (!(keyspace.txn(puts.build()) instanceof Outcome.Done<?>)) {
+        return false;
       }
     }
+    return true;
+  }
+
+  private static long count(EtcdClient keyspace) {
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setCountOnly(true).build();
+    return keyspace.call(KVGrpc.getRangeMethod(), request).getCount();
   }
 
   private static boolean hasLease(EtcdClient keyspace) {
@@ -112,26 +106,8 @@ final class MemoryFault {
               LeaseRevokeRequest.newBuilder().setID(LEASE).build());
     }
     long revision = keyspace.get(Bytes.utf8("k"), ReadLevel.LINEARIZABLE).revision();
-    return !(keyspace.compactPhysically(revision) instanceof Outcome.Unknown<?>);
-  }
-
-  /// Whether there was no alarm left.
-  private static boolean disarm(EtcdClient client) {
-    List<AlarmMember> alarms =
-        client
-            .call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
-            .getAlarmsList();
-    for (AlarmMember alarm : alarms) {
-      var _ =
-          client.call(
-              MaintenanceGrpc.getAlarmMethod(),
-              AlarmRequest.newBuilder()
-                  .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                  .setMemberID(alarm.getMemberID())
-                  .setAlarm(alarm.getAlarm())
-                  .build());
-    }
-    return alarms.isEmpty();
+    return count(keyspace) == 0
+        && !(keyspace.compactPhysically(revision) instanceof Outcome.Unknown<?>);
   }
 
   private static void repeat(List<ServerProcess> nodes, String what, Predicate<EtcdClient> step) {
