@@ -17,6 +17,7 @@ import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;

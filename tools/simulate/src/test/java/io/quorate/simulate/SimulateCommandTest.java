@@ -2,13 +2,11 @@ package io.quorate.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.simulator.event.TraceEvent.Kind;
+import io.quorate.kv.HashResult;
 import io.quorate.simulator.recording.TraceFile;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
-import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
-import io.quorate.simulator.world.World;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -154,8 +153,10 @@ class SimulateCommandTest {
           int run = runs.incrementAndGet();
           return new Observer() {
             @Override
-            public void onIdle(World world, ReplicatedGroup group) {
-              world.trace().add(Kind.NODE, 1, run, () -> "is in another mood");
+            public void onIdle(Map<Member, HashResult> hashes) {
+              if (run % 2 == 0) {
+                hashes.keySet().forEach(member -> member.machine().stop());
+              }
             }
           };
         };
