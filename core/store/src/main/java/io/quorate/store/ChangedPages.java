@@ -40,12 +40,16 @@ final class ChangedPages {
 
   private boolean isWritingKeys;
   private boolean isAskedToWrite;
+  private boolean areKeysDue;
 
   /// Whether a write of the keys has found no room, and the next attempt is not due yet.
   private boolean keysAwaitRetry;
 
   private boolean isRetryScheduled;
   private boolean isPaused;
+
+  /// Set on the node's thread, also while a command runs.
+  private volatile boolean isClosed;
 
   ChangedPages(
       StoredChangeLog log,
@@ -105,12 +109,19 @@ final class ChangedPages {
           isAskedToWrite = false;
           KeyTree present = keys;
           if (present != null && !log.isClosed()) {
-            if (present.unwrittenMemory() > log.unwrittenBytes() / 2) {
-              keyFiles.request();
-            }
+            areKeysDue |= present.unwrittenMemory() > log.unwrittenBytes() / 2;
+            requestDueKeys();
             log.flush();
           }
         });
+  }
+
+  /// The snapshot of a store without files writes no keys, so the first values have to precede it.
+  private void requestDueKeys() {
+    if (areKeysDue && log.hasFiles()) {
+      areKeysDue = false;
+      keyFiles.request();
+    }
   }
 
   // ---- within a command
@@ -119,7 +130,9 @@ final class ChangedPages {
   void makeRoom(KeyTree present, boolean isViewHeld) {
     long bytes = bytes(present);
     account.set(bytes);
-    if (room() <= 0 || isViewHeld) {
+    if (isClosed) {
+      files.pause(() -> true); // ends the command, whose pages no account counts
+    } else if (room() <= 0 || isViewHeld) {
       long enough = isViewHeld ? 0 : bytes / 2;
       files.pause(() -> {
         isPaused = !writeUntil(enough, present);
@@ -138,6 +151,9 @@ final class ChangedPages {
       return true;
     }
     log.flush();
+    if (values.hasFailed()) {
+      retryLater(); // even if the account has room
+    }
     if (present.unwrittenMemory() > 0 && !keysAwaitRetry && !files.isTakingSnapshot()) {
       writeKeys(present.checkpoint(), log.lastRevision());
     }
@@ -173,6 +189,7 @@ final class ChangedPages {
   void maintain(KeyTree present) {
     report(present);
     memory.reclaim();
+    requestDueKeys();
     log.releaseUnneeded();
     boolean hasFailed = values.hasFailed() || keyFiles.hasFailed();
     if (!hasFailed || !(keysAwaitRetry || room() <= 0 || memory.isHalfFull())) {
@@ -199,6 +216,7 @@ final class ChangedPages {
 
   /// The keyspace was dropped, or another state has replaced this one.
   void close() {
+    isClosed = true;
     memory.setHolder(this, false);
     account.close();
     keys = null;

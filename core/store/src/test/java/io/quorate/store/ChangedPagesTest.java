@@ -1,16 +1,20 @@
 package io.quorate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResult;
 import io.quorate.kv.KvStore;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
+import io.quorate.runtime.Execution;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.MemoryDisk;
@@ -141,6 +145,49 @@ class ChangedPagesTest {
     assertThat(wasFull).containsExactly(true, true, true);
     assertThat(files.isDiskFull).isFalse();
     assertBoundedAndRight();
+  }
+
+  /// The account is almost empty, so only the pause needs the values to be written.
+  @Test
+  void a_paused_command_retries_a_write_that_failed_while_the_disk_was_full() {
+    IntStream.range(0, 200).forEach(i -> apply(put(key(i), 0)));
+    disk.limit(disk.used());
+    state.log().flush();
+    files.finish();
+    disk.limit(Long.MAX_VALUE);
+    Runnable stuck = files.whenIdleInPause;
+    files.whenIdleInPause =
+        () -> {
+          files.whenIdleInPause = stuck;
+          files.retry.run();
+        };
+    files.pauses = 0;
+    state.log().makeRoom(state.store().keys(), true);
+    assertThat(files.pauses).isOne();
+    assertThat(state.measureChangedPages()).isZero();
+  }
+
+  /// A node ends the command of a dropped group at its next pause.
+  @Test
+  void a_command_pauses_at_once_when_its_keyspace_is_dropped() {
+    fill();
+    Execution<KvResult> revoke = state.begin(0, KvCodec.encode(new Command.RevokeLease(LEASE)));
+    state.release();
+    files.isDropped = true;
+    assertThatThrownBy(revoke::complete).isInstanceOf(UnavailableStateException.class);
+    assertThat(state.measureChangedPages()).isLessThan(ACCOUNT_BYTES);
+  }
+
+  /// The snapshots of a store without files write no keys.
+  @Test
+  void an_idle_keyspace_asks_for_a_snapshot_of_its_keys_when_it_has_files() {
+    IntStream.range(0, 700).forEach(i -> apply(put(key(i), 0)));
+    var _ = state.runMaintenance();
+    while (files.requestedSnapshots == 0 && files.proceed()) {
+      var _ = state.runMaintenance();
+    }
+    assertThat(files.requestedSnapshots).isOne();
+    assertThat(state.log().hasFiles()).isTrue();
   }
 
   @Test

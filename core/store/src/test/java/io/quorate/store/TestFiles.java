@@ -30,6 +30,7 @@ final class TestFiles implements StateFiles {
   boolean isTakingSnapshot;
   boolean isUnusable;
   boolean isDiskFull;
+  boolean isDropped;
   int pauses;
   Runnable retry = () -> {};
   ClusterVersion version = ClusterVersion.INITIAL;
@@ -82,6 +83,9 @@ final class TestFiles implements StateFiles {
   @Override
   public void pause(BooleanSupplier isDone) {
     pauses++;
+    if (isDropped) {
+      throw new UnavailableStateException(new IOException("the group was dropped"));
+    }
     while (!isDone.getAsBoolean()) {
       if (!proceed()) {
         whenIdleInPause.run();
