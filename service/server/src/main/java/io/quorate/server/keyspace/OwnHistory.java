@@ -7,6 +7,8 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvStore;
 import io.quorate.memory.Account;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.Quota;
 import io.quorate.store.KvGroup;
 
@@ -60,11 +62,25 @@ final class OwnHistory {
     }
     if (store.hasTree() && isDue(store)) {
       compact(store, store.revision());
-    } else if (!store.hasTree() && isHalfFull(store) && hasDecisionLog(store)) {
-      compact(
-          store,
-          store.revision() - (store.revision() - Math.max(0, store.compactRevision())) / KEPT_PART);
+    } else if (!store.hasTree() && isHalfFull(store)) {
+      compactIfItHasDecisionLog();
     }
+  }
+
+  /// Only a query may read keys: another thread may be changing them now.
+  private void compactIfItHasDecisionLog() {
+    isCompacting = true;
+    keys.query(
+        Consistency.SERIALIZABLE,
+        OwnHistory::hasDecisionLog,
+        outcome -> {
+          isCompacting = false;
+          if (outcome instanceof Outcome.Done<Boolean>(var hasLog, _) && hasLog) {
+            KvStore store = keys.replica().store();
+            long history = store.revision() - Math.max(0, store.compactRevision());
+            compact(store, store.revision() - history / KEPT_PART);
+          }
+        });
   }
 
   private void compact(KvStore store, long revision) {
