@@ -89,7 +89,7 @@ final class GroupUnderTest {
   void check() {
     try {
       workload.check(checks.history);
-      checks.history.checkStaleReads();
+      workload.checkStaleReads(checks.history);
     } catch (Violation violation) {
       wrongAnswers =
           violation

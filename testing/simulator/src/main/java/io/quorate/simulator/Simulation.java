@@ -31,6 +31,9 @@ public final class Simulation {
   private static final Rule DAMAGED_DISKS_ARE_REBUILT = new Rule("DamagedDisksAreRebuilt");
   private static final int QUIET_TIMEOUTS = 3;
 
+  /// A huge command waits for several writes of pages, and a replica may have to apply all of them.
+  private static final Duration HUGE_BACKLOG = Duration.ofMinutes(2);
+
   private final Scenario scenario;
   private final World world;
 
@@ -183,7 +186,12 @@ public final class Simulation {
     world.announce("all faults end");
     world.heal();
     groups.forEach(tested -> tested.clients().stop());
-    Duration soon = world.settings().electionTimeout().multipliedBy(RECOVERY_TIMEOUTS);
+    Duration soon =
+        world
+            .settings()
+            .electionTimeout()
+            .multipliedBy(RECOVERY_TIMEOUTS)
+            .plus(scenario.workload() == Workload.Kind.HUGE ? HUGE_BACKLOG : Duration.ZERO);
     Duration ending = soon.plusMillis(world.settings().times().requestMillis());
     world.await(
         "AllRequestsEnd",

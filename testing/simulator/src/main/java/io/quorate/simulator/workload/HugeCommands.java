@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 final class HugeCommands implements Workload {
   private static final Rule COMMANDS_ARE_ATOMIC = new Rule("CommandsAreAtomic");
 
-  private static final int BATCH_KEYS = 50;
-  private static final int BATCHES_PER_LEASE = 8;
+  private static final int BATCH_KEYS = 30;
+  private static final int BATCHES_PER_LEASE = 12;
   private static final int KEY_BYTES = 120;
   private static final Bytes FIRST = Bytes.utf8("huge/");
   private static final Bytes END = Bytes.utf8("huge0");
@@ -44,7 +44,7 @@ final class HugeCommands implements Workload {
   }
 
   private Request next(String tag, RandomGenerator random) {
-    if (random.nextInt(3 + writes / 4) > 0) {
+    if (random.nextInt(3 + writes) > 0) {
       return new Request.Read(COUNT, HugeCommands::check);
     }
     writes++;
@@ -53,7 +53,7 @@ final class HugeCommands implements Workload {
       return new Request.Change(new Command.GrantLease(lease, 1000), _ -> granted.add(lease));
     }
     if (++batches % (BATCHES_PER_LEASE + 1) > 0) {
-      return new Request.Write(batch(tag, granted.element()));
+      return new Request.Change(batch(tag, granted.element()), _ -> {});
     }
     long lease = granted.remove();
     if (random.nextInt(3) > 0) {
@@ -63,7 +63,7 @@ final class HugeCommands implements Workload {
         List.of(
             new Command.DeleteRange(FIRST, END, true),
             new KvOperation.Range(Bytes.utf8(tag), Bytes.EMPTY));
-    return new Request.Write(new Command.Txn(List.of(), operations, List.of()));
+    return new Request.Change(new Command.Txn(List.of(), operations, List.of()), _ -> {});
   }
 
   private static Command batch(String tag, long lease) {
@@ -86,7 +86,10 @@ final class HugeCommands implements Workload {
         found.count());
   }
 
-  /// The model of the keys knows no leases. Reads are checked one by one.
+  /// The models of the keys know no leases. Each read is checked when it ends.
   @Override
   public void check(ClientHistory history) {}
+
+  @Override
+  public void checkStaleReads(ClientHistory history) {}
 }

@@ -24,6 +24,11 @@ public interface Workload {
     Linearizability.require(new KvModel(), history.operations(KvModel::operation));
   }
 
+  /// Checks the reads that accept a stale state.
+  default void checkStaleReads(ClientHistory history) {
+    history.checkStaleReads();
+  }
+
   /// How many places each call and each answer has in the histories that [#check] judges.
   default int places() {
     return 1;

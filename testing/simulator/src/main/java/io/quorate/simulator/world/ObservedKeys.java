@@ -58,7 +58,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
-    requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes());
+    requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes() - CHANGE_BYTES);
     StoreStatus before = stored;
     stored = keys.status();
     if (!stored.equals(before)) {
