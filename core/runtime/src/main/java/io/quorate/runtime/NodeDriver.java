@@ -385,6 +385,16 @@ final class NodeDriver {
             }
           });
     }
+
+    /// A work that pauses after the stop ends when its thread is interrupted.
+    @Override
+    public void pause(Consumer<Runnable> onNodeThread) {
+      background.pause(resume -> {
+        if (!stopped) {
+          onNodeThread.accept(resume);
+        }
+      });
+    }
   }
 
   private final class FromLog implements DurabilityListener {

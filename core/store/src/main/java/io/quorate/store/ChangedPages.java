@@ -40,6 +40,7 @@ final class ChangedPages {
 
   private boolean isWritingKeys;
   private boolean isAskedToWrite;
+  private boolean hasRoom = true;
   private boolean areKeysDue;
 
   /// Whether a write of the keys has found no room, and the next attempt is not due yet.
@@ -191,6 +192,11 @@ final class ChangedPages {
     memory.reclaim();
     requestDueKeys();
     log.releaseUnneeded();
+    boolean hadRoom = hasRoom;
+    hasRoom = room() > 0;
+    if (hadRoom && !hasRoom) {
+      writeSoon(); // a compaction waits for that, and may be all that happens in this keyspace
+    }
     boolean hasFailed = values.hasFailed() || keyFiles.hasFailed();
     if (!hasFailed || !(keysAwaitRetry || room() <= 0 || memory.isHalfFull())) {
       files.setDiskFull(false);
