@@ -241,6 +241,15 @@ class ChangedPagesTest {
   }
 
   @Test
+  void a_page_that_is_larger_than_the_account_is_not_written_after_each_change() {
+    files.version = ClusterVersion.INITIAL;
+    state = newState();
+    IntStream.range(0, 6000).forEach(_ -> apply(put(key(0), 0)));
+    assertThat(peakBytes).isGreaterThan(ACCOUNT_BYTES);
+    assertThat(files.pauses).isLessThan(30);
+  }
+
+  @Test
   void long_keys_make_no_long_pages() {
     for (int i = 0; i < 200; i++) {
       apply(put(Bytes.utf8(i * 37 % 200 + "k".repeat(10_000)), 0));

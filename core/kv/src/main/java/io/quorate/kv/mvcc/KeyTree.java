@@ -36,6 +36,8 @@ public final class KeyTree extends KeyMap {
 
   static final int OLDER_VERSION_MEMORY = 28;
 
+  private static final int USUAL_NODE_MEMORY = 16 << 10;
+
   private NodeRef root;
   private long epoch;
   private long footprint;
@@ -55,6 +57,11 @@ public final class KeyTree extends KeyMap {
   /// Grows by the memory of each node that changes for the first time after a checkpoint, and by
   /// what is added to such nodes.
   private long changed;
+
+  /// By how much the largest node that has changed since the last checkpoint exceeds a usual one.
+  /// That is not counted: a node larger than the account would be written again after each change.
+  /// Only very long keys, and long lists of versions without [VersionRuns], make such nodes.
+  private long largestExcess;
 
   /// The most that a checkpoint under way can hold: the memory of the tree when it began.
   private long memoryAtCheckpoint;
@@ -148,6 +155,7 @@ public final class KeyTree extends KeyMap {
     }
     checkpointed = epoch;
     memoryAtCheckpoint = memory;
+    largestExcess = 0;
     long present = changed;
     return new Checkpoint(
         this,
@@ -611,7 +619,12 @@ public final class KeyTree extends KeyMap {
 
   private Node replaced(Node node) {
     count(node);
-    changed += node.epoch <= checkpointed ? node.memory() : 0;
+    if (node.epoch <= checkpointed) {
+      long bytes = node.memory();
+      long excess = Math.max(largestExcess, bytes - USUAL_NODE_MEMORY);
+      changed += bytes - (excess - largestExcess);
+      largestExcess = excess;
+    }
     return node.copy(epoch);
   }
 

@@ -24,7 +24,7 @@ final class Leaf extends Node {
   /// The memory of a leaf without keys and older versions, and that of an older version.
   static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128;
 
-  private static final int OLDER_VERSION_MEMORY = 40;
+  private static final int OLDER_VERSION_MEMORY = 28;
 
   private PackedKeys keys;
   private final long[] numbers;

@@ -22,7 +22,7 @@ record VersionRuns(List<Run> list, int count) {
   static final VersionRuns NONE = new VersionRuns(List.of(), 0);
 
   /// The number of versions in a full page.
-  static final int VERSIONS_PER_PAGE = 128;
+  static final int VERSIONS_PER_PAGE = 32;
 
   private static final int FAN_OUT = 8;
   private static final int RUN_MEMORY = NodeRef.MEMORY + 48;

@@ -16,24 +16,30 @@ final class ObservedKeys implements KvStateMachine.Listener {
   /// Small enough that all of its files are often written, copied and deleted.
   private static final StoreOptions OPTIONS = new StoreOptions(256, 1024, 4096, 6000, 0);
 
-  private static final MemoryTable MEMORY =
-      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 12 << 10).with(Share.PAGES, 32 << 10);
+  private static final MemoryTable ROOMY =
+      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 12 << 10);
+
+  /// Only for clusters that begin with the newest formats: at cluster version 0.4, the versions of
+  /// one key would soon exceed it.
+  private static final MemoryTable TIGHT = ROOMY.with(Share.PAGES, 48 << 10);
 
   private static final Rule MEMORY_CEILING = new Rule("MemoryCeiling");
 
   /// One change copies a path in the tree of the keys, and one in the lease index.
   private static final int CHANGE_BYTES = 24 << 10;
 
-  private final MemoryAccounts accounts = new MemoryAccounts(MEMORY);
+  private final MemoryAccounts accounts;
   private final Member member;
   private StoreStatus stored = new StoreStatus(0, 0, 0, 0);
 
-  private ObservedKeys(Member member) {
+  private ObservedKeys(Member member, MemoryTable memory) {
+    this.accounts = new MemoryAccounts(memory);
     this.member = member;
   }
 
-  static KvStateMachine of(Member member) {
-    ObservedKeys observed = new ObservedKeys(member);
+  static KvStateMachine of(Member member, Settings.Upgrade upgrade) {
+    ObservedKeys observed =
+        new ObservedKeys(member, upgrade == Settings.Upgrade.AT_START ? TIGHT : ROOMY);
     return new KvStateMachine(OPTIONS, new PageMemory(observed.accounts), observed);
   }
 
@@ -49,10 +55,10 @@ final class ObservedKeys implements KvStateMachine.Listener {
   }
 
   private void requireWithin(Share share, long bytes) {
-    if (bytes > MEMORY.bytes(share)) {
+    if (bytes > accounts.of(share).bytesMax()) {
       throw MEMORY_CEILING.broken(
           "node %s exceeds its account %s by %d bytes"
-              .formatted(member.id(), share.word(), bytes - MEMORY.bytes(share)));
+              .formatted(member.id(), share.word(), bytes - accounts.of(share).bytesMax()));
     }
   }
 
