@@ -17,7 +17,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
   private static final StoreOptions OPTIONS = new StoreOptions(256, 1024, 4096, 6000, 0);
 
   private static final MemoryTable ROOMY =
-      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 12 << 10);
+      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 16 << 10);
 
   /// Only for clusters that begin with the newest formats: at cluster version 0.4, the versions of
   /// one key would soon exceed it.
