@@ -103,7 +103,7 @@ class FaultsTest {
   /// only one copy of a snapshot is hit, so there are enough bytes to hit its log, too.
   private static Scenario damaged(EngineName engine, List<Integer> nodes) {
     List<ScheduledFault> faults = new ArrayList<>();
-    for (int i = 0; i < 12 * nodes.size(); i++) {
+    for (int i = 0; i < 20 * nodes.size(); i++) {
       int node = nodes.get(i % nodes.size());
       faults.add(new ScheduledFault(2_000_000 + i, 500_000, new DiskFault.Damage(node, false)));
     }
