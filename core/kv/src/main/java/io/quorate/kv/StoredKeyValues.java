@@ -1,11 +1,11 @@
 package io.quorate.kv;
 
-import java.util.function.ObjIntConsumer;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.Version;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.function.ObjIntConsumer;
 
 /// Versions that are read from the log on each access, so that a long answer takes little memory
 /// before it is built.

@@ -1,24 +1,7 @@
 package io.quorate.kv;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyMap;
-import io.quorate.kv.mvcc.Version;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.AbstractList;
-import java.util.AbstractSequentialList;
-import java.util.Iterator;
-import java.util.ListIterator;
-import java.util.Comparator;
-import java.util.Collections;
-import java.util.NoSuchElementException;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
 
 /// Reads the ranges of one command, also the keys that it deletes if the response contains them.
 ///
