@@ -67,6 +67,7 @@ final class GroupUnderTest {
       int clients,
       int requestsPerSecond) {
     this.group = group;
+    group.setCacheBytes(workload.cacheBytes());
     this.checks = watch;
     this.workload = workload;
     watch.history.setClock(() -> world.time().toNanos());

@@ -140,6 +140,6 @@ class FaultsTest {
   }
 
   private static Scenario scenario(Workload.Kind workload) {
-    return new Scenario(1, 3, 8, 300, workload, 6000, Settings.ORDINARY, List.of(), List.of());
+    return new Scenario(1, 3, 8, 300, workload, 5000, Settings.ORDINARY, List.of(), List.of());
   }
 }

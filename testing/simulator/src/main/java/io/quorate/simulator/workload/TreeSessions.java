@@ -47,6 +47,12 @@ final class TreeSessions implements Workload {
 
   private long sessions;
 
+  /// A change of a znode reads several pages. Otherwise nearly every one would wait for the disk.
+  @Override
+  public long cacheBytes() {
+    return 256 << 10;
+  }
+
   @Override
   public Behaviour client() {
     return new TreeClient();

@@ -1,5 +1,6 @@
 package io.quorate.simulator.workload;
 
+import io.quorate.simulator.world.ReplicatedGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,6 +28,11 @@ public interface Workload {
   /// Checks the reads that accept a stale state.
   default void checkStaleReads(ClientHistory history) {
     history.checkStaleReads();
+  }
+
+  /// The size of the caches of each replica. Most workloads have few keys.
+  default long cacheBytes() {
+    return ReplicatedGroup.TINY_CACHE_BYTES;
   }
 
   /// How many places each call and each answer has in the histories that [#check] judges.

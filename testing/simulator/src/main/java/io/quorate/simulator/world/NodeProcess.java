@@ -169,7 +169,8 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
             this,
             member,
             KvGroup.host(
-                ObservedKeys.of(member, settings.upgrade()).withSessions(settings.sessionLimits()),
+                ObservedKeys.of(member, settings.upgrade(), group.cacheBytes())
+                    .withSessions(settings.sessionLimits()),
                 sessions ->
                     machine.whileStarting(
                         () -> node.host(group.number(), group.engine(), founders, sessions))));

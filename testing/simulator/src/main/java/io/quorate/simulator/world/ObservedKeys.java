@@ -16,8 +16,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
   /// Small enough that all of its files are often written, copied and deleted.
   private static final StoreOptions OPTIONS = new StoreOptions(256, 1024, 4096, 6000, 0);
 
-  private static final MemoryTable ROOMY =
-      MemoryTable.ofHeap(1L << 30).with(Share.CACHES, 16 << 10);
+  private static final MemoryTable ROOMY = MemoryTable.ofHeap(1L << 30);
 
   /// Only for clusters that begin with the newest formats: at cluster version 0.4, the versions of
   /// one key would soon exceed it.
@@ -37,9 +36,9 @@ final class ObservedKeys implements KvStateMachine.Listener {
     this.member = member;
   }
 
-  static KvStateMachine of(Member member, Settings.Upgrade upgrade) {
-    ObservedKeys observed =
-        new ObservedKeys(member, upgrade == Settings.Upgrade.AT_START ? TIGHT : ROOMY);
+  static KvStateMachine of(Member member, Settings.Upgrade upgrade, long cacheBytes) {
+    MemoryTable memory = upgrade == Settings.Upgrade.AT_START ? TIGHT : ROOMY;
+    ObservedKeys observed = new ObservedKeys(member, memory.with(Share.CACHES, cacheBytes));
     return new KvStateMachine(OPTIONS, new PageMemory(observed.accounts), observed);
   }
 

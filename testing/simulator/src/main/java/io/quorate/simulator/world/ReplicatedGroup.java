@@ -23,6 +23,11 @@ public final class ReplicatedGroup {
   /// The number of the first group, which always exists.
   static final long FIRST = 2;
 
+  /// Most values, and many keys, are only in files.
+  public static final long TINY_CACHE_BYTES = 16 << 10;
+
+  private long cacheBytes = TINY_CACHE_BYTES;
+
   private final long number;
   private final EngineKind engine;
   private final Configuration founders;
@@ -329,5 +334,14 @@ public final class ReplicatedGroup {
   @Override
   public String toString() {
     return number == FIRST ? "" : " in group " + number;
+  }
+
+  /// Sets the size of the caches of the replicas that are hosted from now on.
+  public void setCacheBytes(long bytes) {
+    cacheBytes = bytes;
+  }
+
+  long cacheBytes() {
+    return cacheBytes;
   }
 }
