@@ -324,10 +324,12 @@ final class Leaf extends Node {
     return false;
   }
 
-  /// Forgets that there were older versions if none is left.
+  /// Frees the memory of the older versions that were dropped.
   void trim() {
     if (older != null && older.total() == 0) {
       older = null;
+    } else if (older != null) {
+      older.trim();
     }
   }
 

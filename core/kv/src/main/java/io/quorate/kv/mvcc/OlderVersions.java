@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// The older versions that are still needed of the keys of a [Leaf]: for each key a list, the
 /// oldest first. The older part of a long list is in [VersionRuns]; its newest version never is.
 ///
-/// A copy shares the lists, but has its own counts. So a version is added in place, and views do
+/// Most lists are short and [packed][PackedVersions]. Each of the others has an array of its own. A
+/// copy shares these arrays, but has its own counts. So a version is added in place, and views do
 /// not see it. With room for three, the list of a key after its second, third and fourth put is:
 ///
 /// ```
@@ -19,28 +20,36 @@ import org.jspecify.annotations.Nullable;
 final class OlderVersions {
   private static final long[] NONE = {};
 
-  // Two numbers for each version: its revision, and its place (`Leaf`). Beyond the count are those
-  // of newer copies, or zeros.
-  private final long[][] lists;
-  private final int[] counts;
+  private static final long[][] NO_LISTS = {};
+  private static final int[] NO_COUNTS = {};
+
+  private final PackedVersions packed;
+
+  // The lists that are not packed; both arrays are empty until a key has one. Two numbers for each
+  // version: its revision, and its place (`Leaf`). Beyond the count are those of newer copies, or
+  // zeros.
+  private long[][] lists = NO_LISTS;
+  private int[] counts = NO_COUNTS;
   private int total;
 
   /// What precedes each list; null if no key has any. Copies share the array until they change it.
   private VersionRuns @Nullable [] runs;
 
   OlderVersions() {
-    this(new long[Node.CAPACITY][], new int[Node.CAPACITY], 0);
-    Arrays.fill(lists, NONE);
+    this(new PackedVersions(), 0);
   }
 
-  private OlderVersions(long[][] lists, int[] counts, int total) {
-    this.lists = lists;
-    this.counts = counts;
+  private OlderVersions(PackedVersions packed, int total) {
+    this.packed = packed;
     this.total = total;
   }
 
   OlderVersions copy() {
-    OlderVersions copy = new OlderVersions(lists.clone(), counts.clone(), total);
+    OlderVersions copy = new OlderVersions(packed.copy(), total);
+    if (hasArrays()) {
+      copy.lists = lists.clone();
+      copy.counts = counts.clone();
+    }
     copy.runs = runs;
     return copy;
   }
@@ -67,28 +76,61 @@ final class OlderVersions {
   }
 
   int count(int key) {
-    return runs(key).count() + counts[key];
+    return runs(key).count() + listLength(key);
+  }
+
+  private boolean hasArrays() {
+    return counts.length > 0;
+  }
+
+  private boolean isPacked(int key) {
+    return !hasArrays() || counts[key] == 0;
+  }
+
+  private int listLength(int key) {
+    return isPacked(key) ? packed.count(key) : counts[key];
+  }
+
+  private long listedRevision(int key, int listed) {
+    return isPacked(key) ? packed.revision(key, listed) : lists[key][2 * listed];
+  }
+
+  private long listedPlace(int key, int listed) {
+    return isPacked(key) ? packed.place(key, listed) : lists[key][2 * listed + 1];
+  }
+
+  /// A copy of a part of a key's list, with two numbers for each version.
+  private long[] copyOfList(int key, int from, int to) {
+    long[] list = new long[2 * (to - from)];
+    for (int i = from; i < to; i++) {
+      list[2 * (i - from)] = listedRevision(key, i);
+      list[2 * (i - from) + 1] = listedPlace(key, i);
+    }
+    return list;
   }
 
   long revision(int key, int position) {
     int listed = position - runs(key).count();
-    return listed < 0 ? runs(key).revision(position) : lists[key][2 * listed];
+    return listed < 0 ? runs(key).revision(position) : listedRevision(key, listed);
   }
 
   long place(int key, int position) {
     int listed = position - runs(key).count();
-    return listed < 0 ? runs(key).place(position) : lists[key][2 * listed + 1];
+    return listed < 0 ? runs(key).place(position) : listedPlace(key, listed);
   }
 
   /// Returns the position of the newest version up to `revision`, or -1 if there is none.
   int newestUpTo(int key, long revision) {
-    int listed = newestUpTo(lists[key], counts[key], revision);
+    int listed =
+        isPacked(key)
+            ? packed.newestUpTo(key, revision)
+            : newestUpTo(lists[key], counts[key], revision);
     return listed < 0 ? runs(key).newestUpTo(revision) : runs(key).count() + listed;
   }
 
   /// The runs in which [#newestUpTo(int, long)] searches.
   VersionRuns searchedRuns(int key, long revision) {
-    return counts[key] > 0 && lists[key][0] <= revision ? VersionRuns.NONE : runs(key);
+    return listLength(key) > 0 && listedRevision(key, 0) <= revision ? VersionRuns.NONE : runs(key);
   }
 
   /// Searches among the first `count` versions of a list.
@@ -113,6 +155,13 @@ final class OlderVersions {
 
   /// Adds a version that is newer than all others of its key.
   void add(int key, long revision, long place) {
+    if (isPacked(key)) {
+      if (packed.tryAdd(key, revision, place)) {
+        total++;
+        return;
+      }
+      setArray(key, copyOfList(key, 0, packed.count(key)), packed.count(key));
+    }
     long[] list = lists[key];
     int at = 2 * counts[key];
     if (at == list.length || list[at] != 0) {
@@ -127,13 +176,35 @@ final class OlderVersions {
 
   /// @param list revision and place of each version, the oldest first
   void set(int key, long[] list) {
-    set(key, list, list.length / 2);
+    if (list.length / 2 > PackedVersions.LIST_LENGTH_MAX) {
+      setArray(key, list, list.length / 2);
+      return;
+    }
+    total -= listLength(key);
+    clearList(key);
+    for (int i = 0; i < list.length; i += 2) {
+      add(key, list[i], list[i + 1]);
+    }
   }
 
-  private void set(int key, long[] list, int count) {
-    lists[key] = count == 0 ? NONE : list;
-    total += count - counts[key];
+  private void setArray(int key, long[] list, int count) {
+    if (!hasArrays()) {
+      lists = new long[Node.CAPACITY][];
+      counts = new int[Node.CAPACITY];
+      Arrays.fill(lists, NONE);
+    }
+    total += count - listLength(key);
+    packed.keep(key, 0);
+    lists[key] = list;
     counts[key] = count;
+  }
+
+  private void clearList(int key) {
+    packed.keep(key, 0);
+    if (hasArrays()) {
+      lists[key] = NONE;
+      counts[key] = 0;
+    }
   }
 
   void setRuns(int key, VersionRuns next) {
@@ -157,12 +228,12 @@ final class OlderVersions {
   /// @param sibling any reference of the same tree
   void moveToRuns(int key, NodeRef sibling) {
     int moved = 0;
-    for (; counts[key] - moved > VERSIONS_PER_PAGE; moved += VERSIONS_PER_PAGE) {
-      long[] page = Arrays.copyOfRange(lists[key], 2 * moved, 2 * (moved + VERSIONS_PER_PAGE));
+    for (; listLength(key) - moved > VERSIONS_PER_PAGE; moved += VERSIONS_PER_PAGE) {
+      long[] page = copyOfList(key, moved, moved + VERSIONS_PER_PAGE);
       setRuns(key, runs(key).with(page, sibling));
     }
     if (moved > 0) {
-      set(key, Arrays.copyOfRange(lists[key], 2 * moved, 2 * counts[key]));
+      set(key, copyOfList(key, moved, listLength(key)));
     }
   }
 
@@ -178,10 +249,20 @@ final class OlderVersions {
     }
     int listed = Math.max(0, count - before.count());
     for (int i = 0; i < listed; i++) {
-      length += Leaf.length(lists[key][2 * i + 1]);
+      length += Leaf.length(listedPlace(key, i));
     }
-    set(key, Arrays.copyOfRange(lists[key], 2 * listed, 2 * counts[key]));
+    if (isPacked(key)) {
+      packed.keep(key, packed.count(key) - listed);
+      total -= listed;
+    } else {
+      set(key, copyOfList(key, listed, counts[key]));
+    }
     return length;
+  }
+
+  /// Frees the memory of dropped versions.
+  void trim() {
+    packed.trim();
   }
 
   // ---- the keys
@@ -190,10 +271,8 @@ final class OlderVersions {
   ///
   /// @param size the number of keys before
   void insert(int key, int size) {
-    System.arraycopy(lists, key, lists, key + 1, size - key);
-    System.arraycopy(counts, key, counts, key + 1, size - key);
-    lists[key] = NONE;
-    counts[key] = 0;
+    moveLists(key, key + 1, size - key);
+    clearList(key);
     if (runs != null) {
       VersionRuns[] own = ownRuns();
       System.arraycopy(own, key, own, key + 1, size - key);
@@ -203,11 +282,9 @@ final class OlderVersions {
 
   /// @param size the number of keys before
   void remove(int key, int size) {
-    total -= counts[key];
-    System.arraycopy(lists, key + 1, lists, key, size - key - 1);
-    System.arraycopy(counts, key + 1, counts, key, size - key - 1);
-    lists[size - 1] = NONE;
-    counts[size - 1] = 0;
+    total -= listLength(key);
+    moveLists(key + 1, key, size - key - 1);
+    clearList(size - 1);
     if (runs != null) {
       VersionRuns[] own = ownRuns();
       System.arraycopy(own, key + 1, own, key, size - key - 1);
@@ -215,9 +292,21 @@ final class OlderVersions {
     }
   }
 
+  private void moveLists(int from, int to, int count) {
+    packed.move(from, to, count);
+    if (hasArrays()) {
+      System.arraycopy(lists, from, lists, to, count);
+      System.arraycopy(counts, from, counts, to, count);
+    }
+  }
+
   /// Gives a key the versions of one in another leaf.
   void set(int key, OlderVersions other, int otherKey) {
-    set(key, other.lists[otherKey], other.counts[otherKey]);
+    if (other.isPacked(otherKey)) {
+      set(key, other.copyOfList(otherKey, 0, other.listLength(otherKey)));
+    } else {
+      setArray(key, other.lists[otherKey], other.counts[otherKey]);
+    }
     setRuns(key, other.runs(otherKey));
   }
 
@@ -227,5 +316,6 @@ final class OlderVersions {
       set(i, NONE);
       setRuns(i, VersionRuns.NONE);
     }
+    trim();
   }
 }
