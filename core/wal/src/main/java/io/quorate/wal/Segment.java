@@ -32,6 +32,11 @@ record Segment(long number, String path, int bytes, DiskFile file) implements Au
   private static final long MAGIC = 0x51554f524c4f4731L;
   private static final int SUM_AT = 48;
   private static final int PIECE_BYTES = 1 << 20;
+
+  /// Linux caches a file in folios as large as the writes that have filled it. Each later write and
+  /// sync visits all blocks of its folio, so large writes of zeros would make every batch slower.
+  private static final int BLANK_WRITE_BYTES = 64 << 10;
+
   private static final Pattern NAME = Pattern.compile("([0-7][0-9a-f]{15})\\.wal");
 
   static String name(long number) {
@@ -142,15 +147,20 @@ record Segment(long number, String path, int bytes, DiskFile file) implements Au
   /// the end.
   private static void writeBlank(DiskFile file, long number, Identity identity, int bytes)
       throws IOException {
-    ByteBuffer piece = ByteBuffer.allocateDirect(Math.min(bytes, PIECE_BYTES));
+    ByteBuffer piece = ByteBuffer.allocateDirect(Math.min(bytes, BLANK_WRITE_BYTES));
     piece.putLong(MAGIC).putInt(VERSION).putInt(bytes);
     piece.putLong(identity.clusterId()).putLong(identity.nodeId());
     piece.putLong(identity.incarnation()).putLong(number);
     piece.putInt(checksum(piece));
-    for (int offset = 0; offset < bytes; offset += PIECE_BYTES) {
-      file.write(piece.clear().limit(Math.min(piece.capacity(), bytes - offset)), offset);
-      file.sync();
+    int offset = 0;
+    while (offset < bytes) {
+      int length = Math.min(piece.capacity(), bytes - offset);
+      file.write(piece.clear().limit(length), offset);
       piece.put(0, new byte[HEADER_BYTES]);
+      offset += length;
+      if (offset % PIECE_BYTES == 0 || offset == bytes) {
+        file.sync();
+      }
     }
   }
 
