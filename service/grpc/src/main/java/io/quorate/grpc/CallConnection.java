@@ -20,6 +20,11 @@ public interface CallConnection {
     return false;
   }
 
+  /// Whether a handler may send an [AnswerBatch].
+  default boolean takesBatches() {
+    return false;
+  }
+
   /// Counts memory that a call holds for as long as its client wants, until the call ends.
   ///
   /// @param bytes negative to release some

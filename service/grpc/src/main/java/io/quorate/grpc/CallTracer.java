@@ -94,6 +94,11 @@ final class CallTracer implements CallConnection {
   }
 
   @Override
+  public boolean takesBatches() {
+    return true;
+  }
+
+  @Override
   public boolean hold(long bytes) {
     return ClientHeadroom.hold(memory, bytes);
   }
@@ -158,10 +163,14 @@ final class CallTracer implements CallConnection {
     }
   }
 
-  /// An answer is ready to be sent.
-  void answered(long bytes) {
+  /// Answers are ready to be sent.
+  ///
+  /// @param bytes of all of them
+  void answered(int answers, long bytes) {
     counts.sent(bytes);
-    method.sent();
+    for (int i = 0; i < answers; i++) {
+      method.sent();
+    }
     if (unary && bytes > SMALL_BYTES) {
       awaitSent(bytes);
     } else if (!unary) {

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -304,11 +305,8 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       return;
     }
     Parts parts = new Parts();
-    try (InputStream encoded = method.streamResponse(answer)) {
-      int length = encoded.available();
-      parts.begin(length);
-      var _ = ((Drainable) encoded).drainTo(parts);
-      tracer.answered(length);
+    try {
+      encode(answersIn(answer), parts);
       parts.send();
     } catch (IOException | RuntimeException e) {
       LOG.warn("cannot encode an answer of {}", method.getFullMethodName(), e);
@@ -321,23 +319,54 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     }
   }
 
+  @SuppressWarnings("unchecked") // a batch has answers of its call
+  private List<A> answersIn(A answer) {
+    return answer instanceof AnswerBatch<?> batch ? (List<A>) batch.answers() : List.of(answer);
+  }
+
+  private void encode(List<A> answers, Parts parts) throws IOException {
+    InputStream[] messages = new InputStream[answers.size()];
+    long bytes = 0;
+    for (int i = 0; i < messages.length; i++) {
+      messages[i] = method.streamResponse(answers.get(i));
+      bytes += messages[i].available();
+    }
+    parts.begin(bytes + (long) messages.length * RequestFrames.PREFIX_BYTES);
+    for (InputStream message : messages) {
+      try (message) {
+        parts.writePrefix(message.available());
+        var _ = ((Drainable) message).drainTo(parts);
+      }
+    }
+    tracer.answered(messages.length, bytes);
+  }
+
   /// Sends what is written to it, in parts.
   private final class Parts extends OutputStream {
     private ByteBuf part = Unpooled.EMPTY_BUFFER;
 
     /// Length of the parts after this one.
-    private int rest;
+    private long rest;
 
-    void begin(int length) {
+    void begin(long length) {
       rest = length;
-      next(RequestFrames.PREFIX_BYTES);
-      part.writeByte(0).writeInt(length);
+      next();
     }
 
-    private void next(int prefixBytes) {
-      int length = Math.min(rest, PART_BYTES_MAX);
+    /// Begins a message. A prefix is never divided between two parts.
+    void writePrefix(int messageBytes) {
+      if (!part.isWritable(RequestFrames.PREFIX_BYTES)) {
+        rest += part.writableBytes();
+        send();
+        next();
+      }
+      part.writeByte(0).writeInt(messageBytes);
+    }
+
+    private void next() {
+      int length = (int) Math.min(rest, PART_BYTES_MAX);
       rest -= length;
-      part = connection.allocate(prefixBytes + length);
+      part = connection.allocate(length);
     }
 
     @Override
@@ -351,7 +380,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       while (written < length) {
         if (!part.isWritable()) {
           send();
-          next(0);
+          next();
         }
         int now = Math.min(length - written, part.writableBytes());
         part.writeBytes(bytes, from + written, now);

@@ -252,6 +252,9 @@ final class WatcherGroup<E> {
   /// Those for whom the next revision has too many events to collect them at the same time as those
   /// for the others: half of its receivers, or a single one. They have to leave this group.
   List<Audience<E>> takeExcess() {
+    if (excess.isEmpty()) {
+      return excess;
+    }
     List<Audience<E>> taken =
         excess.stream().filter(audience -> !audience.watchers().isEmpty()).toList();
     excess = List.of();

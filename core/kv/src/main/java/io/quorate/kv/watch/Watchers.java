@@ -191,6 +191,9 @@ public final class Watchers<E> {
   /// @return whether there are any
   @SuppressWarnings("ReferenceEquality") // each state is another object
   public boolean resumeInterrupted(Changes latest) {
+    if (interrupted.isEmpty()) {
+      return false;
+    }
     List<WatchStream<E>> resumed =
         interrupted.entrySet().stream()
             .filter(each -> each.getValue() != latest)

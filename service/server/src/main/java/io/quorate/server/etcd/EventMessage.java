@@ -37,6 +37,22 @@ final class EventMessage {
     return message.out.array();
   }
 
+  /// Encodes the fields of a response that precede its events.
+  ///
+  /// @param header a response that contains only its header, encoded
+  static byte[] head(byte[] header, long watchId, boolean isFragment) {
+    long fragment = isFragment ? 1 : 0;
+    EventMessage message =
+        new EventMessage(
+            header.length
+                + length(WatchResponse.WATCH_ID_FIELD_NUMBER, watchId)
+                + length(WatchResponse.FRAGMENT_FIELD_NUMBER, fragment));
+    message.out.put(header);
+    message.write(WatchResponse.WATCH_ID_FIELD_NUMBER, watchId);
+    message.write(WatchResponse.FRAGMENT_FIELD_NUMBER, fragment);
+    return message.out.array();
+  }
+
   // ---- lengths
 
   private static int length(KeyValue kv) {

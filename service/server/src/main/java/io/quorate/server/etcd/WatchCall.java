@@ -34,6 +34,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   private static final long NO_WATCHER = -1;
 
   private static final long NOT_COMPACTED = -1;
+  private static final long NO_REVISION = -1;
 
   /// Messages up to this length are sent whether or not there is much memory.
   private static final int SMALL_BYTES = 4 << 10;
@@ -66,6 +67,14 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   /// A request that came while the client had only a part of a revision. It is executed after the
   /// last part.
   private @Nullable Runnable deferred;
+
+  /// The messages that the present run of the dispatcher has not sent yet.
+  private List<WatchMessage> batch = new ArrayList<>();
+
+  /// A response that has only the header of this revision, encoded.
+  private byte[] header = {};
+
+  private long headerRevision = NO_REVISION;
 
   /// Whether the next events had to wait for memory.
   private boolean hasWaited;
@@ -190,6 +199,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   public void fail(Status status) {
     dispatcher.submit(watchers -> {
       if (!closed) {
+        sendBatch();
         close(watchers);
         client.fail(status);
       }
@@ -302,9 +312,33 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   }
 
   private void send(WatchMessage message) {
-    if (!closed) {
-      client.send(message);
+    if (closed) {
+      return;
     }
+    if (batch.isEmpty()) {
+      dispatcher.pendingMessages().addBatch(this::sendBatch);
+    }
+    batch.add(message);
+    dispatcher.pendingMessages().addMessage(message.length());
+  }
+
+  private void sendBatch() {
+    List<WatchMessage> messages = batch;
+    batch = new ArrayList<>();
+    headerRevision = NO_REVISION; // the term may change
+    if (!closed && !messages.isEmpty()) {
+      client.sendAll(messages);
+    }
+  }
+
+  /// Encodes a response without its events. The watchers of a call share the encoded header.
+  private byte[] head(long id, long revision, boolean isFragment) {
+    if (revision != headerRevision) {
+      header =
+          WatchResponse.newBuilder().setHeader(keyspace.header(revision)).build().toByteArray();
+      headerRevision = revision;
+    }
+    return EventMessage.head(header, id, isFragment);
   }
 
   /// Without memory, it waits once until the other clients have received what they were sent. If
@@ -349,18 +383,17 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   private void send(long id, long revision, List<byte[]> events, boolean isPart) {
     hasWaited = false;
-    WatchResponse.Builder response = response(id, revision).setFragment(isPart);
-    byte[] head = response.build().toByteArray();
+    byte[] head = head(id, revision, isPart);
     WatchMessage whole = WatchMessage.of(head, events);
     if (whole.length() > SMALL_BYTES && client.isMemoryExceeded()) {
       ended(NO_MEMORY); // nothing may follow the missing events
       return;
     }
-    if (!fragmented.contains(id) || whole.length() <= fragmentBytesMax) {
+    if (whole.length() <= fragmentBytesMax || !fragmented.contains(id)) {
       send(whole);
       return;
     }
-    byte[] partialHead = response.setFragment(true).build().toByteArray();
+    byte[] partialHead = head(id, revision, true);
     List<byte[]> part = new ArrayList<>();
     int length = 0;
     for (byte[] event : events) {
@@ -423,6 +456,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   @Override
   public void ended(String reason) {
     if (!closed) {
+      sendBatch();
       markClosed();
       client.fail(Status.UNAVAILABLE.withDescription(reason));
     }

@@ -7,8 +7,10 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.grpc.AnswerBatch;
 import io.quorate.grpc.CallConnection;
 import io.quorate.server.rpc.BoundedMarshaller.Parsed;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ public record StreamMethod<Q, A>(
     }
 
     void send(A answer);
+
+    /// Sends answers in their order, at less cost than one by one.
+    default void sendAll(List<A> answers) {
+      answers.forEach(this::send);
+    }
 
     /// Ends the call with success.
     void end();
@@ -192,6 +199,16 @@ public record StreamMethod<Q, A>(
         client.onNext(answer);
         keepsUp = unread.update(client.isReady());
       });
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the port does not pass a batch to the marshaller
+    public void sendAll(List<A> answers) {
+      if (unread.takesBatches()) {
+        send((A) new AnswerBatch<>(answers));
+      } else {
+        answers.forEach(this::send);
+      }
     }
 
     @Override

@@ -39,6 +39,7 @@ public final class WatchDispatcher<E> {
 
   // Used by one thread at a time.
   private final ArrayDeque<Consumer<Watchers<E>>> accepted = new ArrayDeque<>();
+  private final PendingMessages pending = new PendingMessages();
   private Watchers<E> watchers;
   private ChangeFeed.@Nullable Reader reader; // null without clients, to keep nothing in memory
 
@@ -86,6 +87,11 @@ public final class WatchDispatcher<E> {
     wake();
   }
 
+  /// To be used only by requests and outputs, which run in this dispatcher.
+  public PendingMessages pendingMessages() {
+    return pending;
+  }
+
   /// Ends all watchers, and later ones at once, because the server stops.
   public void stop(String reason) {
     stopReason = reason;
@@ -118,6 +124,7 @@ public final class WatchDispatcher<E> {
     boolean isMore;
     try {
       isMore = deliver();
+      pending.sendAll();
     } catch (RuntimeException | Error e) {
       LOG.error("failed to deliver changes to watchers: {}", e.toString(), e);
       endAll("quorate: this member failed to deliver changes");

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,7 @@ class WatchCallTest {
 
   private static final class Client implements Answers<WatchMessage> {
     final List<WatchResponse> received = new ArrayList<>();
+    final List<Integer> batchSizes = new ArrayList<>();
     boolean hasRoom = true;
     boolean isMemoryExceeded;
     @Nullable Status failure;
@@ -73,6 +75,12 @@ class WatchCallTest {
     }
 
     @Override
+    public void sendAll(List<WatchMessage> answers) {
+      batchSizes.add(answers.size());
+      answers.forEach(this::send);
+    }
+
+    @Override
     public void end() {}
 
     @Override
@@ -89,14 +97,21 @@ class WatchCallTest {
     WatchDispatcher<byte[]> dispatcher =
         new WatchDispatcher<>(keyspace.changes(), this::later, EventMessage::encode);
     call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts());
-    call.request(
-        WatchRequest.newBuilder()
-            .setCreateRequest(
-                WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(KEY.toUtf8())))
-            .build(),
-        () -> {});
-    deliver();
+    watch(1);
     assertThat(client.received).hasSize(1);
+  }
+
+  private void watch(int watchers) {
+    for (int i = 0; i < watchers; i++) {
+      call.request(
+          WatchRequest.newBuilder()
+              .setCreateRequest(
+                  WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(KEY.toUtf8())))
+              .build(),
+          () -> {});
+    }
+    deliver();
+    client.batchSizes.clear();
   }
 
   @AfterEach
@@ -173,6 +188,37 @@ class WatchCallTest {
     put(100);
     deliver();
     assertThat(client.received).hasSize(3);
+  }
+
+  @Test
+  void the_watchers_of_a_call_get_a_change_in_one_batch() throws Exception {
+    watch(199);
+    client.received.clear();
+    put(100);
+    deliver();
+    assertThat(client.batchSizes).containsExactly(200);
+    assertThat(client.received)
+        .allMatch(each -> each.getHeader().getRevision() == 2 && each.getEventsCount() == 1)
+        .extracting(WatchResponse::getWatchId)
+        .isEqualTo(LongStream.range(0, 200).boxed().toList());
+  }
+
+  /// Only messages that were sent are charged to their client.
+  @Test
+  void a_batch_is_sent_when_it_has_half_a_mebibyte() throws Exception {
+    watch(9);
+    put(128 << 10);
+    deliver();
+    assertThat(client.batchSizes).containsExactly(4, 4, 2);
+  }
+
+  @Test
+  void a_call_that_fails_first_sends_the_changes_that_it_has_gathered() throws Exception {
+    put(100);
+    call.fail(Status.UNAVAILABLE);
+    deliver();
+    assertThat(client.received).hasSize(2);
+    assertThat(client.failure).isEqualTo(Status.UNAVAILABLE);
   }
 
   /// The client continues after the last change that it has received.
