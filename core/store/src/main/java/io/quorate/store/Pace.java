@@ -11,7 +11,8 @@ final class Pace {
   /// would otherwise delay the clients.
   private static final int REST = 3;
 
-  private static final long SHORTEST_REST_NANOS = 1_000_000;
+  /// Each rest costs two context switches, and what the processor has cached.
+  private static final long SHORTEST_REST_NANOS = 5_000_000;
 
   /// One page takes less work. If more time has passed, the disk has stalled, or the process.
   private static final long WORK_NANOS_MAX = 10_000_000;

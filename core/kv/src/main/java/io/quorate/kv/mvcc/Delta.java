@@ -41,24 +41,38 @@ final class Delta {
 
   private final Base base;
 
+  /// [StoredNode#obsoleteFrom] of the base, if it is known.
+  private final long obsoleteFrom;
+
   /// For each position of a leaf, the number of new versions; of a branch, 1 for a new child.
   private final byte[] changes;
 
   Delta(Base base) {
-    this(base, new byte[Node.CAPACITY]);
+    this(base, StoredNode.NEVER, new byte[Node.CAPACITY]);
   }
 
-  private Delta(Base base, byte[] changes) {
+  Delta(StoredNode whole) {
+    this(Base.of(whole), whole.obsoleteFrom(), new byte[Node.CAPACITY]);
+  }
+
+  private Delta(Base base, long obsoleteFrom, byte[] changes) {
+    this.obsoleteFrom = obsoleteFrom;
     this.base = base;
     this.changes = changes;
   }
 
   Delta copy() {
-    return new Delta(base, changes.clone());
+    return new Delta(base, obsoleteFrom, changes.clone());
   }
 
   Base base() {
     return base;
+  }
+
+  /// Versions that were added to a leaf are newer than those of its base. So unless this is
+  /// [StoredNode#NEVER], it holds for the leaf, too.
+  long obsoleteFrom() {
+    return obsoleteFrom;
   }
 
   int changes(int at) {

@@ -86,18 +86,13 @@ public final class KeyPages {
   /// @param first the position of the oldest version to write
   static void encodeVersions(Encoder out, Leaf leaf, int at, int first) {
     int age = leaf.age(at);
-    long next = leaf.revision(at);
     out.varint(age - (long) first);
-    encode(out, next, leaf.place(at));
+    encode(out, leaf.revision(at), leaf.place(at));
     boolean isLiving = leaf.isLiving(at);
     out.varint(isLiving ? leaf.createRevision(at) : 0)
         .varint(isLiving ? leaf.version(at) : 0)
         .varint(isLiving ? leaf.lease(at) : 0);
-    for (int i = age - 1; i >= first; i--) {
-      long revision = leaf.revision(at, i);
-      encode(out, next - revision, leaf.place(at, i));
-      next = revision;
-    }
+    leaf.encodeOlder(at, first, out);
   }
 
   static void encode(Encoder out, long revision, long place) {

@@ -1,6 +1,7 @@
 package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Encoder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -157,6 +158,13 @@ final class Leaf extends Node {
     return older == null ? -1 : older.newestUpTo(at, revision);
   }
 
+  /// Writes the older versions of a key from position `first` on, as [KeyPages] describe.
+  void encodeOlder(int at, int first, Encoder out) {
+    if (older != null) {
+      older.encode(at, first, revision(at), out);
+    }
+  }
+
   /// The oldest versions of a key, if it has many.
   VersionRuns runs(int at) {
     return older == null ? VersionRuns.NONE : older.runs(at);
@@ -302,6 +310,9 @@ final class Leaf extends Node {
 
   /// See [StoredNode#obsoleteFrom].
   long obsoleteFrom() {
+    if (delta != null && delta.obsoleteFrom() != StoredNode.NEVER) {
+      return delta.obsoleteFrom();
+    }
     long first = StoredNode.NEVER;
     for (int i = 0; i < size(); i++) {
       if (!runs(i).isEmpty()) {

@@ -57,7 +57,7 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
   final @Nullable Delta deltaOfCopy() {
     StoredNode stored = ref.stored();
     if (stored != null && !stored.isDelta()) {
-      return new Delta(Delta.Base.of(stored));
+      return new Delta(stored);
     }
     return delta == null ? null : delta.copy();
   }

@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import static io.quorate.kv.mvcc.VersionRuns.VERSIONS_PER_PAGE;
 
+import io.quorate.bytes.Encoder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,21 @@ final class OlderVersions {
   long place(int key, int position) {
     int listed = position - runs(key).count();
     return listed < 0 ? runs(key).place(position) : listedPlace(key, listed);
+  }
+
+  /// Writes the versions of a key from position `first` on, the newest first.
+  ///
+  /// @param next the revision of the version that follows them
+  void encode(int key, int first, long next, Encoder out) {
+    if (isPacked(key) && first >= runs(key).count()) {
+      packed.encode(key, first - runs(key).count(), next, out);
+      return;
+    }
+    long later = next;
+    for (int i = count(key) - 1; i >= first; i--) {
+      KeyPages.encode(out, later - revision(key, i), place(key, i));
+      later = revision(key, i);
+    }
   }
 
   /// Returns the position of the newest version up to `revision`, or -1 if there is none.
