@@ -33,8 +33,8 @@ public final class PageMemory {
   /// More changed pages would save few writes, and make each snapshot long.
   private static final long UNWRITTEN_BYTES_MAX = 72 << 20;
 
-  /// Enough for watchers that keep up, and for the buffers of two writes.
-  private static final long RECENT_BYTES = 6 << 20;
+  /// Enough for watchers that keep up, and for the buffers of the next write.
+  private static final long RECENT_BYTES = 4 << 20;
 
   private final PageCache keys;
   private final RecentPages recent;
@@ -56,7 +56,7 @@ public final class PageMemory {
     // Every command needs keys, so small caches give them more than half.
     long valueBytes = Math.clamp(bytes - SERVER_CACHE_BYTES / 2, bytes / 4, bytes / 2);
     this.keys = new PageCache(caches.part(), bytes - valueBytes);
-    long recentBytes = Math.clamp(RECENT_BYTES, valueBytes / 8, valueBytes / 2);
+    long recentBytes = Math.clamp(RECENT_BYTES, valueBytes / 12, valueBytes / 2);
     this.recent = new RecentPages(caches.part(), recentBytes);
     this.values = new ValueCache(caches.part(), valueBytes - recentBytes);
     this.changed = accounts.of(Share.PAGES);

@@ -5,6 +5,7 @@ import io.quorate.wal.DiskFile;
 import io.quorate.wal.UnreadableException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// Finds what is left of a damaged [StateFile]. The checksum of a block covers its offset, so a
@@ -29,9 +30,11 @@ final class IntactBlocks {
   long visit(StateFile.PageVisitor visitor) throws IOException {
     long end = 0;
     long offset = 0;
+    // One buffer for all chunks: each array of this size would start a marking, and grow the heap.
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, length));
     while (offset < length) {
       int size = (int) Math.min(CHUNK_BYTES, length - offset);
-      ByteBuffer chunk = readable(offset, size);
+      ByteBuffer chunk = readable(offset, buffer.slice(0, size));
       boolean isLast = offset + size == length;
       int at = 0;
       while (isLast ? at < size : size - at >= Block.BYTES_MAX) {
@@ -60,8 +63,9 @@ final class IntactBlocks {
   }
 
   /// Reads a part of the file. What cannot be read, or is missing, is zero.
-  private ByteBuffer readable(long offset, int size) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(size);
+  private ByteBuffer readable(long offset, ByteBuffer chunk) throws IOException {
+    int size = chunk.capacity();
+    Arrays.fill(chunk.array(), chunk.arrayOffset(), chunk.arrayOffset() + size, (byte) 0);
     try {
       file.readTwice(chunk, offset);
     } catch (UnreadableException _) {
