@@ -5,6 +5,7 @@ import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeRequest;
 import io.quorate.kv.tree.UnusedNode;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// A request that may change the store and is therefore replicated through the log.
 public sealed interface Command {
@@ -56,8 +57,17 @@ public sealed interface Command {
     /// Returns true if no operation in either branch, at any depth, can change the store. Such a
     /// txn is not replicated through the log; [KvView#read] answers it.
     public boolean isReadOnly() {
-      return success.stream().allMatch(Txn::isReadOnly)
-          && failure.stream().allMatch(Txn::isReadOnly);
+      return !hasOperation(op -> !isReadOnly(op));
+    }
+
+    /// Whether an operation of either branch meets a condition.
+    boolean hasOperation(Predicate<KvOperation> condition) {
+      for (int i = 0; i < success.size() + failure.size(); i++) {
+        if (condition.test(i < success.size() ? success.get(i) : failure.get(i - success.size()))) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /// Returns true if a member may answer from its own state without asking the others. As in

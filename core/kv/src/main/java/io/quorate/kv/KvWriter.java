@@ -93,7 +93,10 @@ final class KvWriter implements TxnPlan.Target {
       }
     }
     List<KeyValue> previous = put.prevKv() ? living(put.key(), Bytes.EMPTY) : List.of();
-    append(keys.put(put.key(), value.length(), lease, revisions.next(), revisions.sub()), value);
+    append(
+        put.key(),
+        keys.put(put.key(), value.length(), lease, revisions.next(), revisions.sub()),
+        value);
     makeRoom();
     return new KvResponse.Put(revisions.next(), previous);
   }
@@ -103,7 +106,7 @@ final class KvWriter implements TxnPlan.Target {
     isChanging = true;
     int before = revisions.sub();
     List<KeyValue> previous = delete.prevKv() ? living(delete.key(), delete.rangeEnd()) : List.of();
-    Consumer<Version> deleted = made -> append(made, Bytes.EMPTY);
+    Consumer<Version> deleted = made -> append(made.key(), made, Bytes.EMPTY);
     if (!KeyRange.isSingle(delete.rangeEnd())) {
       Bytes end = KeyRange.end(delete.rangeEnd());
       for (Bytes from = delete.key(); from != null; makeRoom()) {
@@ -116,17 +119,12 @@ final class KvWriter implements TxnPlan.Target {
     return new KvResponse.DeleteRange(revisions.last(), revisions.sub() - before, previous);
   }
 
-  private void append(Version made, Bytes value) {
+  private void append(Bytes key, Version made, Bytes value) {
     KeyValue kv =
         made.isDeletion()
-            ? KeyValue.deletion(made.key(), made.revision())
+            ? KeyValue.deletion(key, made.revision())
             : new KeyValue(
-                made.key(),
-                value,
-                made.createRevision(),
-                made.revision(),
-                made.version(),
-                made.lease());
+                key, value, made.createRevision(), made.revision(), made.version(), made.lease());
     log.append(LoggedChange.of(kv, made.sub(), made.replaced()));
     fingerprint.add(kv);
     revisions.changed();

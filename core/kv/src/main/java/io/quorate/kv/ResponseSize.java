@@ -150,11 +150,20 @@ public final class ResponseSize {
   }
 
   private static boolean comparesRanges(Command.Txn txn) {
-    return txn.compares().stream().anyMatch(compare -> !KeyRange.isSingle(compare.rangeEnd()));
+    for (Compare compare : txn.compares()) {
+      if (!KeyRange.isSingle(compare.rangeEnd())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static double maximum(List<KvOperation> requests, double eachMax) {
-    return requests.stream().mapToDouble(request -> maximum(request, eachMax)).sum();
+    double sum = 0;
+    for (KvOperation request : requests) {
+      sum += maximum(request, eachMax);
+    }
+    return sum;
   }
 
   /// Whether, for the content of this view, the response to a request would exceed the limit or the

@@ -21,9 +21,7 @@ public final class StorageGrowth {
   public static boolean keepsValues(KvOperation request) {
     return switch (request) {
       case Command.Put put -> put.ignoreValue();
-      case Command.Txn txn ->
-          txn.success().stream().anyMatch(StorageGrowth::keepsValues)
-              || txn.failure().stream().anyMatch(StorageGrowth::keepsValues);
+      case Command.Txn txn -> txn.hasOperation(StorageGrowth::keepsValues);
       case Command.DeleteRange _, KvOperation.Range _, KvOperation.Empty _ -> false;
     };
   }

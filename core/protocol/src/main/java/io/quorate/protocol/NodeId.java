@@ -12,6 +12,17 @@ public record NodeId(long value) implements Comparable<NodeId> {
     return Long.compareUnsigned(value, other.value);
   }
 
+  /// The generated method is slow until the optimising JIT compiler has reached its caller.
+  @Override
+  public final boolean equals(Object other) {
+    return other instanceof NodeId that && value == that.value;
+  }
+
+  @Override
+  public final int hashCode() {
+    return Long.hashCode(value);
+  }
+
   @Override
   public String toString() {
     return Long.toHexString(value);

@@ -32,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ final class NodeDriver {
 
   private final LiveNode.Settings settings;
   private final NodeDirectory directory;
+  private final LongSupplier clock = task::now;
   private final DiskMargin margin;
   private final ExecutorService works = BackgroundThreads.newPool();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -200,7 +202,7 @@ final class NodeDriver {
       return Long.MAX_VALUE;
     }
     try {
-      long deadline = node.run(task::now);
+      long deadline = node.run(clock);
       peers.follow();
       addresses.follow();
       if (node.peers.haveRemovedThisNode() && !leaving) {

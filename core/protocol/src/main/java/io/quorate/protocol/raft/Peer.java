@@ -1,6 +1,5 @@
 package io.quorate.protocol.raft;
 
-import io.quorate.protocol.Content;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.leadership.FollowerProgress;
 import io.quorate.protocol.raft.Progress.Asking;
@@ -165,7 +164,10 @@ final class Peer implements FollowerProgress {
         && replicating.hasRoom(raft.options().windowBytes())) {
       List<Entry> entries = nextEntries();
       append(replicating.next(), entries);
-      long bytes = entries.stream().map(Entry::content).mapToLong(Content::size).sum();
+      long bytes = 0;
+      for (Entry entry : entries) {
+        bytes += entry.content().size();
+      }
       replicating.sent(entries.getLast().index(), bytes);
     }
     long committed = Math.min(raft.log().commit(), replicating.next() - 1);

@@ -3,8 +3,8 @@ package io.quorate.runtime.codec;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.protocol.NodeId;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// How far the log of a node had come at some moment. A node tells its peers only marks that are
 /// durable, so a disk that lacks such a mark is an older copy.
@@ -43,7 +43,7 @@ public record Mark(long start, long run, long batches) {
   }
 
   static Map<NodeId, Mark> decodeAll(Decoder<MalformedException> in) {
-    Map<NodeId, Mark> marks = new TreeMap<>();
+    Map<NodeId, Mark> marks = new LinkedHashMap<>();
     for (int left = in.count(Long.BYTES + BYTES); left > 0; left--) {
       marks.put(new NodeId(in.u64()), decode(in));
     }

@@ -216,6 +216,17 @@ public final class RecordCodec {
     return new LogRecord(MARKS, NO_GROUP, encoder.toParcel());
   }
 
+  /// As [#encodeMarks(Map)], with another mark for one node.
+  public LogRecord encodeMarks(NodeId self, Mark own, Map<NodeId, Mark> known) {
+    own.encode(encoder.u32(known.size() + (known.containsKey(self) ? 0 : 1)).u64(self.value()));
+    for (Map.Entry<NodeId, Mark> other : known.entrySet()) {
+      if (!other.getKey().equals(self)) {
+        other.getValue().encode(encoder.u64(other.getKey().value()));
+      }
+    }
+    return new LogRecord(MARKS, NO_GROUP, encoder.toParcel());
+  }
+
   public LogRecord encodeAddresses(NodeId peer, List<HostPort> addresses) {
     encode(encoder.u64(peer.value()), addresses);
     return new LogRecord(PEER_ADDRESSES, NO_GROUP, encoder.toParcel());

@@ -4,6 +4,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +26,7 @@ public final class Marks {
   private final Map<NodeId, Mark> known;
 
   /// The part of `known` that belongs to `members`. Nearly every frame and batch needs it.
-  private final Map<NodeId, Mark> knownOfMembers = new TreeMap<>();
+  private final Map<NodeId, Mark> knownOfMembers = new LinkedHashMap<>();
 
   private Set<NodeId> members = Set.of();
 
@@ -62,9 +63,7 @@ public final class Marks {
     if (written != null) {
       Mark own = written.next();
       written = own;
-      Map<NodeId, Mark> all = new TreeMap<>(ofMembers());
-      all.put(node.self, own);
-      node.writes.add(node.codec.encodeMarks(all));
+      node.writes.add(node.codec.encodeMarks(node.self, own, ofMembers()));
       node.writes.whenDurable(() -> update(node.self, own));
     }
   }

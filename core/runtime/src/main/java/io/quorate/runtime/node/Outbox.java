@@ -64,6 +64,11 @@ public final class Outbox {
     }
   }
 
+  /// Whether this run has nothing to send so far.
+  public boolean isEmpty() {
+    return addressed.isEmpty();
+  }
+
   /// Adds a message to each frame that will be sent anyway.
   public void sendAlong(Function<NodeId, Optional<PeerMessage>> message) {
     for (OutgoingFrames frame : addressed) {

@@ -22,18 +22,22 @@ public final class Replicas {
   /// A copy of those, which each run of the node needs. It is null after a change.
   private @Nullable List<Replica<?, ?>> copyOfActive;
 
+  /// A hosted and active replica. Each message of a busy group asks for its replica several times.
+  private @Nullable Replica<?, ?> lastActivated;
+
   /// The same collection at all times.
   Collection<Replica<?, ?>> all() {
     return Collections.unmodifiableCollection(all.values());
   }
 
   Optional<Replica<?, ?>> get(long group) {
-    return Optional.ofNullable(all.get(group));
+    Replica<?, ?> last = lastActivated;
+    return Optional.ofNullable(last != null && last.group == group ? last : all.get(group));
   }
 
   /// Whether this replica was not removed.
   public boolean hosts(Replica<?, ?> replica) {
-    return all.get(replica.group) == replica;
+    return replica == lastActivated || all.get(replica.group) == replica;
   }
 
   void add(Replica<?, ?> replica) {
@@ -48,7 +52,11 @@ public final class Replicas {
 
   /// A replica has something to do, or a deadline. One that was removed ends what it was given.
   public void activate(Replica<?, ?> replica) {
+    if (replica == lastActivated) {
+      return;
+    }
     if (hosts(replica)) {
+      lastActivated = replica;
       if (active.put(replica.group, replica) != replica) {
         copyOfActive = null;
       }
@@ -70,6 +78,7 @@ public final class Replicas {
   }
 
   private void deactivate(long group) {
+    lastActivated = null;
     if (active.remove(group) != null) {
       copyOfActive = null;
     }

@@ -56,7 +56,9 @@ public final class Writes {
   }
 
   public void addAll(List<LogRecord> more) {
-    more.forEach(this::add);
+    for (LogRecord record : more) {
+      add(record);
+    }
   }
 
   /// Whether the disk is so far behind that it should not be given more. The leader of each group

@@ -213,7 +213,7 @@ public final class ReplicaConsistencyCheck {
 
   /// Adds the newest checksum to frames that are sent anyway, for members that do not have it.
   void sendAlong() {
-    if (own.isEmpty()) {
+    if (own.isEmpty() || node.outbox.isEmpty()) {
       return;
     }
     long newest = own.lastKey();
@@ -236,7 +236,7 @@ public final class ReplicaConsistencyCheck {
 
   /// Whether a peer knows messages that tell the scope of checksums.
   public boolean understands(NodeId peer) {
-    return scope.equals(ChecksumScope.DEFAULT) || node.versions.of(peer) > 0;
+    return node.versions.of(peer) > 0 || scope.equals(ChecksumScope.DEFAULT);
   }
 
   /// Checksums have arrived. They are compared with the next step. A message without checksums asks
