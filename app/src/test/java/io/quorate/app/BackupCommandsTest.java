@@ -82,6 +82,15 @@ class BackupCommandsTest {
     assertThat(folder.resolve("none")).doesNotExist();
 
     Path restored = folder.resolve("new");
+    assertThat(run("restore", damaged, "--dry-run", "--data-dir", restored)).isOne();
+    assertThat(run("restore", file, "--dry-run", "--data-dir", folder)).isOne();
+    assertThat(err.toString()).contains("is not empty");
+    assertThat(run("restore", file, "--dry-run", "--data-dir", restored))
+        .as(err::toString)
+        .isZero();
+    assertThat(out.toString()).contains("Keys: 1,", "QUORATE_MEMORY=256m", "641 MiB");
+    assertThat(folder).isDirectoryNotContaining("glob:**/{new,quorate-dry-run-*}");
+
     assertThat(run("restore", file, "--data-dir", restored, "--json")).as(err.toString()).isZero();
     assertThat(json().get("revision").asLong()).isEqualTo(1_000_000_002L);
     try (EtcdServer _ = LoneServer.start(restored, port);

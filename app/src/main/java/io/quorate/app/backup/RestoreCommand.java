@@ -58,6 +58,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  quorate restore backup.db --data-dir /var/lib/quorate",
       "  quorate restore /var/lib/etcd --data-dir /var/lib/quorate --bump-revision 0",
+      "  quorate restore /var/lib/etcd --dry-run",
       "  quorate restore --from-zookeeper /var/lib/zookeeper --data-dir n1.quorate",
       "  quorate restore backup.db --keyspace zookeeper=znodes.db --data-dir n1.quorate",
       "  quorate restore backup.db --data-dir n1.quorate --name n1 \\",
@@ -99,7 +100,7 @@ public final class RestoreCommand extends Subcommand {
       names = "--data-dir",
       paramLabel = "DIR",
       description =
-          "Data directory to create. It may exist if it is empty. Required, except through the links etcdctl and etcdutl, where the default is NAME.etcd.")
+          "Data directory to create. It may exist if it is empty. Required, except with --dry-run and through the links etcdctl and etcdutl, where the default is NAME.etcd.")
   private String folder = "";
 
   @Option(
@@ -162,6 +163,12 @@ public final class RestoreCommand extends Subcommand {
   @SuppressWarnings("UnusedVariable") // for picocli, which sets it
   private String mappedBytes = "";
 
+  @Option(
+      names = "--dry-run",
+      description =
+          "Restore to a temporary directory, report the sizes and the memory needed, and delete it. The server whose directory is read may be running. Uses the disk of --data-dir, if that is given.")
+  private boolean dryRun;
+
   @Mixin private OutputFlags output = new OutputFlags();
 
   /// What was restored, for output.
@@ -182,7 +189,7 @@ public final class RestoreCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     var _ = output.form(); // a mistake there must be found before the directory is created
-    boolean hasDefaultFolder = folder.isEmpty();
+    boolean hasDefaultFolder = folder.isEmpty() && !dryRun;
     if (hasDefaultFolder) {
       folder = defaultFolder();
     }
@@ -199,14 +206,11 @@ public final class RestoreCommand extends Subcommand {
     } else if (file != null && ZooKeeperDirectory.contains(file)) {
       throw usageError("%s is a directory of ZooKeeper: use --from-zookeeper %<s".formatted(file));
     }
-    ServerOptions options = options();
     try {
-      if (zooKeeper != null) {
-        importZooKeeper(zooKeeper, options);
-      } else if (file != null && EtcdDirectory.contains(file)) {
-        restoreDirectory(file, options);
+      if (dryRun) {
+        rehearse();
       } else {
-        restoreFiles(options);
+        restoreSource(options(folder, log));
       }
     } catch (FlagException e) {
       throw usageError(e.getMessage());
@@ -217,6 +221,28 @@ public final class RestoreCommand extends Subcommand {
               "Start the server with --data-dir %s: its default is another directory.%n", folder);
     }
     return 0;
+  }
+
+  private void rehearse() throws IOException {
+    if (!folder.isEmpty()) {
+      ServerOptions real = options(folder, log);
+      Restore.requireEmpty(real.dataFolder(), real.logFolder());
+    }
+    try (DryRun run =
+        DryRun.in(Path.of(folder.isEmpty() ? System.getProperty("java.io.tmpdir") : folder))) {
+      err().printf("restoring to the temporary directory %s%n", run.folder());
+      restoreSource(options(run.folder().resolve("data").toString(), null));
+    }
+  }
+
+  private void restoreSource(ServerOptions options) throws IOException {
+    if (zooKeeper != null) {
+      importZooKeeper(zooKeeper, options);
+    } else if (file != null && EtcdDirectory.contains(file)) {
+      restoreDirectory(file, options);
+    } else {
+      restoreFiles(options);
+    }
   }
 
   /// That of etcd's tools, where their scripts look for the result.
@@ -235,16 +261,20 @@ public final class RestoreCommand extends Subcommand {
     Restore.Result result =
         Restore.ofZooKeeper(content, options, new RestoreProgress(progress(), Optional.empty()))
             .run();
-    output.print(
-        new Imported(
-            folder,
-            Long.toHexString(result.cluster()),
-            Long.toHexString(result.member()),
-            last,
-            content.znodes(),
-            result.leases()),
-        out(),
-        RestoreCommand::print);
+    if (dryRun) {
+      show(result);
+    } else {
+      output.print(
+          new Imported(
+              folder,
+              Long.toHexString(result.cluster()),
+              Long.toHexString(result.member()),
+              last,
+              content.znodes(),
+              result.leases()),
+          out(),
+          RestoreCommand::print);
+    }
     content
         .warnings()
         .forEach(warning -> err().println("warning: " + ControlCharacters.escape(warning)));
@@ -262,7 +292,10 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void restoreDirectory(Path folder, ServerOptions options) throws IOException {
-    try (EtcdDirectory directory = EtcdDirectory.open(folder)) {
+    try (EtcdDirectory directory =
+        dryRun
+            ? EtcdDirectory.openLive(folder, options.dataFolder().resolveSibling("db"))
+            : EtcdDirectory.open(folder)) {
       EtcdBackup database = directory.database();
       EtcdLog log = directory.log();
       restore(
@@ -270,12 +303,14 @@ public final class RestoreCommand extends Subcommand {
           options,
           Optional.empty(),
           Optional.of(new LogReplay(log, database.alarms())));
-      err()
-          .printf(
-              "%d entries of etcd's write-ahead log were not in its database, and are restored,"
-                  + " too%n",
-              log.size());
-      if (log.uncommitted() > 0) {
+      if (!dryRun) {
+        err()
+            .printf(
+                "%d entries of etcd's write-ahead log were not in its database, and are restored,"
+                    + " too%n",
+                log.size());
+      }
+      if (!dryRun && log.uncommitted() > 0) {
         err()
             .printf(
                 "The last %d of them may not have been committed: other members may lack them%n",
@@ -314,6 +349,10 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void show(Restore.Result result) {
+    if (dryRun) {
+      output.print(DryRun.Report.of(result), out(), DryRun.Report::print);
+      return;
+    }
     output.print(report(result), out(), RestoreCommand::print);
     if (result.missingLeases() > 0) {
       err()
@@ -323,7 +362,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private ServerOptions options() {
+  private ServerOptions options(String folder, @Nullable String log) {
     List<String> flags = new ArrayList<>();
     add(flags, "--data-dir", folder);
     add(flags, "--wal-dir", log);

@@ -2,6 +2,8 @@ package io.quorate.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.backup.bbolt.InvalidBoltFileException;
+import io.quorate.backup.bbolt.LiveCopy;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -42,6 +44,34 @@ public final class EtcdDirectory implements AutoCloseable {
 
   /// @throws IOException if the server is running, or something is missing or damaged
   public static EtcdDirectory open(Path folder) throws IOException {
+    if (isLocked(logFiles(folder))) {
+      throw new IOException(
+          "an etcd server uses %s: stop it first, or use 'etcdctl snapshot save'"
+              .formatted(folder.resolve(LOG)));
+    }
+    return withLog(folder, openDatabase(folder.resolve(DATABASE)));
+  }
+
+  /// Reads the directory of a server that may be running. The result serves only for a dry run: it
+  /// can mix several moments.
+  ///
+  /// @param copy a new file, for the database
+  public static EtcdDirectory openLive(Path folder, Path copy) throws IOException {
+    Path database = folder.resolve(DATABASE);
+    if (!isLocked(logFiles(folder))) {
+      return open(folder);
+    }
+    try (FileChannel source = FileChannel.open(database, StandardOpenOption.READ);
+        FileChannel target =
+            FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      LiveCopy.copy(source, target);
+    } catch (InvalidBoltFileException e) {
+      throw new InvalidBackupException(database, e.reason());
+    }
+    return withLog(folder, EtcdBackup.openUnverified(copy));
+  }
+
+  private static List<Path> logFiles(Path folder) throws IOException {
     Path logFolder = folder.resolve(LOG);
     if (!Files.isDirectory(logFolder)) {
       throw new IOException(
@@ -49,10 +79,12 @@ public final class EtcdDirectory implements AutoCloseable {
                   + " link to that directory")
               .formatted(logFolder));
     }
-    List<Path> files = files(logFolder, ".wal");
-    requireStopped(files);
-    EtcdBackup database = openDatabase(folder.resolve(DATABASE));
+    return files(logFolder, ".wal");
+  }
+
+  private static EtcdDirectory withLog(Path folder, EtcdBackup database) throws IOException {
     try {
+      List<Path> files = logFiles(folder);
       long applied = database.logIndex();
       return new EtcdDirectory(database, EtcdLog.read(from(files, applied + 1), applied));
     } catch (Throwable e) {
@@ -85,17 +117,16 @@ public final class EtcdDirectory implements AutoCloseable {
   }
 
   /// A running server has locked the files to which it writes.
-  private static void requireStopped(List<Path> log) throws IOException {
+  private static boolean isLocked(List<Path> log) throws IOException {
     for (Path file : log) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
           FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
         if (lock == null) {
-          throw new IOException(
-              "an etcd server uses %s: stop it first, or use 'etcdctl snapshot save'"
-                  .formatted(file.getParent()));
+          return true;
         }
       }
     }
+    return false;
   }
 
   /// The files that have this entry and later ones. The second number in their names is the index

@@ -3,7 +3,9 @@ package io.quorate.backup.bbolt;
 import io.quorate.backup.bbolt.PageReader.Element;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// A sorted map in a [BoltFile].
 public final class Bucket {
@@ -33,6 +35,22 @@ public final class Bucket {
   /// Reads all entries in the order of their keys, with memory for one at a time.
   public void forEach(EntryVisitor visitor) throws IOException {
     new TreeWalk(pages, element -> visitor.visit(element.key(), value(element))).walk(root);
+  }
+
+  /// The entries that follow a key, until they take about `bytes`. Empty at the end.
+  NavigableMap<Bytes, Bytes> after(Bytes key, long bytes) throws IOException {
+    NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
+    long[] room = {bytes};
+    new TreeWalk(
+            pages,
+            element -> {
+              if (element.key().compareTo(key) > 0) {
+                entries.put(element.key(), value(element));
+                room[0] -= element.key().length() + element.end() - element.valueAt();
+              }
+            })
+        .walk(root, key, () -> room[0] > 0);
+    return entries;
   }
 
   private Bytes value(Element element) throws IOException {

@@ -3,6 +3,8 @@ package io.quorate.backup.bbolt;
 import io.quorate.backup.bbolt.PageReader.Element;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Visits the elements of a bucket's leaves in the order of their keys.
 ///
@@ -33,17 +35,26 @@ final class TreeWalk {
   }
 
   void walk(Page root) throws IOException {
-    walk(root, 1);
+    walk(root, Bytes.EMPTY, () -> true);
   }
 
-  private void walk(Page page, int depth) throws IOException {
+  /// Visits whole leaves, beginning with the one to which `from` belongs.
+  void walk(Page root, Bytes from, BooleanSupplier goesOn) throws IOException {
+    walk(root, 1, from, goesOn);
+  }
+
+  private void walk(Page page, int depth, Bytes from, BooleanSupplier goesOn) throws IOException {
     if (page.isLeaf()) {
       visitLeaf(page);
       return;
     }
-    for (Child child : pages.children(page)) {
-      advance(child.firstKey(), false, page);
-      walk(below(pages, page, child, depth), depth + 1);
+    List<Child> children = pages.children(page);
+    for (int i = 0; i < children.size() && goesOn.getAsBoolean(); i++) {
+      Child child = children.get(i);
+      if (i + 1 == children.size() || children.get(i + 1).firstKey().compareTo(from) > 0) {
+        advance(child.firstKey(), false, page);
+        walk(below(pages, page, child, depth), depth + 1, from, goesOn);
+      }
     }
   }
 

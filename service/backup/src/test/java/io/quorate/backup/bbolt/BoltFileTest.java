@@ -45,6 +45,50 @@ class BoltFileTest {
     }
   }
 
+  @Test
+  void a_copy_in_batches_has_all_entries() throws IOException {
+    NavigableMap<Bytes, Bytes> entries = entries(new SplittableRandom(1), 10_000);
+    try (FileChannel source = write(1024, Map.of("many", entries, "none", new TreeMap<>()));
+        FileChannel target =
+            FileChannel.open(
+                folder.resolve("copy"),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+      LiveCopy.copy(source, target);
+      BoltFile copy = BoltFile.open(target, target.size());
+      assertThat(copy.bytes()).isGreaterThan(1 << 20);
+      assertThat(copy.names()).containsExactly("many", "none");
+      assertThat(read(copy.bucket("many").orElseThrow())).isEqualTo(entries);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_read_is_repeated_if_a_transaction_was_committed_meanwhile(boolean fails)
+      throws IOException {
+    try (FileChannel file = write(1024, Map.of("none", new TreeMap<>()))) {
+      Head old = Head.newest(file, file.size());
+      ByteBuffer next = ByteBuffer.allocate(64);
+      new Head(1024, old.rootPage(), old.freeListPage(), old.pages(), old.transaction() + 1)
+          .writeTo(next);
+      int[] reads = {0};
+      int accepted =
+          LiveCopy.inOneTransaction(
+              file,
+              _ -> {
+                if (++reads[0] == 1) {
+                  file.write(next, Format.PAGE_HEAD_BYTES);
+                  if (fails) {
+                    throw new InvalidBoltFileException("a page was reused");
+                  }
+                }
+                return reads[0];
+              });
+      assertThat(accepted).isEqualTo(2);
+    }
+  }
+
   /// Mostly short ones, and some that take more than a page.
   private static NavigableMap<Bytes, Bytes> entries(SplittableRandom random, int count) {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();

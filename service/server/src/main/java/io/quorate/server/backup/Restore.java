@@ -8,6 +8,8 @@ import io.quorate.backup.Backup;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.kv.KvStore;
+import io.quorate.memory.MemoryTable;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -135,6 +137,8 @@ public final class Restore {
   /// @param revision of the first keyspace, as the next one
   /// @param leases those with the time to live with which they were granted
   /// @param missingLeases leases that keys have, but not the backup. These keys never expire
+  /// @param bytesInUse what counts against the quotas of all keyspaces
+  /// @param residentBytes what they take of [Share#RESIDENT]
   public record Result(
       long cluster,
       long member,
@@ -143,7 +147,14 @@ public final class Restore {
       int keys,
       int leases,
       int users,
-      int missingLeases) {}
+      int missingLeases,
+      long bytesInUse,
+      long residentBytes) {
+    /// The heap with which the data fill half of their account.
+    public long heapBytes() {
+      return MemoryTable.FIXED_BYTES + 2 * residentBytes * 100 / Share.RESIDENT.percent();
+    }
+  }
 
   /// @throws FlagException if the options do not describe a founder
   /// @throws IOException if the directory is not empty or cannot be written, or the backup is
@@ -262,7 +273,9 @@ public final class Restore {
         restored.stream().mapToInt(Restored::keys).sum(),
         restored.stream().mapToInt(Restored::leases).sum(),
         users.users().size(),
-        restored.stream().mapToInt(Restored::missingLeases).sum());
+        restored.stream().mapToInt(Restored::missingLeases).sum(),
+        restored.stream().mapToLong(Restored::bytesInUse).sum(),
+        restored.stream().mapToLong(Restored::residentBytes).sum());
   }
 
   /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.
@@ -301,7 +314,9 @@ public final class Restore {
       long compactRevision,
       int keys,
       int leases,
-      int missingLeases) {}
+      int missingLeases,
+      long bytesInUse,
+      long residentBytes) {}
 
   private KeyspaceLoader loader(String name) {
     Backup backup = Objects.requireNonNull(backups.get(name));
@@ -324,10 +339,13 @@ public final class Restore {
         store.compactRevision(),
         store.view().count(),
         store.leasesAfter(0).size() - loaded.missingLeases(),
-        loaded.missingLeases());
+        loaded.missingLeases(),
+        store.bytesInUse(),
+        store.residentMemory());
   }
 
-  private static void requireEmpty(Path data, Path log) throws IOException {
+  /// @throws IOException if a restore would refuse this data directory
+  public static void requireEmpty(Path data, Path log) throws IOException {
     if (!Files.exists(data)) {
       return;
     }

@@ -1,0 +1,67 @@
+package io.quorate.app.backup;
+
+import io.quorate.server.backup.Restore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/// The temporary directory to which `quorate restore --dry-run` restores, and its report.
+record DryRun(Path folder) implements AutoCloseable {
+  // The formulas of docs/sizing.md.
+  private static final long MIB = 1 << 20;
+  private static final long MEMORY_BYTES_MIN = 256 * MIB;
+  private static final long OFF_HEAP_BYTES = 144 * MIB;
+  private static final long LOG_BYTES = 640 * MIB;
+
+  /// Creates the directory in `place`, or in its nearest ancestor that exists.
+  static DryRun in(Path place) throws IOException {
+    Path parent = place.toAbsolutePath().getParent();
+    return Files.exists(place) || parent == null
+        ? new DryRun(Files.createTempDirectory(place, "quorate-dry-run-"))
+        : in(parent);
+  }
+
+  /// @param bytesInUse what counts against the quotas
+  /// @param memoryBytes the least `QUORATE_MEMORY` for these data
+  /// @param diskBytes the space that each member needs
+  record Report(
+      long revision,
+      int keys,
+      int leases,
+      int users,
+      long bytesInUse,
+      long memoryBytes,
+      long diskBytes) {
+    static Report of(Restore.Result result) {
+      return new Report(
+          result.revision(),
+          result.keys(),
+          result.leases(),
+          result.users(),
+          result.bytesInUse(),
+          Math.max(MEMORY_BYTES_MIN, (result.heapBytes() + OFF_HEAP_BYTES) * 16 / 15),
+          LOG_BYTES + 3 * result.bytesInUse());
+    }
+
+    void print(PrintWriter out) {
+      out.printf(
+          "Dry run: no data directory was created. Keys: %,d, leases: %,d, users: %,d, revision: %d%n",
+          keys, leases, users, revision);
+      out.printf(
+          "The data count as %,d bytes against the quota. For them, each member needs at least QUORATE_MEMORY=%dm and %,d MiB of disk.%n",
+          bytesInUse, Math.ceilDiv(memoryBytes, MIB), Math.ceilDiv(diskBytes, MIB));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(each);
+      }
+    }
+  }
+}
