@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.Checkpoint;
+import io.quorate.kv.mvcc.KeyPages;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.NodeFile;
 import io.quorate.kv.mvcc.NodeRef;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class DeltaPagesTest {
@@ -36,6 +38,37 @@ class DeltaPagesTest {
 
     assertEquals(1, read.version());
     assertEquals(2, read.age());
+  }
+
+  /// Under load nearly every node changes again before its checkpoint is durable.
+  @Test
+  void nodes_that_change_while_they_are_written_get_deltas_of_those_pages() {
+    KeyTree keys = new KeyTree(new KeyPaging());
+    keys.useNewestPages();
+    Random random = new Random(1);
+    long revision = 1;
+    for (int i = 0; i < 1000; i++) {
+      var _ = keys.put(key(random.nextInt(100) * 2), 1, 0, ++revision, 0);
+    }
+    List<Integer> writtenBytes = new ArrayList<>();
+    for (int round = 0; round < 60; round++) {
+      Checkpoint checkpoint = keys.checkpoint();
+      for (int i = 0; i < 30; i++) {
+        int number = round == 0 ? 7 * i / 2 * 2 % 200 : random.nextInt(256);
+        var _ = keys.put(key(number), i, 0, ++revision, 0);
+        var _ = keys.view();
+      }
+      int before = file.pages.size();
+      Checkpoint.Roots roots = checkpoint.write(file, 0);
+      writtenBytes.add(file.pages.stream().skip(before).mapToInt(Bytes::length).sum());
+      if (round % 7 != 6) { // otherwise the disk was full
+        checkpoint.durable();
+        assertEquals(
+            KeyPages.encode(checkpoint.keys()).next(),
+            KeyPages.encode(new KeyTree(roots, new KeyPaging()).view()).next());
+      }
+    }
+    assertTrue(writtenBytes.get(1) < writtenBytes.get(0) / 4, writtenBytes::toString);
   }
 
   private static Bytes key(int number) {

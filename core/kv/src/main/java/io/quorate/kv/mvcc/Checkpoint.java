@@ -54,7 +54,15 @@ public final class Checkpoint {
     }
   }
 
-  private record Written(NodeRef ref, StoredNode at, @Nullable TreePage parent) {}
+  private record Written(
+      NodeRef ref, StoredNode at, @Nullable TreePage parent, Delta.@Nullable WholePage whole) {
+    void durable() {
+      ref.written(at, parent);
+      if (whole != null) {
+        whole.durable(at);
+      }
+    }
+  }
 
   private final KeyTreeView keys;
   private final long footprint;
@@ -110,15 +118,17 @@ public final class Checkpoint {
     if (before == null
         && page instanceof Node node
         && node.delta != null
-        && isWorthWriting(node.delta, node, firstFile)) {
-      base = node.delta.base();
-      NodePages.encodeDelta(node, node.delta, children, encoded);
+        && isWorthWriting(node.delta.resolved(), node, firstFile)) {
+      Delta delta = node.delta.resolved();
+      base = delta.base();
+      NodePages.encodeDelta(node, delta, children, encoded);
     } else {
       NodePages.encode(page, children, encoded);
     }
     long offset = out.append(encoded.asBuffer());
     StoredNode at = summary(page, base, children, offset, out.files());
-    written.add(new Written(ref, at, children.isEmpty() ? null : page));
+    Delta.WholePage whole = base == null && page instanceof Node node ? node.wholePage : null;
+    written.add(new Written(ref, at, children.isEmpty() ? null : page, whole));
     return at;
   }
 
@@ -168,7 +178,7 @@ public final class Checkpoint {
   /// All pages are durable. Only now may they leave memory.
   public void durable() {
     ofLeaseIndex.ifPresent(Checkpoint::durable);
-    written.forEach(each -> each.ref.written(each.at, each.parent));
+    written.forEach(Written::durable);
     InvariantViolation.unless(
         keys.rootRef().stored() != null, "a checkpoint is durable without its root");
     written.clear();

@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import org.jspecify.annotations.Nullable;
 
 /// How a node differs from an earlier state of it that is in a file as a whole page, its base. A
 /// [Checkpoint] writes only that difference while it is small, so a put to a random key does not
@@ -9,6 +10,10 @@ import io.quorate.bytes.Encoder;
 ///
 /// A delta is cumulative: it refers to the whole page and never to another delta. So a node is read
 /// from two pages at most.
+///
+/// A busy node is copied while a checkpoint is still writing it. If that page turns out to be
+/// whole, it is the better base. So the copy also counts its changes since then, until [#resolved]
+/// knows.
 ///
 /// Invariant: the node is its base with versions and keys added (a leaf), or with children replaced
 /// (a branch). After any other change the node has no delta.
@@ -39,7 +44,24 @@ final class Delta {
     }
   }
 
+  /// Older than every file, so a node with this base is written whole.
+  private static final Base NO_BASE = new Base(-1, -1, 0, 0);
+
+  /// Tells the copies of a node where a checkpoint has written it whole. They must not refer to the
+  /// node itself, which would stay in memory.
+  static final class WholePage {
+    /// Null until the page is durable. A thread that still sees null keeps the older base.
+    private @Nullable Delta unchanged;
+
+    void durable(StoredNode at) {
+      unchanged = new Delta(at);
+    }
+  }
+
+  private record Pending(WholePage page, Delta since) {}
+
   private final Base base;
+  private @Nullable Pending pending;
 
   /// [StoredNode#obsoleteFrom] of the base, if it is known.
   private final long obsoleteFrom;
@@ -62,7 +84,27 @@ final class Delta {
   }
 
   Delta copy() {
-    return new Delta(base, obsoleteFrom, changes.clone());
+    Delta copy = new Delta(base, obsoleteFrom, changes.clone());
+    copy.pending = pending == null ? null : new Pending(pending.page, pending.since.copy());
+    return copy;
+  }
+
+  /// Begins to count the changes since a page that a checkpoint may be writing.
+  ///
+  /// @param delta of a new copy of that node
+  static Delta awaiting(WholePage page, @Nullable Delta delta) {
+    Delta awaiting = delta == null ? new Delta(NO_BASE) : delta;
+    awaiting.pending = new Pending(page, new Delta(NO_BASE));
+    return awaiting;
+  }
+
+  /// The difference to the newest whole page that is durable. The caller must not change it.
+  Delta resolved() {
+    if (pending == null) {
+      return this;
+    }
+    Delta newer = pending.page.unchanged;
+    return newer == null ? this : new Delta(newer.base, newer.obsoleteFrom, pending.since.changes);
   }
 
   Base base() {
@@ -90,16 +132,22 @@ final class Delta {
 
   /// @return false if the key has too many new versions to count them
   boolean addVersion(int at) {
-    return ++changes[at] < Byte.MAX_VALUE;
+    return ++changes[at] < Byte.MAX_VALUE && (pending == null || pending.since.addVersion(at));
   }
 
   /// @param size the number of keys before
   void insertKey(int at, int size) {
     System.arraycopy(changes, at, changes, at + 1, size - at);
     changes[at] = 0;
+    if (pending != null) {
+      pending.since.insertKey(at, size);
+    }
   }
 
   void replaceChild(int at) {
     changes[at] = 1;
+    if (pending != null) {
+      pending.since.replaceChild(at);
+    }
   }
 }

@@ -684,7 +684,12 @@ public final class KeyTree extends KeyMap {
       changed += bytes - (excess - largestExcess);
       largestExcess = excess;
     }
-    return node.copy(epoch);
+    boolean isBeingWritten = node.epoch <= checkpointed && node.ref.stored() == null;
+    Node copy = node.copy(epoch);
+    if (isBeingWritten) {
+      copy.delta = Delta.awaiting(node.wholePage, copy.delta);
+    }
+    return copy;
   }
 
   /// This node leaves the tree.

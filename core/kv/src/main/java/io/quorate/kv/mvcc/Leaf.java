@@ -310,10 +310,10 @@ final class Leaf extends Node {
 
   /// See [StoredNode#obsoleteFrom].
   long obsoleteFrom() {
-    if (delta != null && delta.obsoleteFrom() != StoredNode.NEVER) {
-      return delta.obsoleteFrom();
+    long first = delta == null ? StoredNode.NEVER : delta.resolved().obsoleteFrom();
+    if (first != StoredNode.NEVER) {
+      return first;
     }
-    long first = StoredNode.NEVER;
     for (int i = 0; i < size(); i++) {
       if (!runs(i).isEmpty()) {
         first = Math.min(first, runs(i).firstRevision());

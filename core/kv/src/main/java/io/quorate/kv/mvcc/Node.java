@@ -27,6 +27,8 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
   /// Null if the node can only be written as a whole.
   @Nullable Delta delta;
 
+  final Delta.WholePage wholePage = new Delta.WholePage();
+
   /// @param ref a new one, unless the node was read from a file
   Node(long epoch, NodeRef ref) {
     this.epoch = epoch;
@@ -59,7 +61,7 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
     if (stored != null && !stored.isDelta()) {
       return new Delta(stored);
     }
-    return delta == null ? null : delta.copy();
+    return delta == null ? null : delta.resolved().copy();
   }
 
   /// The number of versions or children in the node's whole page.
