@@ -32,6 +32,7 @@ import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
+import io.quorate.server.keyspace.AddressedKeyspaces;
 import io.quorate.server.keyspace.GroupHealthSummary;
 import io.quorate.server.keyspace.GroupMetrics;
 import io.quorate.server.keyspace.HostedKeyspaces;
@@ -290,7 +291,8 @@ public final class ServerCore {
             node::memberVersions,
             accounts);
     SessionIds sessionIds = keyspaces.sessionIds();
-    KeyspaceSelector selector = new KeyspaceSelector(keyspaces, sessionIds);
+    KeyspaceSelector selector =
+        new KeyspaceSelector(new AddressedKeyspaces(keyspaces, options), sessionIds);
     AccessGuard access = new AccessGuard(users, logins, keyspaces, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(

@@ -28,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,9 +121,33 @@ class KeyspaceAddressTest {
   }
 
   @Test
-  void without_the_keyspace_nothing_is_written() {
-    assertThatThrownBy(() -> KVGrpc.newBlockingStub(events).put(PUT))
-        .hasMessage("NOT_FOUND: quorate: keyspace 'events' does not exist");
+  void the_first_stream_creates_the_keyspace() throws Exception {
+    var watch = WatchGrpc.newBlockingV2Stub(events).withDeadlineAfter(20, TimeUnit.SECONDS).watch();
+    watch.write(
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
+            .build());
+    assertThat(watch.read().getCreated()).isTrue();
+  }
+
+  @Test
+  void a_keyspace_without_an_address_is_not_created() {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "other");
+    var kv =
+        KVGrpc.newBlockingStub(events)
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    assertThatThrownBy(() -> kv.put(PUT))
+        .hasMessage("NOT_FOUND: quorate: keyspace 'other' does not exist");
+  }
+
+  @Test
+  void the_first_calls_create_the_keyspace() throws Exception {
+    var kv = KVGrpc.newFutureStub(events);
+    for (var put : List.of(kv.put(PUT), kv.put(PUT), kv.put(PUT))) {
+      var _ = put.get();
+    }
+    assertThat(kv.range(GET).get().getKvs(0).getVersion()).isEqualTo(3);
     assertThat(server.kv().range(GET).getCount()).isZero();
   }
 

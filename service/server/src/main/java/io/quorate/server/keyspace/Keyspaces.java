@@ -28,6 +28,11 @@ public interface Keyspaces {
   /// [Outcome.Done], a keyspace that [#find] does not find may still exist.
   void refresh(Consumer<Outcome<?>> then);
 
+  /// As [#refresh], for a call whose keyspace was not found. May create that keyspace.
+  default void refreshFor(String name, Consumer<Outcome<?>> then) {
+    refresh(then);
+  }
+
   /// As [#refresh], but gives up after a moment without a leader.
   void tryRefresh(Consumer<Outcome<?>> then);
 }

@@ -122,7 +122,7 @@ public final class KeyspaceSelector {
       } else if (!KeyspaceEntry.isName(name)) {
         call.fail(unknown(name));
       } else {
-        keyspaces.refresh(outcome -> resume(() -> refreshed(outcome)));
+        keyspaces.refreshFor(name, outcome -> resume(() -> refreshed(outcome)));
       }
     }
 
@@ -219,7 +219,7 @@ public final class KeyspaceSelector {
     if (keyspace.isPresent()) {
       keyspaces.tryRefresh(begin);
     } else if (KeyspaceEntry.isName(name)) {
-      keyspaces.refresh(begin);
+      keyspaces.refreshFor(name, begin);
     } else {
       client.fail(unknown(name));
     }
