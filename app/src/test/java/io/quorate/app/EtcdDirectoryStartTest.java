@@ -33,6 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdDirectoryStartTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes KEY = Bytes.utf8("k");
+  private static final String[] QUICK_ELECTIONS = {
+    "--heartbeat-interval=20", "--election-timeout=200"
+  };
 
   private final List<Integer> ports = LocalCluster.freePorts(4);
   @TempDir private Path folder;
@@ -50,7 +53,7 @@ class EtcdDirectoryStartTest {
   }
 
   @Test
-  void a_restored_directory_is_imported_once_and_stays_as_it_is() throws Exception {
+  void a_restored_directory_is_imported_once_and_kept() throws Exception {
     Path data = restore("old", 0, List.of());
     byte[] database = Files.readAllBytes(data.resolve("member/snap/db"));
     try (EtcdServer server = start(0)) {
@@ -60,12 +63,33 @@ class EtcdDirectoryStartTest {
     try (EtcdServer server = start(0)) {
       assertThat(read(server, 0).value().toUtf8()).isEqualTo("later");
     }
-    assertThat(data.resolve("member/snap/db")).hasBinaryContent(database);
+    assertThat(data.resolve("member.imported/snap/db")).hasBinaryContent(database);
 
     Files.move(data.resolve("wal"), folder.resolve("lost"));
     assertThatThrownBy(() -> start(0)).hasMessageContaining("was restored before");
-    LocalCluster.delete(data.resolve("member"));
+    Files.delete(data.resolve("member"));
     assertThatThrownBy(() -> start(0)).hasMessageContaining("was restored before");
+    Files.delete(data.resolve("restored-from.txt"));
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("To import them again");
+    Files.move(data.resolve("member.imported"), data.resolve("member"));
+    try (EtcdServer server = start(0)) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("old");
+    }
+  }
+
+  /// Release 0.4 leaves `member` in its place, too.
+  @Test
+  void the_next_start_completes_an_interrupted_fence() throws Exception {
+    Path member = restore("old", 0, List.of()).resolve("member");
+    start(0).close();
+    Files.delete(member);
+    start(0).close();
+    assertThat(member).isRegularFile();
+
+    Files.delete(member);
+    Files.move(member.resolveSibling("member.imported"), member);
+    start(0).close();
+    assertThat(member).content().contains("kubeadm-config");
   }
 
   @Test
@@ -87,6 +111,7 @@ class EtcdDirectoryStartTest {
     try (EtcdServer server = start(0)) {
       assertThat(read(server, 0).value().toUtf8()).isEqualTo("new");
     }
+    assertThat(data.resolve("member.imported.2")).isDirectory();
   }
 
   @Test
@@ -105,8 +130,8 @@ class EtcdDirectoryStartTest {
   void members_with_different_snapshots_elect_no_leader() throws Exception {
     restoreMember("old", 0);
     restoreMember("new", 1);
-    try (EtcdServer first = start(0);
-        EtcdServer _ = start(1)) {
+    try (EtcdServer first = start(0, QUICK_ELECTIONS);
+        EtcdServer _ = start(1, QUICK_ELECTIONS)) {
       assertThatThrownBy(() -> first.ready().get(2, TimeUnit.SECONDS))
           .isInstanceOf(TimeoutException.class);
     }
@@ -121,6 +146,7 @@ class EtcdDirectoryStartTest {
         List<String> command =
             new ArrayList<>(List.of("/usr/bin/etcd", "--initial-cluster=" + both()));
         command.addAll(flags(i));
+        command.addAll(List.of(QUICK_ELECTIONS));
         members.add(
             new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start());
       }
@@ -164,8 +190,6 @@ class EtcdDirectoryStartTest {
     return List.of(
         "--name=m" + member,
         "--data-dir=" + folder.resolve("m" + member),
-        "--heartbeat-interval=20",
-        "--election-timeout=200",
         "--listen-client-urls=http://" + endpoint(member),
         "--advertise-client-urls=http://" + endpoint(member),
         "--listen-peer-urls=" + peerUrl(member),

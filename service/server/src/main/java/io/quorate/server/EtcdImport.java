@@ -26,11 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Lets a server start in a data directory of etcd, as etcd's runbooks do after `etcdutl snapshot
-/// restore`. The first start copies `member` to the server's own log, and never changes it.
+/// restore`. The first start copies `member` to the server's own log, and then moves it aside
+/// ([EtcdFence]).
 ///
-/// From then on the directory has two states, and `member` is the older one. [RestoredFrom] has its
-/// stamp. If the stamp changes, etcd has run here or was restored again, and the operator has to
-/// choose between the two.
+/// [RestoredFrom] has the stamp of what was imported. If a `member` with another stamp appears,
+/// etcd has run here or was restored again, and the operator has to choose between the two states.
 final class EtcdImport {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdImport.class);
 
@@ -55,6 +55,9 @@ final class EtcdImport {
     if (hasSource(options)) {
       new EtcdImport(options).runIfDue();
     }
+    if (Files.exists(options.dataFolder().resolve(RestoredFrom.FILE))) {
+      EtcdFence.ensure(new EtcdImport(options).member);
+    }
   }
 
   /// Without its log, a restored server would begin an empty cluster, or go back to the state of
@@ -71,6 +74,12 @@ final class EtcdImport {
       throw new FlagException(
           "%s was restored before, and its log, which has all later writes, is not in %s. Check --wal-dir, or delete %s to start without these writes"
               .formatted(options.dataFolder(), options.logFolder(), record));
+    }
+    Path kept = options.dataFolder().resolve(EtcdFence.KEPT);
+    if (Files.exists(kept) && !joins && !hasSource(options) && !ServerNode.hasData(options)) {
+      throw new FlagException(
+          "%s has data of etcd, and this server has none. To import them again, replace the file member with that directory; to begin empty, move it away"
+              .formatted(kept));
     }
   }
 
@@ -89,9 +98,6 @@ final class EtcdImport {
           "%s has data of etcd that this server has not imported, and %s has the server's own data. Move away the first to continue with the server's data, or the second and %s to import etcd's"
               .formatted(member, log, RestoredFrom.FILE));
     }
-    LOG.warn(
-        "{} has the state of the import, and etcd would serve it without the later writes; move it away when you no longer need it",
-        member);
   }
 
   private void run(String origin) throws IOException {
@@ -118,13 +124,12 @@ final class EtcdImport {
               .runBeside(origin);
       directory.log().unsupported().forEach(each -> LOG.warn("not imported: {}", each));
       LOG.info(
-          "imported {} keys, {} leases and {} users at revision {}, for a cluster of {}; {} is unchanged",
+          "imported {} keys, {} leases and {} users at revision {}, for a cluster of {}",
           result.keys(),
           result.leases(),
           result.users(),
           result.revision(),
-          String.join(", ", founder.cluster().members().keySet()),
-          member);
+          String.join(", ", founder.cluster().members().keySet()));
     }
   }
 
