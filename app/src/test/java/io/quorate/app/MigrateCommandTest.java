@@ -2,6 +2,8 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -9,6 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
+import io.quorate.kv.LeaseHold;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.PrintWriter;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -144,8 +148,46 @@ class MigrateCommandTest {
     fill(3);
     source().compact(source().status().revision());
     assertThat(migrate("--until-equal", "--same-revisions")).isOne();
-    assertThat(err.toString()).contains("revisions would differ", "--bump-revision 0");
+    assertThat(err.toString())
+        .contains("has compacted revision 1", "revisions would differ", "--bump-revision 0");
     assertThat(keys(target())).isEmpty();
+  }
+
+  @Test
+  void a_copy_that_must_keep_revisions_does_not_advise_to_overwrite() {
+    fill(3);
+    put(target(), "mine", "v");
+    assertThat(migrate("--until-equal", "--same-revisions")).isOne();
+    assertThat(err.toString())
+        .contains("revision 2 is not one of the source")
+        .doesNotContain("--overwrite");
+  }
+
+  /// Without the hold, the leader makes a revision to free the tombstones.
+  @Test
+  void a_held_target_keeps_a_large_deletion() throws InterruptedException {
+    for (int i = 0; i < 80; i++) {
+      put(target(), i + "k".repeat(16_000), "v");
+    }
+    target().deletePrefix(Bytes.EMPTY);
+    long revision = revision(target());
+    var _ =
+        target()
+            .call(
+                LeaseGrpc.getLeaseGrantMethod(),
+                LeaseGrantRequest.newBuilder()
+                    .setID(LeaseHold.id(revision))
+                    .setTTL(LeaseHold.SECONDS)
+                    .build());
+    target().compact(revision);
+    Thread.sleep(500);
+    assertThat(revision(target())).isEqualTo(revision);
+
+    target().lease(TIMEOUT);
+    LocalCluster.await(
+        "the revision",
+        TIMEOUT,
+        () -> Optional.of(revision(target())).filter(now -> now > revision));
   }
 
   /// The first key in the order of creation has the lock.

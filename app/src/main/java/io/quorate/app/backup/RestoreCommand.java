@@ -7,6 +7,7 @@ import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
+import io.quorate.kv.LeaseHold;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
@@ -340,7 +341,19 @@ public final class RestoreCommand extends Subcommand {
         throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
       }
       RestoreProgress observer = new RestoreProgress(progress(), hash);
-      show(new Restore(main, later, others, options, addedRevisions, observer).run());
+      Restore restore = new Restore(main, later, others, options, addedRevisions, observer);
+      boolean mayBeMove = addedRevisions == 0 && later.isEmpty() && !dryRun;
+      if (mayBeMove) {
+        restore.holdLeases();
+      }
+      Restore.Result result = restore.run();
+      show(result);
+      if (mayBeMove && result.leases() > 0) {
+        err()
+            .printf(
+                "For 'quorate migrate', leases of etcd's clients do not expire until the first write, or for %d minutes after the start.%n",
+                LeaseHold.SECONDS / 60);
+      }
     } finally {
       for (EtcdBackup backup : others.values()) {
         backup.close();

@@ -13,7 +13,9 @@ import io.quorate.migrate.zookeeper.TreeMigration;
 import io.quorate.net.tls.TlsFileException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -55,6 +57,8 @@ public final class MigrateCommand extends Subcommand {
   private static final int FAILED = 1;
   private static final int INTERRUPTED = 130;
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(250);
 
   @ArgGroup(exclusive = false, heading = "%nSource:%n")
   private ClusterFlags.@Nullable Source source;
@@ -87,10 +91,19 @@ public final class MigrateCommand extends Subcommand {
               + " are deleted.")
   private boolean overwrite;
 
+  @Option(
+      names = "--wait-for-target",
+      description =
+          "Wait until the servers of --to are started. A restored etcd needs this: its leases expire unless this command renews them from the beginning.")
+  private boolean waitsForTarget;
+
   @Mixin private TimeoutFlag timeout = new TimeoutFlag(TIMEOUT);
 
   @Override
   public Integer call() {
+    if (waitsForTarget && zooKeeper != null) {
+      throw usageError("--wait-for-target cannot be combined with --from-zookeeper");
+    }
     try {
       return zooKeeper == null ? migrateKeys() : migrateNodes(zooKeeper);
     } catch (EtcdException | MigrationException | IOException e) {
@@ -114,7 +127,34 @@ public final class MigrateCommand extends Subcommand {
     checkDifferent("--from", from, "--to", to);
     try (EtcdClient old = EtcdClient.of(from, timeout.value());
         EtcdClient copy = EtcdClient.of(to, timeout.value())) {
+      if (waitsForTarget) {
+        var _ = old.status(); // a wrong source must fail before the target is started
+        awaitLeader(to);
+      }
       return migrate(old, copy);
+    }
+  }
+
+  /// Each attempt has a new client, because the backoff of a connection outlasts short leases.
+  private void awaitLeader(List<Endpoint> servers) throws InterruptedException {
+    Set<String> reported = new HashSet<>();
+    while (true) {
+      String reason = "it has no leader";
+      try (EtcdClient client = EtcdClient.of(servers, PROBE_TIMEOUT)) {
+        if (client.status().knowsLeader()) {
+          return;
+        }
+      } catch (EtcdException e) {
+        if (!Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED").contains(e.failure().code())) {
+          throw e;
+        }
+        reason =
+            e.failure().code().equals("UNAVAILABLE") ? e.failure().message() : "it does not answer";
+      }
+      if (reported.add(reason)) {
+        err().println("waiting for the target: " + reason);
+      }
+      Thread.sleep(PROBE_PAUSE);
     }
   }
 

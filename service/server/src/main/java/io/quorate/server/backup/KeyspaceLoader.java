@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.backup.Backup;
 import io.quorate.backup.EtcdUsers;
+import io.quorate.kv.Command;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.HistoryLoader;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvStore;
 import io.quorate.kv.Lease;
+import io.quorate.kv.LeaseHold;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.tree.Tree;
 import io.quorate.server.auth.AuthState;
@@ -24,12 +26,14 @@ import java.util.zip.CRC32C;
 ///
 /// @param keyspace its name
 /// @param addedRevisions see [Restore]
+/// @param holdsLeases whether to add a [LeaseHold]
 /// @param observer follows the progress
 /// @param checksum gets everything that is loaded
 record KeyspaceLoader(
     Backup backup,
     String keyspace,
     long addedRevisions,
+    boolean holdsLeases,
     Restore.Observer observer,
     CRC32C checksum) {
 
@@ -55,6 +59,9 @@ record KeyspaceLoader(
         long revision = backup.revision() + addedRevisions;
         KvStore store =
             loader.finish(revision, addedRevisions > 0 ? revision : backup.compactRevision());
+        if (holdsLeases && store.hasLeases()) {
+          hold(store);
+        }
         loaded[0] = new Loaded(users, loader.missingLeases());
         return store;
       }
@@ -98,6 +105,14 @@ record KeyspaceLoader(
       loader.add(new HistoryEntry(marker, 0));
       add(marker, 0);
     }
+  }
+
+  /// Comes last, because a later lease would end it.
+  private void hold(KvStore store) {
+    long id = LeaseHold.id(store.revision());
+    var _ = store.apply(new Command.RevokeLease(id)); // in the backup of a cluster that was held
+    var _ = store.apply(new Command.GrantLease(id, LeaseHold.SECONDS));
+    add("hold");
   }
 
   /// Elsewhere, ZooKeeper's clients would not find their nodes, and others could not write.

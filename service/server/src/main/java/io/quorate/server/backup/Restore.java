@@ -8,6 +8,7 @@ import io.quorate.backup.Backup;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.kv.KvStore;
+import io.quorate.kv.LeaseHold;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
@@ -73,6 +74,8 @@ public final class Restore {
   /// Of everything that was restored.
   private final CRC32C checksum = new CRC32C();
 
+  private boolean holdsLeases;
+
   /// @param backup of the default keyspace
   /// @param options of the server that will use the directory
   /// @param addedRevisions by how much the revision is greater than in the backup. Clients may have
@@ -120,6 +123,12 @@ public final class Restore {
         options,
         content.nextZxid() - content.tree().revision(),
         observer);
+  }
+
+  /// Adds a [LeaseHold] to each keyspace of etcd's clients that has leases, because the source may
+  /// still be running. Only for a restore that keeps the revisions of its backups.
+  public void holdLeases() {
+    holdsLeases = true;
   }
 
   /// Follows the progress, and can end it with an exception.
@@ -320,7 +329,13 @@ public final class Restore {
 
   private KeyspaceLoader loader(String name) {
     Backup backup = Objects.requireNonNull(backups.get(name));
-    return new KeyspaceLoader(backup, name, addedRevisions, observer, checksum);
+    return new KeyspaceLoader(
+        backup,
+        name,
+        addedRevisions,
+        holdsLeases && !name.equals(Keyspaces.OF_TREES),
+        observer,
+        checksum);
   }
 
   private Restored restore(NewNode node, String name, long group, Optional<LaterChanges> more)
@@ -338,7 +353,9 @@ public final class Restore {
         store.revision(),
         store.compactRevision(),
         store.view().count(),
-        store.leasesAfter(0).size() - loaded.missingLeases(),
+        store.leasesAfter(0).size()
+            - loaded.missingLeases()
+            - (LeaseHold.in(store).isPresent() ? 1 : 0),
         loaded.missingLeases(),
         store.bytesInUse(),
         store.residentMemory());

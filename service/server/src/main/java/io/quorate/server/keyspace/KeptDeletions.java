@@ -3,6 +3,7 @@ package io.quorate.server.keyspace;
 import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvStore;
+import io.quorate.kv.LeaseHold;
 import io.quorate.runtime.Outcome;
 import io.quorate.store.KvGroup;
 
@@ -44,7 +45,8 @@ final class KeptDeletions {
     if (store.keptDeletions() >= BYTES_MIN
         && (store.revision() == compacted || isNearLimit)
         && compacted != followed
-        && compacted != own) {
+        && compacted != own
+        && LeaseHold.in(store).isEmpty()) {
       followed = compacted;
       if (store.revision() == compacted) {
         submit(Cleanup.nextRevision(store), () -> followed = 0);

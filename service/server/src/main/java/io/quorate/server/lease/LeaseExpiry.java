@@ -3,8 +3,10 @@ package io.quorate.server.lease;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.Lease;
+import io.quorate.kv.LeaseHold;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 
@@ -42,6 +44,9 @@ final class LeaseExpiry {
   /// The number of commands without an outcome.
   private int commands;
 
+  /// The [LeaseHold] that is in force.
+  private Optional<Lease> hold = Optional.empty();
+
   /// @param takeover the number of this leader's takeover
   LeaseExpiry(LeaseReplica replica, RenewalTable renewals, long takeover) {
     this.replica = replica;
@@ -51,8 +56,12 @@ final class LeaseExpiry {
 
   void endOverdue() {
     replica.store().leasesAfter(newest).forEach(this::add);
+    followHold();
     while (!due.isEmpty() && due.peek().at <= renewals.time() && commands < COMMANDS_MAX) {
       Lease lease = due.remove().lease;
+      if (hold.isPresent()) {
+        extend(lease);
+      }
       if (endOf(lease) > renewals.time() && !isEnding(lease)) {
         schedule(lease);
       } else if (!replica.store().hasEnded(lease.number())) {
@@ -63,6 +72,26 @@ final class LeaseExpiry {
       due.removeIf(each -> replica.store().hasEnded(each.lease.number()));
       ending.removeIf(replica.store()::hasEnded);
       dueMax = 2 * due.size() + REVOKED_MAX;
+    }
+  }
+
+  /// After a hold, clients get the whole time to live to arrive.
+  private void followHold() {
+    Optional<Lease> present =
+        LeaseHold.in(replica.store())
+            .filter(lease -> !isEnding(lease) && endOf(lease) > renewals.time());
+    if (hold.isPresent() && present.isEmpty()) {
+      due.forEach(each -> extend(each.lease));
+      hold.filter(lease -> !replica.store().hasEnded(lease.number())).ifPresent(this::end);
+    }
+    hold = present;
+  }
+
+  private void extend(Lease lease) {
+    if (!isEnding(lease)
+        && !hold.equals(Optional.of(lease))
+        && !replica.store().hasEnded(lease.number())) {
+      renewals.renew(lease.number());
     }
   }
 

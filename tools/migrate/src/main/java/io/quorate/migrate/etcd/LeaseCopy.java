@@ -13,7 +13,9 @@ import io.quorate.api.etcd.LeaseTimeToLiveResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.client.ReadLevel;
 import io.quorate.client.WatchEvent;
+import io.quorate.kv.LeaseHold;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +46,10 @@ final class LeaseCopy implements AutoCloseable {
   private static final long ENDED_SECONDS = 600;
 
   private static final Duration MARGIN_MAX = Duration.ofSeconds(10);
+
+  /// If the source does not answer, a lease counts as renewed there.
+  private static final LeaseTimeToLiveResponse UNKNOWN =
+      LeaseTimeToLiveResponse.newBuilder().setTTL(Long.MAX_VALUE).build();
 
   /// A lease at the target.
   ///
@@ -100,11 +106,46 @@ final class LeaseCopy implements AutoCloseable {
     this.target = target;
   }
 
-  /// Renews leases from now on.
-  void start() {
+  /// Renews leases from now on, beginning with those that the target has from a snapshot or an
+  /// earlier run. Some have ended at the source, and must live until that revision is copied.
+  void start() throws InterruptedException {
     var _ =
         timer.scheduleWithFixedDelay(
             this::renewDue, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    List<Long> ids = ids(list(target));
+    for (int first = 0; first < ids.size(); first += PARALLEL) {
+      List<Long> some = ids.subList(first, Math.min(first + PARALLEL, ids.size()));
+      target.ask(client -> all(some, id -> adopt(client, id)));
+    }
+  }
+
+  private CompletableFuture<Void> adopt(EtcdClient client, long id) {
+    long sentNanos = System.nanoTime();
+    return keepAlive(client, id)
+        .thenAccept(seconds -> {
+          if (seconds > 0) {
+            copies.put(id, Copy.renewed(seconds, sentNanos));
+          }
+        });
+  }
+
+  /// Leaves a [LeaseHold] at the target, for the time until the switch or the next run. Does not
+  /// retry, since the command is ending.
+  void hold() {
+    if (copies.isEmpty()) {
+      return;
+    }
+    EtcdClient client = target.client();
+    try {
+      long id = LeaseHold.id(client.get(Marker.KEY, ReadLevel.LINEARIZABLE).revision());
+      // One of an earlier run would not be the newest lease.
+      var _ =
+          client.write(
+              LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
+      Cluster.await(grant(client, id, LeaseHold.SECONDS));
+    } catch (EtcdException e) {
+      target.listener().note("leases at the target may expire from now on: " + e.getMessage());
+    }
   }
 
   /// Grants the leases that these changes need.
@@ -228,12 +269,18 @@ final class LeaseCopy implements AutoCloseable {
 
   private CompletableFuture<Void> renew(long id) {
     return timeToLive(source.client(), id)
+        .thenApply(found -> {
+          if (found.getTTL() < 0 && copies.containsKey(id)) {
+            ended.putIfAbsent(id, found.getHeader().getRevision());
+          }
+          return found;
+        })
+        .exceptionally(_ -> UNKNOWN)
+        .completeOnTimeout(UNKNOWN, TICK_MILLIS, TimeUnit.MILLISECONDS)
         .thenCompose(found -> {
           Copy copy = copies.get(id);
           if (copy == null) {
             return CompletableFuture.completedFuture(null);
-          } else if (found.getTTL() < 0) {
-            ended.putIfAbsent(id, found.getHeader().getRevision());
           }
           if (found.getTTL() <= copy.remaining().toSeconds() && !copy.endsSoon()) {
             copies.replace(id, copy, copy.checked());

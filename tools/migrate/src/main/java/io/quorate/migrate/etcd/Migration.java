@@ -42,6 +42,9 @@ public final class Migration implements AutoCloseable {
   public record Options(
       boolean history, boolean overwrite, boolean untilEqual, boolean onlySameRevisions) {}
 
+  private static final String RESTORE_AGAIN =
+      "restore a new snapshot of the source to new directories with --bump-revision 0, and run this command with --wait-for-target before you start the target";
+
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long SELDOM_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int NAMES = 10_000;
@@ -70,7 +73,8 @@ public final class Migration implements AutoCloseable {
   private long checkedNanos = System.nanoTime() - CHECK_NANOS;
   private long seldomNanos = System.nanoTime() - SELDOM_NANOS;
 
-  /// Connects to both clusters, and decides where to begin. Nothing is written yet.
+  /// Connects to both clusters, and decides where to begin. Nothing is written yet, but the leases
+  /// of the target are renewed, because the comparison can take longer than they live.
   ///
   /// @param source is only read
   /// @throws MigrationException if the target is not suitable
@@ -86,9 +90,21 @@ public final class Migration implements AutoCloseable {
     var _ = target.status(); // fails at once if the address is wrong
     this.leases = new LeaseCopy(this.source, copy);
     this.users = new UserCopy(this.source, copy);
-    this.target = new Target(copy, leases);
+    this.target =
+        new Target(
+            copy,
+            leases,
+            options.onlySameRevisions()
+                ? "unless clients have switched already, " + RESTORE_AGAIN
+                : "--overwrite makes it equal to the source again");
     this.history = new HistoryCopy(copy, this.target, leases);
-    begin();
+    try {
+      leases.start();
+      begin();
+    } catch (InterruptedException | RuntimeException e) {
+      leases.close();
+      throw e;
+    }
   }
 
   private void begin() throws InterruptedException {
@@ -107,8 +123,9 @@ public final class Migration implements AutoCloseable {
       listener.note(
           "both sides have the same history up to revision %d; revisions stay the same"
               .formatted(applied));
+    } else if (options.onlySameRevisions()) {
+      giveUpRevisions(difference());
     } else if (options.overwrite() || copy.count(0) == 0) {
-      giveUpRevisions("the target does not have the history of the source");
       incomplete = true;
       listener.note("copying the present keys; revisions and versions will differ");
     } else {
@@ -118,11 +135,24 @@ public final class Migration implements AutoCloseable {
     }
   }
 
+  /// Why the target cannot continue the history of the source.
+  private String difference() throws InterruptedException {
+    long revision = target.revision();
+    try {
+      var _ = source.count(Math.min(revision, source.revision()));
+      return "the target's revision %d is not one of the source (a lease has expired there, a client has written, or the restore has raised the revision)"
+          .formatted(revision);
+    } catch (EtcdException e) {
+      if (!Cluster.isCompacted(e)) {
+        throw e;
+      }
+      return "the source has compacted revision %d, at which the target is".formatted(revision);
+    }
+  }
+
   private void giveUpRevisions(String reason) {
     if (options.onlySameRevisions()) {
-      throw new MigrationException(
-          reason
-              + ", so revisions would differ; restore a new snapshot of the source with --bump-revision 0, and run this command again");
+      throw new MigrationException(reason + ", so revisions would differ; " + RESTORE_AGAIN);
     }
     sameRevisions = false;
   }
@@ -194,7 +224,6 @@ public final class Migration implements AutoCloseable {
   ///
   /// @throws MigrationException if another client changes the target
   public void run() throws InterruptedException {
-    leases.start();
     try {
       leases.grantAll();
       boolean ended = false;
@@ -204,9 +233,17 @@ public final class Migration implements AutoCloseable {
         }
         ended = follow();
       }
+      holdLeases();
     } catch (InterruptedException e) {
+      holdLeases();
       leases.renewAll();
       throw e;
+    }
+  }
+
+  private void holdLeases() {
+    if (options.onlySameRevisions()) {
+      leases.hold();
     }
   }
 

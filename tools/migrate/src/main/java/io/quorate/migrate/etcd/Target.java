@@ -30,11 +30,14 @@ import org.jspecify.annotations.Nullable;
 final class Target {
   private final Cluster cluster;
   private final LeaseCopy leases;
+  private final String remedy;
   private long revision;
   private @Nullable KeyValue marker; // as it is stored
   private boolean diverged;
 
-  Target(Cluster cluster, LeaseCopy leases) throws InterruptedException {
+  /// @param remedy for the operator, if another client writes
+  Target(Cluster cluster, LeaseCopy leases, String remedy) throws InterruptedException {
+    this.remedy = remedy;
     this.cluster = cluster;
     this.leases = leases;
     this.revision = cluster.revision();
@@ -313,7 +316,7 @@ final class Target {
 
   private MigrationException changedByOthers(String what) {
     return new MigrationException(
-        "%s was changed by another client (%s), so nothing more is copied; --overwrite makes it equal to the source again"
-            .formatted(cluster.name(), what));
+        "%s was changed by another client (%s), so nothing more is copied; %s"
+            .formatted(cluster.name(), what, remedy));
   }
 }
