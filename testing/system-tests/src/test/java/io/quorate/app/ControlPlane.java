@@ -101,6 +101,8 @@ final class ControlPlane implements AutoCloseable {
     return output.strip();
   }
 
+  /// Has the settings of kubeadm, apart from addresses, credentials and those for kubelets.
+  ///
   /// @param flags those that name the store
   void startApiServer(String... flags) throws IOException, InterruptedException {
     List<String> all =
@@ -108,18 +110,20 @@ final class ControlPlane implements AutoCloseable {
             List.of(
                 "--secure-port=" + port,
                 "--bind-address=127.0.0.1",
-                "--advertise-address=127.0.0.1",
-                "--endpoint-reconciler-type=none",
+                // Only written to the store. The endpoint reconciler refuses a loopback address.
+                "--advertise-address=198.51.100.1",
+                "--allow-privileged=true",
+                "--enable-admission-plugins=NodeRestriction",
+                "--enable-bootstrap-token-auth=true",
                 "--cert-dir=" + folder,
                 "--tls-cert-file=" + identity.certificate(),
                 "--tls-private-key-file=" + identity.key(),
                 "--token-auth-file=" + folder.resolve("tokens"),
-                "--authorization-mode=RBAC",
+                "--authorization-mode=Node,RBAC",
                 "--service-account-key-file=" + identity.certificate(),
                 "--service-account-signing-key-file=" + identity.key(),
                 "--service-account-issuer=https://issuer.example",
-                "--service-cluster-ip-range=192.0.2.0/24",
-                "--disable-admission-plugins=ServiceAccount"));
+                "--service-cluster-ip-range=192.0.2.0/24"));
     all.addAll(List.of(flags));
     Process server = start("kube-apiserver", all);
     LocalCluster.await(
@@ -136,7 +140,7 @@ final class ControlPlane implements AutoCloseable {
         List.of(
             "--kubeconfig=" + folder.resolve("config"),
             "--secure-port=0",
-            "--controllers=deployment,replicaset,garbagecollector"));
+            "--controllers=deployment,replicaset,garbagecollector,serviceaccount"));
   }
 
   private Process start(String name, List<String> flags) throws IOException, InterruptedException {

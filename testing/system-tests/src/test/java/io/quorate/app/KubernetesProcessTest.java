@@ -2,6 +2,8 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.bench.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
@@ -9,6 +11,7 @@ import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Op;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
@@ -48,6 +51,11 @@ class KubernetesProcessTest {
   private static final String WIDGETS = "/apis/example.com/v1/namespaces/default/widgets";
   private static final int MOVED_OBJECTS = 100_000;
 
+  /// What an operator takes between two steps. The lease of kube-apiserver lives for 15 seconds.
+  private static final Duration PAUSE = Duration.ofMinutes(1);
+
+  private static final String EVENT =
+      "{\"metadata\":{\"generateName\":\"e\"},\"involvedObject\":{\"namespace\":\"default\"}}";
   private static final String DEFINITION =
       """
       {"metadata": {"name": "widgets.example.com"},
@@ -120,6 +128,20 @@ class KubernetesProcessTest {
       assertThat(ControlPlane.version(maps)).isGreaterThan(last);
       assertThat(ControlPlane.versions(plane.get(WIDGETS))).containsOnlyKeys("w");
       assertEventsAreApart(cluster, plane);
+
+      // etcd's runbook saves only the default keyspace.
+      Etcdctl.run(cluster.leader(), "snapshot", "save", backup.toString());
+      plane.stop();
+      cluster.nodes().forEach(ServerProcess::kill);
+      for (ServerProcess node : cluster.nodes()) {
+        LocalCluster.delete(node.dataFolder());
+        restoreFor(false, backup, node);
+      }
+      cluster.start();
+      plane.startApiServer(flags.toArray(String[]::new));
+      assertThat(ControlPlane.versions(plane.get(WIDGETS))).containsOnlyKeys("w");
+      plane.call("POST", EVENTS, EVENT);
+      assertEventsAreApart(cluster, plane);
     }
   }
 
@@ -134,7 +156,7 @@ class KubernetesProcessTest {
       cluster.withFlags(node, flags.toArray(String[]::new));
     }
     cluster.start();
-    quorate("keyspace", "create", "events", "--endpoints=" + cluster.endpoints());
+
     KeyPairFiles files = SelfSigned.in(folder.resolve("tls"), List.of("127.0.0.1"), 1);
     return List.of(
         "--etcd-servers="
@@ -205,11 +227,7 @@ class KubernetesProcessTest {
       etcd.start();
       fill(etcd);
       Gateway gateway = gateway(address, etcd);
-      plane.startApiServer(
-          "--etcd-servers=http://" + address,
-          "--etcd-compaction-interval=60s",
-          "--event-ttl=10s",
-          "--lease-reuse-duration-seconds=5");
+      plane.startApiServer("--etcd-servers=http://" + address);
       try (ControlPlaneClients clients = new ControlPlaneClients(plane)) {
         for (LocalCluster target : List.of(ours, back)) {
           LocalCluster source = target == ours ? etcd : ours;
@@ -219,7 +237,10 @@ class KubernetesProcessTest {
           for (ServerProcess node : target.nodes()) {
             restoreFor(target == ours, snapshot, node);
           }
-          target.start();
+          if (target == ours) {
+            target.start();
+            Thread.sleep(PAUSE);
+          }
           gateway = move(source, target, gateway, address, plane, clients);
           source.close();
           clients.awaitWrites();
@@ -254,13 +275,19 @@ class KubernetesProcessTest {
                     List.of(
                         "migrate",
                         "--same-revisions",
+                        "--wait-for-target",
                         "--from=" + source.endpoints(),
                         "--to=" + target.endpoints())))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
     try {
-      expireScatteredEvents(plane);
+      if (!target.nodes().getFirst().isAlive()) { // etcd is started after the command
+        Thread.sleep(PAUSE);
+        target.start();
+      }
+      endScatteredEvents(plane, source);
+      Thread.sleep(PAUSE);
       LocalCluster.await(
           "the comparison",
           () ->
@@ -289,12 +316,19 @@ class KubernetesProcessTest {
   }
 
   /// Events share leases, so one revision deletes more of them than a txn can.
-  private static void expireScatteredEvents(ControlPlane plane) {
+  private static void endScatteredEvents(ControlPlane plane, LocalCluster store) {
     for (int i = 0; i < 300; i++) {
-      plane.call(
-          "POST",
-          EVENTS,
-          "{\"metadata\":{\"generateName\":\"e\"},\"involvedObject\":{\"namespace\":\"default\"}}");
+      plane.call("POST", EVENTS, EVENT);
+    }
+    try (EtcdClient client = EtcdClient.of(store.leader().endpoint(), TIMEOUT)) {
+      // They would expire after an hour.
+      client.getPrefix(Bytes.utf8("/registry/events/"), ReadLevel.LINEARIZABLE).keyValues().stream()
+          .map(KeyValue::lease)
+          .distinct()
+          .forEach(id ->
+              client.call(
+                  LeaseGrpc.getLeaseRevokeMethod(),
+                  LeaseRevokeRequest.newBuilder().setID(id).build()));
     }
     LocalCluster.await(
         "the end of the events",
