@@ -347,6 +347,8 @@ class QuorateCommandTest {
           migrate                              | Missing required option: '--from=URL,...'
           migrate --from-zookeeper a:1         | --to-zookeeper
           migrate --from-zookeeper a:1 --to-zookeeper b | --to-zookeeper: endpoint "b" is neither host:port nor
+          migrate --from-zookeeper a:1/x/ --to-zookeeper b:1 | --from-zookeeper: the chroot '/x/' is invalid
+          migrate --from-zookeeper a:1 --to-zookeeper http://b:1/zookeeper | the chroot '/zookeeper' is invalid
           migrate --from-zookeeper a:1 --to-zookeeper b:1,a:1 | --from-zookeeper and --to-zookeeper both name a:1
           migrate --from-zookeeper a:1 --to-zookeeper b:1 --to c:1 | cannot be combined with --from, --to, --no-history
           migrate --from-zookeeper a:1 --to-zookeeper b:1 --zookeeper-auth x | --zookeeper-auth: expected SCHEME:SECRET

@@ -38,7 +38,8 @@ import picocli.CommandLine.Option;
       "After an interruption, the same command continues where it was.",
       "",
       "With --from-zookeeper and --to-zookeeper, it copies the znodes of a running ZooKeeper in the"
-          + " same way, and says at the end what could not be copied.",
+          + " same way, and prints 'caught up' while the source still changes. If znodes cannot be"
+          + " copied, it names them and prints 'incomplete', and --until-equal fails.",
       ""
     },
     footer = {
@@ -213,8 +214,16 @@ public final class MigrateCommand extends Subcommand {
     MigrationDisplay display = new MigrationDisplay(err(), progress());
     try (var _ = new InterruptOnExit();
         TreeMigration migration = new TreeMigration(from, to, options, display)) {
-      boolean equal = runs(migration::run, display);
-      migration.notCopied().forEach(display::note);
+      boolean equal =
+          runs(
+              () -> {
+                try {
+                  migration.run();
+                } finally {
+                  migration.notCopied().forEach(display::note);
+                }
+              },
+              display);
       display.note(
           "versions, zxids and times of znodes differ from those of the source; 'quorate restore --from-zookeeper' keeps them");
       return equal ? DONE : INTERRUPTED;
@@ -240,6 +249,8 @@ public final class MigrateCommand extends Subcommand {
   }
 
   private Ensemble withTimeout(Ensemble side) {
-    return timeout.isGiven() ? new Ensemble(side.servers(), side.login(), timeout.value()) : side;
+    return timeout.isGiven()
+        ? new Ensemble(side.servers(), side.chroot(), side.login(), timeout.value())
+        : side;
   }
 }

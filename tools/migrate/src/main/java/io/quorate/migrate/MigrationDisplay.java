@@ -31,7 +31,7 @@ final class MigrationDisplay implements MigrationListener {
     // An operator who has stopped the writers waits for the line with the last revision.
     boolean hasSettled = equal && progress.equals(previous) && !progress.equals(shown);
     boolean wasEqual = previous != null && previous.isEqual();
-    boolean news = equal != wasEqual || hasSettled;
+    boolean news = equal != wasEqual || hasSettled || hasNewState(progress);
     previous = progress;
     Duration pause = line.isTerminal() ? BETWEEN_UPDATES : BETWEEN_LINES;
     if (!news && System.nanoTime() - lastNanos < pause.toNanos()) {
@@ -40,6 +40,11 @@ final class MigrationDisplay implements MigrationListener {
     lastNanos = System.nanoTime();
     shown = progress;
     line.show(text(progress));
+  }
+
+  private boolean hasNewState(MigrationProgress progress) {
+    return progress instanceof MigrationProgress.Followed now
+        && !(shown instanceof MigrationProgress.Followed before && before.state() == now.state());
   }
 
   static String text(MigrationProgress progress) {
@@ -53,8 +58,13 @@ final class MigrationDisplay implements MigrationListener {
               .formatted(revision, behind, verified ? "keys compared" : "not compared yet");
       case MigrationProgress.Nodes(long done, long known) ->
           "%,d znodes copied or compared, %,d more known".formatted(done, known - done);
-      case MigrationProgress.Followed(long zxid, boolean equal) ->
-          (equal ? "equal at zxid 0x%x" : "at zxid 0x%x, not compared yet").formatted(zxid);
+      case MigrationProgress.Followed(long zxid, var state) ->
+          switch (state) {
+            case INCOMPLETE ->
+                "incomplete at zxid 0x%x: some znodes cannot be copied".formatted(zxid);
+            case CAUGHT_UP -> "caught up at zxid 0x%x; the source still changes".formatted(zxid);
+            case EQUAL -> "equal at zxid 0x%x".formatted(zxid);
+          };
     };
   }
 

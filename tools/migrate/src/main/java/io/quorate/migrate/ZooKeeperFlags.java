@@ -3,6 +3,7 @@ package io.quorate.migrate;
 import io.quorate.cli.Access;
 import io.quorate.client.Endpoint;
 import io.quorate.migrate.zookeeper.AuthInfo;
+import io.quorate.migrate.zookeeper.Chroot;
 import io.quorate.migrate.zookeeper.Ensemble;
 import io.quorate.migrate.zookeeper.JaasLogin;
 import io.quorate.net.tls.TlsFileException;
@@ -10,16 +11,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The flags for copying a ZooKeeper.
 final class ZooKeeperFlags {
+  /// Begins at the first slash that is no part of a server's URL.
+  private static final Pattern CHROOT = Pattern.compile("(?<![:/])/(?!,).*");
+
   @Option(
       names = "--from-zookeeper",
       required = true,
       paramLabel = "HOST:PORT,...",
-      description = "Servers that have the znodes, such as 10.0.0.1:2181.")
+      description =
+          "Servers that have the znodes, such as 10.0.0.1:2181. A chroot may follow the last one on each side: 10.0.0.1:2181/kafka.")
   private String source = "";
 
   @Option(
@@ -115,8 +122,12 @@ final class ZooKeeperFlags {
   private static Ensemble ensemble(
       String option, String addresses, Access tls, @Nullable Path jaas) {
     try {
+      Matcher suffix = CHROOT.matcher(addresses);
+      Chroot chroot = suffix.find() ? new Chroot(suffix.group()) : Chroot.NONE;
       return new Ensemble(
-          tls.to(Endpoint.parseList(addresses)), Optional.ofNullable(jaas).map(JaasLogin::new));
+          tls.to(Endpoint.parseList(suffix.replaceFirst(""))),
+          chroot,
+          Optional.ofNullable(jaas).map(JaasLogin::new));
     } catch (TlsFileException | IllegalArgumentException e) {
       throw new IllegalArgumentException("%s: %s".formatted(option, e.getMessage()), e);
     }

@@ -14,7 +14,7 @@ public final class TreePath {
   private TreePath() {}
 
   /// Whether a node may have this path.
-  static boolean isValid(String path) {
+  public static boolean isValid(String path) {
     if (path.equals(ROOT)) {
       return true;
     }

@@ -31,7 +31,21 @@ public sealed interface MigrationProgress {
 
   /// The target follows the changes of a ZooKeeper.
   ///
-  /// @param zxid the last one of the source
-  /// @param isEqual whether all nodes were compared, and all later changes are copied
-  record Followed(long zxid, boolean isEqual) implements MigrationProgress {}
+  /// @param zxid the one of the source up to which the changes are copied
+  record Followed(long zxid, State state) implements MigrationProgress {
+    /// What is known about the target, apart from ephemeral znodes.
+    public enum State {
+      /// Some znodes cannot be copied.
+      INCOMPLETE,
+      /// The known changes are copied, but the source has changed since the last comparison began.
+      CAUGHT_UP,
+      /// All znodes were compared while none changed.
+      EQUAL
+    }
+
+    @Override
+    public boolean isEqual() {
+      return state == State.EQUAL;
+    }
+  }
 }

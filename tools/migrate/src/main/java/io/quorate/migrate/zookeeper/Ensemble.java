@@ -10,14 +10,15 @@ import java.util.Optional;
 /// @param servers with their TLS settings
 /// @param login empty without SASL
 /// @param timeout of the session, and of each request
-public record Ensemble(List<Endpoint> servers, Optional<JaasLogin> login, Duration timeout) {
+public record Ensemble(
+    List<Endpoint> servers, Chroot chroot, Optional<JaasLogin> login, Duration timeout) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public Ensemble {
     servers = List.copyOf(servers);
   }
 
-  public Ensemble(List<Endpoint> servers, Optional<JaasLogin> login) {
-    this(servers, login, TIMEOUT);
+  public Ensemble(List<Endpoint> servers, Chroot chroot, Optional<JaasLogin> login) {
+    this(servers, chroot, login, TIMEOUT);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeChange.Mode;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreePath;
+import io.quorate.migrate.etcd.MigrationException;
 import io.quorate.migrate.zookeeper.NotCopied.Reason;
 import io.quorate.zookeeper.Operation;
 import io.quorate.zookeeper.client.NodeReply;
@@ -87,7 +88,15 @@ final class NodeCopy {
     for (int i = 0; i < paths.size(); i++) {
       String path = paths.get(i);
       notCopied.remove(path);
+      if (target.chroot().isReserved(path)) {
+        if (!(wanted.get(i) instanceof FoundNode.Missing)) {
+          notCopied.add(Reason.RESERVED, path);
+        }
+        continue;
+      }
       switch (wanted.get(i)) {
+        case FoundNode.Missing() when path.equals(TreePath.ROOT) ->
+            throw missingRoot(source.chroot());
         case FoundNode.Present node when node.isEphemeral() -> {
           notCopied.add(Reason.EPHEMERAL, path);
           addIfPresent(path, present.get(i), superfluous);
@@ -110,18 +119,25 @@ final class NodeCopy {
     return children;
   }
 
+  static MigrationException missingRoot(Chroot source) {
+    return new MigrationException(
+        "the source has no znode %s: check the chroot in --from-zookeeper"
+            .formatted(source.path()));
+  }
+
   private void addIfPresent(String path, FoundNode present, List<String> superfluous) {
-    if (present instanceof FoundNode.Present) {
+    if (!(present instanceof FoundNode.Missing)) {
       superfluous.add(path);
     }
   }
 
   private void write(String path, FoundNode.Present wanted, FoundNode present, List<Write> writes)
       throws IOException {
+    String absolute = target.chroot().absolute(path);
     long created = 0;
     switch (present) {
       case FoundNode.Missing() ->
-          writes.add(send(path, creation(path, wanted.data(), wanted.acl())));
+          writes.add(send(path, creation(absolute, wanted.data(), wanted.acl())));
       case FoundNode.Hidden() -> {
         notCopied.add(Reason.REFUSED, path);
         return;
@@ -129,12 +145,12 @@ final class NodeCopy {
       case FoundNode.Present old -> {
         others.check(path, old.stat());
         created = old.childrenCreated();
-        boolean sameAcl = old.hidesPermissions() || old.acl().equals(wanted.acl());
         if (!old.data().equals(wanted.data())) {
-          writes.add(send(path, NodeRequest.setData(path, wanted.data(), TreeChange.ANY_VERSION)));
+          writes.add(
+              send(path, NodeRequest.setData(absolute, wanted.data(), TreeChange.ANY_VERSION)));
         }
-        if (!sameAcl) {
-          writes.add(send(path, NodeRequest.setAcl(path, wanted.acl())));
+        if (!old.acl().equals(wanted.acl())) {
+          writes.add(send(path, NodeRequest.setAcl(absolute, wanted.acl())));
         }
       }
     }
@@ -158,7 +174,7 @@ final class NodeCopy {
       NodeReply answer = target.await(each.answer);
       if (answer.is(TreeError.OK)) {
         changed(answer);
-        if (each.request.operation() == Operation.CREATE) {
+        if (each.request.operation() == Operation.CREATE && !each.path.equals(TreePath.ROOT)) {
           missingCreations.computeIfPresent(
               TreePath.parent(each.path), (_, missing) -> missing - 1);
         }
@@ -178,8 +194,9 @@ final class NodeCopy {
   /// Deletes nodes and all below them.
   private void delete(List<String> roots) throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(roots);
-    for (int first = 0; first < all.size(); first += BATCH) {
+    for (int first = 0; first < all.size(); ) {
       List<String> batch = List.copyOf(all.subList(first, Math.min(all.size(), first + BATCH)));
+      first += batch.size();
       List<FoundNode> found = targetNodes.read(batch, true);
       for (int i = 0; i < batch.size(); i++) {
         if (found.get(i) instanceof FoundNode.Present node) {
@@ -195,13 +212,13 @@ final class NodeCopy {
       List<Write> deletions = new ArrayList<>();
       for (String path :
           deepestFirst.subList(first, Math.min(deepestFirst.size(), first + BATCH))) {
-        deletions.add(send(path, NodeRequest.delete(path)));
+        deletions.add(send(path, NodeRequest.delete(target.chroot().absolute(path))));
       }
       for (Write each : deletions) {
         NodeReply answer = target.await(each.answer);
         if (answer.is(TreeError.OK)) {
           changed(answer);
-        } else if (answer.is(TreeError.NO_AUTH)) {
+        } else if (!answer.is(TreeError.NO_NODE)) {
           notCopied.add(Reason.NOT_DELETED, each.path);
         }
       }
@@ -214,7 +231,7 @@ final class NodeCopy {
     for (Map.Entry<String, Long> each : missingCreations.entrySet()) {
       for (long left = each.getValue(); left > 0; left -= CREATIONS) {
         int count = (int) Math.min(left, CREATIONS);
-        String path = TreePath.child(each.getKey(), "quorate-migration");
+        String path = TreePath.child(target.chroot().absolute(each.getKey()), "quorate-migration");
         List<NodeRequest> pair =
             List.of(creation(path, Optional.empty(), List.of(Acl.OPEN)), NodeRequest.delete(path));
         NodeReply answer =

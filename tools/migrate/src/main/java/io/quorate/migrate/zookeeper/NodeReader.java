@@ -28,7 +28,8 @@ final class NodeReader {
     List<CompletableFuture<NodeReply>> data = new ArrayList<>();
     List<CompletableFuture<NodeReply>> acl = new ArrayList<>();
     List<CompletableFuture<NodeReply>> names = new ArrayList<>();
-    for (String path : paths) {
+    for (String relative : paths) {
+      String path = connection.chroot().absolute(relative);
       data.add(connection.send(NodeRequest.getData(path)));
       acl.add(connection.send(NodeRequest.getAcl(path)));
       if (children) {

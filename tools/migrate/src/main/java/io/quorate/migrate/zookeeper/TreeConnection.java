@@ -27,6 +27,7 @@ final class TreeConnection implements AutoCloseable {
   }
 
   private final Endpoint server;
+  private final Chroot chroot;
   private final Duration timeout;
   private final ZooKeeperClient client;
   private final Queue<CompletableFuture<NodeReply>> waiting = new ConcurrentLinkedQueue<>();
@@ -35,9 +36,11 @@ final class TreeConnection implements AutoCloseable {
   private volatile long zxid;
   private volatile boolean isClosed;
 
-  private TreeConnection(Endpoint server, ZooKeeperClient client, Duration timeout, long seenZxid) {
+  private TreeConnection(
+      Endpoint server, ZooKeeperClient client, Ensemble ensemble, long seenZxid) {
     this.server = server;
-    this.timeout = timeout;
+    this.chroot = ensemble.chroot();
+    this.timeout = ensemble.timeout();
     this.client = client;
     this.zxid = seenZxid;
     Thread reader = new Thread(this::readAll, "answers of " + server);
@@ -63,7 +66,7 @@ final class TreeConnection implements AutoCloseable {
         for (AuthInfo authInfo : authInfos) {
           client.authenticate(authInfo.scheme(), authInfo.secret());
         }
-        return new TreeConnection(each, client, ensemble.timeout(), seenZxid);
+        return new TreeConnection(each, client, ensemble, seenZxid);
       } catch (IOException e) {
         failure = e;
       }
@@ -100,8 +103,19 @@ final class TreeConnection implements AutoCloseable {
   ///
   /// @return false if the server is older than ZooKeeper 3.6. It then ends the connection
   boolean watchAll() throws IOException, InterruptedException {
-    sendsEvents = call(NodeRequest.watchAll("/")).is(TreeError.OK);
+    sendsEvents = call(NodeRequest.watchAll(chroot.path())).is(TreeError.OK);
     return sendsEvents;
+  }
+
+  /// The paths of events are relative to it, and those of requests are not.
+  Chroot chroot() {
+    return chroot;
+  }
+
+  /// Waits for the events of all changes until now, and returns the zxid that they reach.
+  long sync() throws IOException, InterruptedException {
+    call(NodeRequest.sync("/"));
+    return zxid;
   }
 
   boolean sendsEvents() {
@@ -117,10 +131,6 @@ final class TreeConnection implements AutoCloseable {
       events.drainTo(all);
     }
     return all;
-  }
-
-  boolean hasEvents() {
-    return !events.isEmpty();
   }
 
   /// The latest state that the server has shown.
@@ -144,7 +154,7 @@ final class TreeConnection implements AutoCloseable {
       RecordReader event = reply.record();
       int type = event.int32();
       var _ = event.int32(); // the state of the session
-      events.add(new Event(reply.zxid(), type, event.string()));
+      events.add(new Event(reply.zxid(), type, chroot.relative(event.string())));
       return;
     }
     zxid = Math.max(zxid, reply.zxid());

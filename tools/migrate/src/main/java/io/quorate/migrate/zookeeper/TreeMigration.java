@@ -1,15 +1,19 @@
 package io.quorate.migrate.zookeeper;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreePath;
 import io.quorate.migrate.etcd.MigrationException;
 import io.quorate.migrate.etcd.MigrationListener;
 import io.quorate.migrate.etcd.MigrationProgress;
+import io.quorate.migrate.etcd.MigrationProgress.Followed.State;
 import io.quorate.migrate.zookeeper.TreeConnection.Event;
 import io.quorate.zookeeper.client.NodeReply;
 import io.quorate.zookeeper.client.NodeRequest;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,7 +26,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A recursive watch tells which nodes change. They are compared on both sides, like all nodes at
 /// the beginning, so it does not matter how often or in which order that happens. Changes of
-/// permissions cause no events, so all nodes are compared again from time to time.
+/// permissions cause no events, so all nodes are compared again from time to time. For the same
+/// reason, events only show that the target has *caught up*. Both sides are *equal* after a
+/// comparison during which the znodes of the source did not change.
 ///
 /// A [#MARKER] at the target tells the next migration that it can continue, and whether other
 /// clients have changed the target since.
@@ -43,7 +49,6 @@ public final class TreeMigration implements AutoCloseable {
 
   private static final Bytes COPIED = Bytes.utf8("copied");
 
-  private static final String RESERVED = "/zookeeper";
   private static final long EVENTS_MILLIS = 100;
   private static final long RECONNECT_MILLIS = 500;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -58,10 +63,20 @@ public final class TreeMigration implements AutoCloseable {
   private TreeConnection target;
   private NodeCopy copy;
 
-  /// Whether both sides have been equal since the connections were opened.
+  /// Whether all nodes were compared since the connections were opened.
   private boolean isCompared;
 
+  /// Whether no node has changed during the last comparison, and no event has told of a change
+  /// since.
+  private boolean isSettled;
+
+  /// Whether changes were copied since the last report.
+  private boolean isBusy;
+
+  /// The zxid of the source when the last comparison began.
   private long comparedZxid;
+
+  private long reportedZxid;
   private long comparedNanos = System.nanoTime();
   private long comparisonNanos;
   private long reportedNanos = System.nanoTime();
@@ -86,6 +101,9 @@ public final class TreeMigration implements AutoCloseable {
       throw e;
     }
     try {
+      if (source.call(NodeRequest.exists(sources.chroot().path())).is(TreeError.NO_NODE)) {
+        throw NodeCopy.missingRoot(sources.chroot());
+      }
       this.copy = new NodeCopy(source, target, otherChanges(), notCopied);
     } catch (IOException | InterruptedException | MigrationException e) {
       close();
@@ -104,26 +122,42 @@ public final class TreeMigration implements AutoCloseable {
   }
 
   private OtherChanges otherChanges() throws IOException, InterruptedException {
-    List<FoundNode> found = new NodeReader(target).read(List.of(MARKER, "/"), true);
     if (options.overwrite()) {
       return OtherChanges.ACCEPTED;
-    } else if (found.get(0) instanceof FoundNode.Present marker) {
+    }
+    NodeReply marker = target.call(NodeRequest.getData(marker()));
+    if (marker.is(TreeError.OK)) {
       listener.note("continuing an earlier copy");
-      return marker.data().equals(Optional.of(COPIED))
-          ? new OtherChanges(marker.stat().modifiedZxid(), target.zxid())
+      return marker.record().buffer().equals(Optional.of(COPIED))
+          ? new OtherChanges(marker.record().stat().modifiedZxid(), target.zxid())
           : OtherChanges.ACCEPTED;
-    } else if (found.get(1) instanceof FoundNode.Present root && root.children().size() > 1) {
-      throw new MigrationException(
-          "the target is not empty (%,d znodes below /) and no copy of the source: use an empty cluster, or --overwrite to make it equal to the source"
-              .formatted(root.children().size() - 1));
+    }
+    if (new NodeReader(target).read(List.of("/"), true).getFirst()
+        instanceof FoundNode.Present root) {
+      long count =
+          root.children().stream().filter(name -> !targets.chroot().isReserved("/" + name)).count();
+      if (count > 0) {
+        throw new MigrationException(
+            "the target is not empty (%,d znodes below %s) and no copy of the source: use an empty cluster, or --overwrite to make it equal to the source"
+                .formatted(count, targets.chroot().path()));
+      }
     }
     return OtherChanges.ACCEPTED;
+  }
+
+  /// Each pair of chroots has its own, so that the copy of one subtree never continues another.
+  private String marker() {
+    return sources.chroot().equals(Chroot.NONE) && targets.chroot().equals(Chroot.NONE)
+        ? MARKER
+        : MARKER
+            + URLEncoder.encode(sources.chroot().path() + " " + targets.chroot().path(), UTF_8);
   }
 
   /// Copies until both sides are equal, if that was asked for, or until the thread is interrupted.
   /// After an interruption another migration can continue.
   ///
-  /// @throws MigrationException if another client changes the target
+  /// @throws MigrationException if another client changes the target, or if it was asked to end and
+  ///   some nodes cannot be copied
   public void run() throws InterruptedException {
     while (true) {
       try {
@@ -158,39 +192,72 @@ public final class TreeMigration implements AutoCloseable {
   }
 
   private void follow() throws IOException, InterruptedException {
+    createParentsOf(targets.chroot().path());
     while (true) {
       copyChanged(source.events(EVENTS_MILLIS));
-      boolean reports = System.nanoTime() - reportedNanos >= REPORT_NANOS;
-      if (needsComparison()) {
-        compare();
-        reports = true;
-      }
       findOtherClients();
+      boolean reports = !isCompared || System.nanoTime() - reportedNanos >= REPORT_NANOS;
       if (reports && report() && options.untilEqual()) {
-        return;
+        break;
+      }
+    }
+    if (notCopied.hasLosses()) {
+      throw new MigrationException(
+          "the copy is incomplete: everything was copied but the znodes listed above. The same command continues here");
+    }
+  }
+
+  private void createParentsOf(String path) throws IOException, InterruptedException {
+    String parent = TreePath.parent(path);
+    if (target.call(NodeRequest.exists(parent)).is(TreeError.NO_NODE)) {
+      createParentsOf(parent);
+      NodeReply answer = target.call(NodeRequest.create(parent, Bytes.EMPTY));
+      if (!answer.is(TreeError.NODE_EXISTS)) {
+        requireWritten(parent, answer);
       }
     }
   }
 
-  /// Also keeps both sessions alive.
+  /// Catches up with the source, and compares if that is due. Also keeps both sessions alive.
   ///
-  /// @return whether both sides are equal
+  /// @return whether nothing is left that can be copied
   private boolean report() throws IOException, InterruptedException {
-    reportedNanos = System.nanoTime();
     target.call(NodeRequest.exists("/"));
-    source.call(NodeRequest.sync("/")); // after the events of all changes
-    boolean equal = isCompared && !source.hasEvents();
-    listener.progress(new MigrationProgress.Followed(source.zxid(), equal));
-    return equal;
+    long zxid = source.sync();
+    copyChanged(source.events(0));
+    if (needsComparison(zxid)) {
+      compare(zxid);
+    }
+    findOtherClients();
+    announceNotCopied();
+    boolean isDone = isSettled && zxid == comparedZxid;
+    State complete = isDone ? State.EQUAL : State.CAUGHT_UP;
+    listener.progress(
+        new MigrationProgress.Followed(
+            source.sendsEvents() ? zxid : comparedZxid,
+            notCopied.hasLosses() ? State.INCOMPLETE : complete));
+    isBusy = false;
+    reportedZxid = zxid;
+    reportedNanos = System.nanoTime();
+    return isDone;
+  }
+
+  private void announceNotCopied() {
+    notCopied.news().forEach(line -> listener.note("so far " + line));
   }
 
   private void copyChanged(List<Event> events) throws IOException, InterruptedException {
     List<String> paths = changedNodes(events);
     if (!paths.isEmpty()) {
+      long changes = copy.changes();
       mark(COPYING);
       copyAll(paths);
       copy.raiseSequenceNumbers();
       mark(COPIED);
+      if (copy.changes() != changes) {
+        isBusy = true;
+        isSettled = false;
+      }
     }
   }
 
@@ -201,10 +268,10 @@ public final class TreeMigration implements AutoCloseable {
   }
 
   /// A node comes after the one that contains it.
-  private static List<String> changedNodes(List<Event> events) {
+  private List<String> changedNodes(List<Event> events) {
     TreeSet<String> paths = new TreeSet<>();
     for (Event each : events) {
-      if (!isReserved(each.path())) {
+      if (!sources.chroot().isReserved(each.path())) {
         paths.add(each.path());
         if (each.type() == Event.CREATED) {
           paths.add(TreePath.parent(each.path())); // for its next sequence number
@@ -214,26 +281,27 @@ public final class TreeMigration implements AutoCloseable {
     return List.copyOf(paths);
   }
 
-  private static boolean isReserved(String path) {
-    return path.equals(RESERVED) || path.startsWith(RESERVED + "/");
-  }
-
-  /// Comparisons take at most half of the time, or a tenth if events tell what changes.
-  private boolean needsComparison() {
+  /// Comparisons take at most a tenth of the time. They take half of it without events, and when
+  /// the writers seem to have stopped, because the operator then waits for the result.
+  private boolean needsComparison(long zxid) {
+    if (!isCompared) {
+      return true;
+    }
+    boolean haveWritersStopped = zxid == reportedZxid || (!isBusy && !isSettled);
     long pause =
-        isCompared && source.sendsEvents()
-            ? Math.max(COMPARE_NANOS, 10 * comparisonNanos)
-            : comparisonNanos;
-    return (!isCompared || source.zxid() != comparedZxid)
-        && System.nanoTime() - comparedNanos >= pause;
+        haveWritersStopped || !source.sendsEvents()
+            ? comparisonNanos
+            : Math.max(isBusy ? COMPARE_NANOS : 0, 10 * comparisonNanos);
+    return (!isSettled || zxid != comparedZxid) && System.nanoTime() - comparedNanos >= pause;
   }
 
-  /// Compares all nodes, and copies those that differ. Events tell what changes meanwhile; without
-  /// them, only a comparison that finds no difference says that both sides are equal.
-  private void compare() throws IOException, InterruptedException {
+  /// Compares all nodes, and copies those that differ.
+  ///
+  /// @param zxid the present one of the source
+  private void compare(long zxid) throws IOException, InterruptedException {
     long began = System.nanoTime();
     long changes = copy.changes();
-    source.call(NodeRequest.sync("/"));
+    notCopied.beginComparison();
     mark(COPYING);
     Deque<String> left = new ArrayDeque<>(List.of("/"));
     for (long done = 0; !left.isEmpty(); ) {
@@ -242,34 +310,50 @@ public final class TreeMigration implements AutoCloseable {
         batch.add(left.pop());
       }
       copyAll(changedNodes(source.events(0)));
-      copy.copy(batch, true).stream().filter(path -> !isReserved(path)).forEach(left::push);
+      copy.copy(batch, true).stream()
+          .filter(path -> !sources.chroot().isReserved(path))
+          .forEach(left::push);
       findOtherClients();
       done += batch.size();
-      listener.progress(new MigrationProgress.Nodes(done, done + left.size()));
+      announceNotCopied();
+      if (!isCompared || System.nanoTime() - began >= REPORT_NANOS) {
+        listener.progress(new MigrationProgress.Nodes(done, done + left.size()));
+      }
     }
+    long lastZxid = source.sync();
+    copyAll(changedNodes(source.events(0)));
     copy.raiseSequenceNumbers();
     mark(COPIED);
-    isCompared = source.sendsEvents() || copy.changes() == changes;
-    comparedZxid = source.zxid();
+    notCopied.endComparison();
+    isCompared = true;
+    // Sessions and changes outside of the chroot raise the zxid, too.
+    isSettled = lastZxid == zxid || copy.changes() == changes;
+    comparedZxid = zxid;
     comparedNanos = System.nanoTime();
     comparisonNanos = comparedNanos - began;
   }
 
   private void mark(Bytes state) throws IOException, InterruptedException {
-    NodeReply answer = target.call(NodeRequest.setData(MARKER, state));
+    NodeReply answer = target.call(NodeRequest.setData(marker(), state));
     if (answer.is(TreeError.NO_NODE)) {
-      answer = target.call(NodeRequest.create(MARKER, state));
+      answer = target.call(NodeRequest.create(marker(), state));
     }
+    requireWritten(marker(), answer);
+  }
+
+  private static void requireWritten(String path, NodeReply answer) {
     if (!answer.is(TreeError.OK)) {
       throw new MigrationException(
-          "%s cannot be written at the target: error %d".formatted(MARKER, answer.error()));
+          "%s cannot be written at the target: error %d".formatted(path, answer.error()));
     }
   }
 
   /// The events of own changes have arrived before the answers.
   private void findOtherClients() throws InterruptedException {
     for (Event each : target.events(0)) {
-      if (each.zxid() > 0 && !isReserved(each.path()) && !copy.isOwn(each.zxid())) {
+      if (each.zxid() > 0
+          && !targets.chroot().isReserved(each.path())
+          && !copy.isOwn(each.zxid())) {
         throw OtherChanges.found(each.path());
       }
     }

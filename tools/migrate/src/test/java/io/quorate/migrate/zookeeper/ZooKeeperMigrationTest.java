@@ -9,6 +9,7 @@ import io.quorate.client.Endpoint;
 import io.quorate.migrate.etcd.MigrationException;
 import io.quorate.migrate.etcd.MigrationListener;
 import io.quorate.migrate.etcd.MigrationProgress;
+import io.quorate.migrate.etcd.MigrationProgress.Followed.State;
 import io.quorate.server.TestServer;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SystemTest;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
@@ -34,6 +36,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,11 @@ class ZooKeeperMigrationTest {
 
   @TempDir private Path folder;
   private final LinkedBlockingQueue<MigrationProgress> progress = new LinkedBlockingQueue<>();
+  private final List<String> notes = new CopyOnWriteArrayList<>();
+
+  /// Runs on the thread of the migration.
+  private ThrowingConsumer<MigrationProgress> onProgress = _ -> {};
+
   private RealZooKeeper zooKeeper;
   private TestServer quorate;
   private int port;
@@ -196,7 +204,9 @@ class ZooKeeperMigrationTest {
     ACL readers = new ACL(Perms.READ, new Id("world", "anyone"));
     source.create("/readable", bytes("r"), Arrays.asList(admin, readers), CreateMode.PERSISTENT);
     try (TreeMigration anonymous = migration(false, true)) {
-      anonymous.run();
+      assertThatThrownBy(anonymous::run).hasMessageStartingWith("the copy is incomplete");
+      assertThat(states()).containsOnly(State.INCOMPLETE);
+      assertThat(notes).singleElement().asString().startsWith("so far not copied: 2 znodes");
       assertThat(anonymous.notCopied())
           .singleElement()
           .asString()
@@ -205,6 +215,109 @@ class ZooKeeperMigrationTest {
     assertThat(nodes(target)).containsOnlyKeys("/");
     assertThat(migrate(false)).isEmpty();
     assertThat(nodes(target)).isEqualTo(nodes(source));
+  }
+
+  @Test
+  void a_busy_source_is_caught_up_with_and_equal_only_after_a_comparison_at_rest()
+      throws Exception {
+    create(source, "/queue", "");
+    create(source, "/a", "");
+    onProgress =
+        _ -> {
+          if (states().size() < 2) {
+            sequential(source);
+          } else if (source.exists("/a", false).getAversion() == 0) {
+            source.setACL("/a", Ids.CREATOR_ALL_ACL, -1); // causes no event
+          }
+        };
+
+    migrate(false);
+
+    assertThat(states()).startsWith(State.CAUGHT_UP, State.CAUGHT_UP).endsWith(State.EQUAL);
+    assertThat(nodes(target)).isEqualTo(nodes(source));
+  }
+
+  @Test
+  void a_protected_znode_that_is_deleted_is_no_longer_missed() throws Exception {
+    source.create("/private", bytes("p"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    onProgress =
+        _ -> {
+          if (!notes.isEmpty() && source.exists("/private", false) != null) {
+            source.delete("/private", -1);
+            create(source, "/public", "");
+          }
+        };
+    try (TreeMigration anonymous = migration(false, true)) {
+      anonymous.run();
+    }
+    assertThat(states()).endsWith(State.EQUAL);
+  }
+
+  @Test
+  void a_deep_subtree_that_only_the_target_has_is_deleted() throws Exception {
+    List.of("/a", "/a/b", "/a/b/c", "/a/b/c/d").forEach(path -> create(target, path, ""));
+    migrate(true);
+    assertThat(nodes(target)).containsOnlyKeys("/");
+  }
+
+  @Test
+  void a_protected_subtree_that_only_the_target_has_is_a_difference() throws Exception {
+    target.create("/private", bytes("p"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+    create(target, "/private/below", "");
+    try (TreeMigration anonymous = migration(true, true)) {
+      assertThatThrownBy(anonymous::run).hasMessageStartingWith("the copy is incomplete");
+    }
+  }
+
+  @Test
+  void a_chroot_is_copied_while_other_programs_write_beside_it_on_both_sides() throws Exception {
+    List.of("/app", "/app/zookeeper", "/queue").forEach(path -> create(source, path, path));
+    create(target, "/queue", "");
+    onProgress =
+        _ -> {
+          sequential(source);
+          sequential(target);
+          if (source.exists("/app/later", false) == null) {
+            create(source, "/app/later", "");
+          }
+        };
+
+    migrate("/app", "/moved/here");
+
+    assertThat(target.getChildren("/moved/here", false)).containsOnly("zookeeper", "later");
+    assertThat(target.getData("/moved/here", false, null)).isEqualTo(bytes("/app"));
+    assertThatThrownBy(() -> migrate("/queue", "/moved/here"))
+        .hasMessageStartingWith("the target is not empty (2 znodes below /moved/here)");
+    assertThatThrownBy(() -> migrate("/typo", "/moved/here"))
+        .hasMessageStartingWith("the source has no znode /typo");
+  }
+
+  @Test
+  void a_chroot_does_not_replace_the_reserved_znodes_of_the_target() throws Exception {
+    List.of("/app", "/app/a", "/app/zookeeper").forEach(path -> create(source, path, path));
+    assertThatThrownBy(() -> migrate("/app", "/")).hasMessageStartingWith("the copy is incomplete");
+    source.delete("/app/zookeeper", -1);
+    migrate("/app", "/");
+    assertThat(nodes(target)).containsOnlyKeys("/", "/a");
+    assertThat(target.getData("/zookeeper", false, null)).isEmpty();
+  }
+
+  private List<State> states() {
+    return progress.stream()
+        .filter(MigrationProgress.Followed.class::isInstance)
+        .map(each -> ((MigrationProgress.Followed) each).state())
+        .toList();
+  }
+
+  private void migrate(String from, String to) throws IOException, InterruptedException {
+    try (TreeMigration migration =
+        new TreeMigration(
+            ensemble(zooKeeper.port(), from),
+            ensemble(port, to),
+            new TreeMigration.Options(List.of(), false, true),
+            listener())) {
+      migration.run();
+    }
   }
 
   private TreeMigration migration(boolean overwrite, boolean untilEqual, AuthInfo... authInfos)
@@ -221,10 +334,13 @@ class ZooKeeperMigrationTest {
       @Override
       public void progress(MigrationProgress each) {
         progress.add(each);
+        onProgress.accept(each);
       }
 
       @Override
-      public void note(String message) {}
+      public void note(String message) {
+        notes.add(message);
+      }
     };
   }
 
@@ -238,8 +354,8 @@ class ZooKeeperMigrationTest {
 
   private void awaitEqual(long zxid) {
     try {
-      while (!(progress.take() instanceof MigrationProgress.Followed(long reached, boolean equal)
-          && equal
+      while (!(progress.take() instanceof MigrationProgress.Followed(long reached, State state)
+          && state == State.EQUAL
           && reached >= zxid)) {}
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
@@ -287,7 +403,12 @@ class ZooKeeperMigrationTest {
   }
 
   private static Ensemble ensemble(int port) {
-    return new Ensemble(List.of(new Endpoint("127.0.0.1", port)), Optional.empty());
+    return ensemble(port, "/");
+  }
+
+  private static Ensemble ensemble(int port, String chroot) {
+    return new Ensemble(
+        List.of(new Endpoint("127.0.0.1", port)), new Chroot(chroot), Optional.empty());
   }
 
   @ParameterizedTest
@@ -323,7 +444,7 @@ class ZooKeeperMigrationTest {
       try (TreeMigration migration =
           new TreeMigration(
               ensemble(zooKeeper.port()),
-              new Ensemble(servers, Optional.of(login)),
+              new Ensemble(servers, Chroot.NONE, Optional.of(login)),
               new TreeMigration.Options(List.of(), false, true),
               listener())) {
         migration.run();
