@@ -1,5 +1,7 @@
 package io.quorate.zookeeperimport;
 
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,11 +9,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.zip.CheckedInputStream;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.InputArchive;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.util.ZxidUtils;
@@ -25,6 +32,11 @@ final class Database {
   private static final String RECORD_LIMIT = "jute.maxbuffer";
 
   private static final int RECORD_BYTES_MAX = 256 << 20;
+
+  private static final int LOG_HEADER_BYTES = 16;
+
+  /// Zxid, version and value of a snapshot's digest, and the checksum after them.
+  private static final int SEALED_DIGEST_BYTES = 20 + 13;
 
   static {
     System.setProperty(RECORD_LIMIT, System.getProperty(RECORD_LIMIT, "" + RECORD_BYTES_MAX));
@@ -87,13 +99,7 @@ final class Database {
   private void loadSnapshot(Path folder) throws IOException {
     for (File file : files(folder, FileSnap.SNAPSHOT_FILE_PREFIX)) {
       try {
-        zxid =
-            new FileSnap(folder.toFile()) {
-              @Override
-              protected List<File> findNValidSnapshots(int count) {
-                return new ArrayList<>(List.of(file));
-              }
-            }.deserialize(tree, sessions);
+        zxid = readSnapshot(file);
         return;
       } catch (IOException | RuntimeException _) {
         warnings.add("%s is damaged or incomplete; older files were used".formatted(file));
@@ -105,12 +111,41 @@ final class Database {
     }
   }
 
+  /// A digest and the last zxid may follow the tree and its checksum. The file does not say which
+  /// of them it has: ZooKeeper's reader knows that from the server's settings, and this one from
+  /// the length.
+  private long readSnapshot(File file) throws IOException {
+    long first = Util.getZxidFromName(file.getName(), FileSnap.SNAPSHOT_FILE_PREFIX);
+    try (CheckedInputStream in = SnapStream.getInputStream(file)) {
+      InputArchive archive = BinaryInputArchive.getArchive(in);
+      FileSnap.deserialize(tree, sessions, archive);
+      SnapStream.checkSealIntegrity(in, archive);
+      byte[] rest = in.readNBytes(SEALED_DIGEST_BYTES);
+      if (rest.length == SEALED_DIGEST_BYTES) {
+        var _ =
+            tree.deserializeZxidDigest(
+                BinaryInputArchive.getArchive(new ByteArrayInputStream(rest)), first);
+      }
+    }
+    tree.lastProcessedZxid = first;
+    if (tree.getDigestFromLoadedSnapshot() != null) {
+      tree.compareSnapshotDigests(first);
+    }
+    return first;
+  }
+
   private void replay(Path folder) throws IOException {
     // ZooKeeper's reader deletes empty logs, so it gets links to the others.
     Path links = Files.createTempDirectory("zookeeper-logs");
     links.toFile().deleteOnExit();
-    for (File log : files(folder, FileTxnLog.LOG_FILE_PREFIX)) {
-      if (log.length() > 0) {
+    List<File> logs = files(folder, FileTxnLog.LOG_FILE_PREFIX);
+    for (File log : logs) {
+      long length = log.length();
+      if (length > 0 && length < LOG_HEADER_BYTES && log.equals(logs.getFirst())) {
+        warnings.add(
+            "%s ends within its header, as after a crash. It has no transactions, and was skipped"
+                .formatted(log));
+      } else if (length > 0) {
         Files.createSymbolicLink(links.resolve(log.getName()), log.toPath().toAbsolutePath())
             .toFile()
             .deleteOnExit();
@@ -123,7 +158,7 @@ final class Database {
     } catch (IOException | RuntimeException e) {
       throw new IOException(
           "cannot read the transaction logs in %s after zxid 0x%x: %s. Use the directory of another server"
-              .formatted(folder, zxid, e.getMessage()),
+              .formatted(folder, zxid, reason(e)),
           e);
     }
     if (zxid < skipped) {
@@ -131,6 +166,13 @@ final class Database {
           "the snapshot of zxid 0x%x is damaged, and the transaction logs end at 0x%x. Use the directory of another server"
               .formatted(skipped, zxid));
     }
+  }
+
+  /// The reader takes any other early end of a file for the end of its transactions.
+  private static String reason(Exception failure) {
+    return failure instanceof EOFException
+        ? "a log ends within its header"
+        : Objects.requireNonNullElse(failure.getMessage(), "a record is damaged");
   }
 
   private void apply(TxnIterator log) throws IOException {
