@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-zookeeper-import</artifactId>
   <name>Quorate :: zookeeper-import</name>
-  <description>Reads the data directory of a ZooKeeper server, with ZooKeeper's own library</description>
+  <description>Reads and writes the data directory of a ZooKeeper server, with ZooKeeper's own library</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

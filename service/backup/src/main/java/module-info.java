@@ -13,4 +13,5 @@ module io.quorate.backup {
       io.quorate.zookeeperimport;
 
   uses io.quorate.backup.ZooKeeperDirectory.Reader;
+  uses io.quorate.backup.ZooKeeperDirectory.Writer;
 }

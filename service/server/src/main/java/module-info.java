@@ -46,6 +46,7 @@ module io.quorate.server {
   exports io.quorate.server.http to
       io.quorate.zookeeper;
   exports io.quorate.server.keyspace to
+      io.quorate.app,
       io.quorate.cli,
       io.quorate.zookeeper;
   exports io.quorate.server.lease to

@@ -31,6 +31,7 @@ enum HelpGroup {
       "restore",
       "snapshot",
       "migrate",
+      "export",
       "rejoin",
       "repair",
       "recover-quorum"),

@@ -3,6 +3,7 @@ package io.quorate.app;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.app.backup.BackupCommand;
+import io.quorate.app.backup.ExportCommand;
 import io.quorate.app.backup.RestoreCommand;
 import io.quorate.app.backup.SnapshotCommand;
 import io.quorate.app.console.ConsoleCommand;
@@ -105,6 +106,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BackupCommand.class,
       SnapshotCommand.class,
       RestoreCommand.class,
+      ExportCommand.class,
       RejoinCommand.class,
       RepairCommand.class,
       RecoverQuorumCommand.class,

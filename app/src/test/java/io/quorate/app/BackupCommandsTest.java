@@ -74,6 +74,9 @@ class BackupCommandsTest {
     assertThat(json().get("revision").asLong()).isEqualTo(2);
     assertThat(json().get("versions").asLong()).isOne();
 
+    assertThat(run("export", file, "--to-zookeeper", folder.resolve("none"))).isOne();
+    assertThat(err.toString()).contains("has no znodes: save the whole cluster");
+
     byte[] altered = Files.readAllBytes(file);
     altered[altered.length - 1] ^= 1;
     Path damaged = Files.write(folder.resolve("damaged.db"), altered);

@@ -263,7 +263,8 @@ public final class RestoreCommand extends Subcommand {
         Restore.ofZooKeeper(content, options, new RestoreProgress(progress(), Optional.empty()))
             .run();
     if (dryRun) {
-      show(result);
+      output.print(
+          ZooKeeperDryRun.of(content, DryRun.Report.of(result)), out(), ZooKeeperDryRun::print);
     } else {
       output.print(
           new Imported(

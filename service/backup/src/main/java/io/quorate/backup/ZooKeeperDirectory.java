@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/// The data directory of a stopped ZooKeeper server.
+/// The data directory of a ZooKeeper server.
 ///
-/// ZooKeeper's own library reads it. That library is not on the class path of servers: it lies in a
-/// folder beside their jars, and is loaded only here.
+/// ZooKeeper's own library reads and writes it. That library is not on the class path of servers:
+/// it lies in a folder beside their jars, and is loaded only here.
 public final class ZooKeeperDirectory {
   private static final String LIBRARIES = "zookeeper-import";
 
@@ -32,7 +32,19 @@ public final class ZooKeeperDirectory {
   /// @param tree the znodes and sessions; its revision is the last zxid
   /// @param nextZxid the first one of an epoch that the ensemble has not begun
   /// @param warnings what differs from the tree of ZooKeeper
-  public record Content(Backup tree, long nextZxid, int znodes, List<String> warnings) {}
+  public record Content(
+      Backup tree, long nextZxid, int znodes, TreeSurvey survey, List<String> warnings) {}
+
+  /// Writes a snapshot; found with [ServiceLoader].
+  public interface Writer {
+    /// @param tree the backup of a keyspace with znodes
+    /// @throws IOException if it has none, or if the directory has data of ZooKeeper
+    Exported write(Backup tree, Path data) throws IOException;
+  }
+
+  /// @param lastZxid that of the backup
+  /// @param warnings the settings that ZooKeeper needs, and what clients will notice
+  public record Exported(long lastZxid, int znodes, int sessions, List<String> warnings) {}
 
   private ZooKeeperDirectory() {}
 
@@ -43,12 +55,20 @@ public final class ZooKeeperDirectory {
 
   /// See [Reader#read]. The directories stay as they are.
   public static Content read(Path data, Optional<Path> logs) throws IOException {
+    return load(Reader.class).read(data, logs);
+  }
+
+  /// See [Writer#write].
+  public static Exported write(Backup tree, Path data) throws IOException {
+    return load(Writer.class).write(tree, data);
+  }
+
+  private static <T> T load(Class<T> service) throws IOException {
     // The classes are needed until the content is restored, so the loader stays open.
     ClassLoader loader = new URLClassLoader(libraries(), ZooKeeperDirectory.class.getClassLoader());
-    return ServiceLoader.load(Reader.class, loader)
+    return ServiceLoader.load(service, loader)
         .findFirst()
-        .orElseThrow(() -> new IOException("this installation lacks the folder lib/" + LIBRARIES))
-        .read(data, logs);
+        .orElseThrow(() -> new IOException("this installation lacks the folder lib/" + LIBRARIES));
   }
 
   private static URL[] libraries() throws IOException {

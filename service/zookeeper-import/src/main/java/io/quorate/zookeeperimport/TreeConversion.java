@@ -4,6 +4,7 @@ import io.quorate.backup.Backup;
 import io.quorate.backup.ChangeVisitor;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
+import io.quorate.backup.TreeSurvey;
 import io.quorate.backup.ZooKeeperDirectory.Content;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Lease;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -36,18 +36,12 @@ import org.apache.zookeeper.server.DataTree;
 
 /// Turns ZooKeeper's tree and sessions into the backup of a keyspace.
 final class TreeConversion {
-  /// ZooKeeper derives the password of a session from its id and this number.
-  private static final long PASSWORD_SEED = 0xB3415C00L;
-
-  private static final int PASSWORD_BYTES = 16;
-
   /// The owner of a container is this. That of a znode with a TTL is the TTL with a prefix, which
   /// was another one in ZooKeeper 3.5.3.
   private static final long CONTAINER = Long.MIN_VALUE;
 
   private static final long TTL_MASK = (1L << 40) - 1;
   private static final Set<Long> TTL_PREFIXES = Set.of(0xffL << 56, Long.MIN_VALUE);
-  private static final Set<String> SCHEMES = Set.of("world", "digest", "ip", "x509", "sasl");
 
   private final Database database;
   private final DataTree source;
@@ -56,6 +50,7 @@ final class TreeConversion {
   /// Many znodes share an ACL.
   private final Map<List<ACL>, List<Acl>> acls = new HashMap<>();
 
+  private final Surveyor surveyor = new Surveyor();
   private int znodes;
 
   TreeConversion(Database database) {
@@ -84,20 +79,19 @@ final class TreeConversion {
               .formatted(orphans.size(), orphans.getFirst()));
     }
     visit(this::add);
-    acls.values().stream()
-        .flatMap(List::stream)
-        .map(Acl::scheme)
-        .filter(scheme -> !SCHEMES.contains(scheme))
-        .distinct()
-        .sorted()
-        .forEach(scheme ->
-            warnings.add(
-                "ACLs use the scheme '%s', with which no client can authenticate here"
-                    .formatted(scheme)));
+    TreeSurvey survey = surveyor.survey();
+    List<TreeSurvey.Identity> lockedOut =
+        survey.identities().stream().filter(each -> !each.isSupported()).toList();
+    if (!lockedOut.isEmpty()) {
+      warnings.add(
+          "%d identities in ACLs cannot log in with any flags, such as %s; --dry-run lists them"
+              .formatted(lockedOut.size(), lockedOut.getFirst().name()));
+    }
     return new Content(
         new TreeBackup(directory, Math.max(1, database.zxid()), tree, addSessions()),
         nextZxid,
         znodes,
+        survey,
         warnings);
   }
 
@@ -166,6 +160,7 @@ final class TreeConversion {
                 stat.getPzxid()),
             mode,
             mode.hasTtl() ? owner & TTL_MASK : 0));
+    surveyor.add(path, data.map(Bytes::length).orElse(0), node.getChildren(), acl);
     znodes++;
   }
 
@@ -174,9 +169,7 @@ final class TreeConversion {
     database
         .sessions()
         .forEach((id, millis) -> {
-          byte[] password = new byte[PASSWORD_BYTES];
-          new Random(id ^ PASSWORD_SEED).nextBytes(password);
-          tree.addSession(id, Bytes.wrap(password));
+          tree.addSession(id, SessionPassword.of(id));
           leases.add(new Lease(id, leases.size() + 1, Math.max(1, Math.ceilDiv(millis, 1000))));
         });
     return leases;

@@ -108,7 +108,7 @@ class ZooKeeperBackupTest {
     }
   }
 
-  private static void save(TestServer server, Path file) throws IOException {
+  static void save(TestServer server, Path file) throws IOException {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "zookeeper");
     Iterator<SnapshotResponse> parts =

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.TreeSurvey;
 import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.server.TestServer;
 import io.quorate.server.backup.Restore;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -27,8 +31,14 @@ import org.apache.zookeeper.Quotas;
 import org.apache.zookeeper.StatsTrack;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.EphemeralType;
+import org.apache.zookeeper.server.persistence.FileSnap;
 import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.persistence.SnapStream.StreamMode;
 import org.junit.jupiter.api.Test;
@@ -36,9 +46,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Imports the directories that a real ZooKeeper has written.
+/// Imports the directories that a real ZooKeeper has written, and exports them for it.
 @SystemTest
 @Timeout(120)
 @ResourceLock("compression of snapshots")
@@ -222,6 +233,132 @@ class ZooKeeperImportTest {
     Files.delete(folder.resolve("logs/version-2/log.3"));
     assertThatThrownBy(this::read)
         .hasMessageContaining("after zxid 0x2: the next transaction is 0x5");
+  }
+
+  /// The settings are static, so the test writes what a server with them would.
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void a_snapshot_may_lack_its_digest_and_its_last_zxid(boolean hasDigest, boolean hasZxid)
+      throws Exception {
+    DataTree tree =
+        new DataTree() {
+          @Override
+          public boolean serializeZxidDigest(OutputArchive out) throws IOException {
+            return hasDigest && super.serializeZxidDigest(out);
+          }
+
+          @Override
+          public boolean serializeLastProcessedZxid(OutputArchive out) throws IOException {
+            return hasZxid && super.serializeLastProcessedZxid(out);
+          }
+        };
+    tree.createNode("/a", new byte[0], Ids.OPEN_ACL_UNSAFE, 0, 1, 7, 1);
+    Path files = Files.createDirectory(folder.resolve("version-2"));
+    new FileSnap(files.toFile())
+        .serialize(tree, Map.of(), files.resolve("snapshot.7").toFile(), false);
+
+    ZooKeeperDirectory.Content content = ZooKeeperDirectory.read(folder, Optional.of(folder));
+
+    assertThat(content.warnings()).isEmpty();
+    assertThat(content.znodes()).isEqualTo(5);
+  }
+
+  @Test
+  void only_the_last_log_may_end_within_its_header() throws Exception {
+    try (RealZooKeeper _ = zooKeeper();
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      client.create("/a", "");
+    }
+    Files.writeString(folder.resolve("logs/version-2/log.3"), "ZKLG");
+    assertThat(read().znodes()).isEqualTo(5);
+    assertThat(read().warnings())
+        .singleElement()
+        .asString()
+        .contains("log.3 ends within its header");
+
+    Files.writeString(folder.resolve("logs/version-2/log.9"), "ZKLG");
+    assertThatThrownBy(this::read)
+        .hasMessageContaining("after zxid 0x2: a log ends within its header");
+  }
+
+  @Test
+  void the_files_of_a_running_server_tell_sizes_and_identities_without_a_login() throws Exception {
+    List<ACL> acl =
+        Stream.of(
+                new Id("world", "anyone"),
+                new Id("digest", "ann:" + "A".repeat(27) + "="),
+                new Id("digest", "bob:" + "A".repeat(43) + "="),
+                new Id("own", "eve"),
+                new Id("sasl", "kafka"),
+                new Id("x509", "CN=a"))
+            .map(id -> new ACL(Perms.ALL, id))
+            .toList();
+    try (RealZooKeeper zooKeeper = zooKeeper();
+        RawTreeClient _ = RawTreeClient.connected(port)) {
+      DataTree tree = zooKeeper.server().getZKDatabase().getDataTree();
+      tree.createNode("/a", new byte[10], acl, 0, 1, 1, 1);
+      tree.createNode("/b", new byte[20], acl, 0, 2, 1, 1);
+      zooKeeper.server().takeSnapshot();
+
+      TreeSurvey survey = read().survey();
+
+      assertThat(survey.dataBytes()).isEqualTo(30);
+      assertThat(survey.largestData()).isEqualTo(new TreeSurvey.Largest("/b", 20));
+      assertThat(survey.largestChildList()).isEqualTo(new TreeSurvey.Largest("/", 23));
+      assertThat(survey.identities())
+          .allMatch(each -> each.znodes() == 2)
+          .extracting(each -> each.name() + " " + each.isSupported())
+          .containsExactly(
+              "digest:bob false", "own:eve false", "sasl:kafka true", "x509:CN=a true");
+      assertThat(read().warnings()).singleElement().asString().startsWith("2 identities");
+    }
+  }
+
+  @Test
+  void an_export_returns_every_stat_and_counter_to_zookeeper() throws Exception {
+    try (RealZooKeeper _ = zooKeeper()) {
+      ZooKeeper client = client();
+      fill(client, "/imported");
+      client.close();
+    }
+    Path file = folder.resolve("backup.db");
+    Map<String, String> before;
+    try (TestServer server = startWith(read())) {
+      ZooKeeper client = client();
+      fill(client, "/später");
+      client.setData("/imported", null, -1);
+      create(client, "/lock", CreateMode.EPHEMERAL);
+      before = describe(client);
+      ZooKeeperBackupTest.save(server, file);
+      client.close();
+    }
+
+    Path exported = folder.resolve("exported");
+    try (EtcdBackup backup = EtcdBackup.open(file)) {
+      assertThat(ZooKeeperDirectory.write(backup, exported).warnings())
+          .satisfiesExactly(
+              ttl -> assertThat(ttl).startsWith("2 znodes have a TTL"),
+              sessions -> assertThat(sessions).startsWith("1 sessions did not begin in ZooKeeper"));
+      assertThatThrownBy(() -> ZooKeeperDirectory.write(backup, exported))
+          .hasMessageContaining("move that folder aside");
+    }
+
+    try (RealZooKeeper zooKeeper = new RealZooKeeper(exported, exported, port)) {
+      ZooKeeper client = client();
+      assertThat(describe(client)).containsExactlyEntriesOf(before);
+      DataTree tree = zooKeeper.server().getZKDatabase().getDataTree();
+      for (String root : List.of("/imported", "/später")) {
+        assertThat(create(client, root + "/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL))
+            .endsWith("n-0000000003");
+        assertThat(tree.getContainers()).contains(root + "/container");
+        assertThat(tree.getNode(root + "/ttl").stat.getEphemeralOwner())
+            .isEqualTo(EphemeralType.TTL.toEphemeralOwner(1_000_000));
+        assertThatThrownBy(() -> create(client, root + "/limited/a", CreateMode.PERSISTENT))
+            .isInstanceOf(KeeperException.QuotaExceededException.class);
+      }
+      client.close();
+    }
+    assertThat(ZooKeeperDirectory.read(exported, Optional.empty()).warnings()).isEmpty();
   }
 
   @Test

@@ -132,14 +132,23 @@ final class Node {
     return new NodeZxids(createdZxid, modifiedZxid, childrenZxid);
   }
 
+  /// As ZooKeeper stores it; see [ImportedNode].
+  NodeStat storedStat(NodeValue value) {
+    return stat(value, childrenCreated);
+  }
+
   NodeStat stat(NodeValue value) {
+    return stat(value, 2 * childrenCreated - childCount());
+  }
+
+  private NodeStat stat(NodeValue value, long childrenVersion) {
     return new NodeStat(
         createdZxid,
         modifiedZxid,
         attributes.createdTime(),
         value.modifiedTime(),
         version(),
-        (int) (2 * childrenCreated - childCount()),
+        (int) childrenVersion,
         attributes.aclVersion(),
         owner,
         value.data().map(Bytes::length).orElse(0),

@@ -1,0 +1,61 @@
+package io.quorate.kv.tree;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.kv.KeyValue;
+import io.quorate.kv.tree.TreeChange.Mode;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// Turns the history of a tree's keys into its znodes: the reverse of [ImportedTree].
+public final class ExportedTree {
+  private final NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
+
+  /// A tree without keys.
+  public ExportedTree() {}
+
+  /// Takes the next change, in the order of revisions.
+  public void add(KeyValue change) {
+    keys.remove(change.key()); // the old key may share its array with the old value
+    if (!change.isDeletion()) {
+      keys.put(change.key(), change);
+    }
+  }
+
+  /// Whether the keys are those of a tree.
+  public boolean exists() {
+    return keys.containsKey(TreeKeys.TREE);
+  }
+
+  /// Whether a session exists and has this password.
+  public boolean hasSession(long id, Bytes password) {
+    return keys.containsKey(TreeKeys.session(id, password));
+  }
+
+  /// All znodes, each after its parent. The usage of quotas is not filled in.
+  public List<ImportedNode> nodes() {
+    return keys.values().stream().filter(kv -> TreeKeys.isNode(kv.key())).map(this::node).toList();
+  }
+
+  private ImportedNode node(KeyValue kv) {
+    Node node = new Node(kv.key().toUtf8(), kv);
+    keys.subMap(TreeKeys.first(kv.key()), TreeKeys.end(kv.key()))
+        .values()
+        .forEach(other -> TreeKeys.note(other, node));
+    NodeValue value = NodeValue.decode(kv.value());
+    Attributes attributes = node.attributes();
+    Mode mode =
+        switch (attributes.kind()) {
+          case NORMAL -> node.isEphemeral() ? Mode.EPHEMERAL : Mode.PERSISTENT;
+          case CONTAINER -> Mode.CONTAINER;
+          case WITH_TTL -> Mode.PERSISTENT_WITH_TTL;
+        };
+    return new ImportedNode(
+        node.path(),
+        value.data(),
+        attributes.fullAcl(),
+        node.storedStat(value),
+        mode,
+        attributes.ttlMillis());
+  }
+}
