@@ -174,15 +174,20 @@ final class NodeCopy {
       NodeReply answer = target.await(each.answer);
       if (answer.is(TreeError.OK)) {
         changed(answer);
-        if (each.request.operation() == Operation.CREATE && !each.path.equals(TreePath.ROOT)) {
-          missingCreations.computeIfPresent(
-              TreePath.parent(each.path), (_, missing) -> missing - 1);
+        if (each.request.operation() == Operation.CREATE) {
+          countCreation(each.path);
         }
       } else if (!answer.is(TreeError.NO_NODE) || notCopied.containsParentOf(each.path)) {
         notCopied.add(Reason.of(answer.error()), each.path);
       } else {
         changes++; // The node that contains it has just been deleted, or follows with its events.
       }
+    }
+  }
+
+  private void countCreation(String path) {
+    if (!path.equals(TreePath.ROOT)) {
+      missingCreations.computeIfPresent(TreePath.parent(path), (_, missing) -> missing - 1);
     }
   }
 
@@ -212,6 +217,7 @@ final class NodeCopy {
       List<Write> deletions = new ArrayList<>();
       for (String path :
           deepestFirst.subList(first, Math.min(deepestFirst.size(), first + BATCH))) {
+        missingCreations.remove(path);
         deletions.add(send(path, NodeRequest.delete(target.chroot().absolute(path))));
       }
       for (Write each : deletions) {
@@ -228,6 +234,11 @@ final class NodeCopy {
   /// Lets the next sequence numbers follow those of the source. Clients use them as unique ids, so
   /// none may come again. Only creations raise them, so children are created and deleted.
   void raiseSequenceNumbers() throws IOException, InterruptedException {
+    // The source may have counted these already. Their events will bring them and their parents.
+    for (String path : source.pendingCreations()) {
+      countCreation(path);
+      changes++;
+    }
     for (Map.Entry<String, Long> each : missingCreations.entrySet()) {
       for (long left = each.getValue(); left > 0; left -= CREATIONS) {
         int count = (int) Math.min(left, CREATIONS);

@@ -133,6 +133,11 @@ final class TreeConnection implements AutoCloseable {
     return all;
   }
 
+  /// The nodes whose creation [#events] has not returned yet.
+  List<String> pendingCreations() {
+    return events.stream().filter(each -> each.type() == Event.CREATED).map(Event::path).toList();
+  }
+
   /// The latest state that the server has shown.
   long zxid() {
     return zxid;

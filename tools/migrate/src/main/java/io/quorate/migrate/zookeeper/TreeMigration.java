@@ -246,9 +246,11 @@ public final class TreeMigration implements AutoCloseable {
     notCopied.news().forEach(line -> listener.note("so far " + line));
   }
 
+  /// Leaves earlier changes to the first comparison: until then, children that are not copied yet
+  /// would count as missing sequence numbers.
   private void copyChanged(List<Event> events) throws IOException, InterruptedException {
     List<String> paths = changedNodes(events);
-    if (!paths.isEmpty()) {
+    if (isCompared && !paths.isEmpty()) {
       long changes = copy.changes();
       mark(COPYING);
       copyAll(paths);
