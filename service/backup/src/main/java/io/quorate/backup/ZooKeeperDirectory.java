@@ -55,12 +55,26 @@ public final class ZooKeeperDirectory {
 
   /// See [Reader#read]. The directories stay as they are.
   public static Content read(Path data, Optional<Path> logs) throws IOException {
-    return load(Reader.class).read(data, logs);
+    try {
+      return load(Reader.class).read(data, logs);
+    } catch (OutOfMemoryError _) {
+      throw tooLarge(data);
+    }
   }
 
   /// See [Writer#write].
   public static Exported write(Backup tree, Path data) throws IOException {
-    return load(Writer.class).write(tree, data);
+    try {
+      return load(Writer.class).write(tree, data);
+    } catch (OutOfMemoryError _) {
+      throw tooLarge(tree.path());
+    }
+  }
+
+  private static IOException tooLarge(Path source) {
+    return new IOException(
+        "the znodes of %s do not fit into a heap of %d MiB: set a larger one with QUORATE_JAVA_OPTS=-Xmx..."
+            .formatted(source, Runtime.getRuntime().maxMemory() >> 20));
   }
 
   private static <T> T load(Class<T> service) throws IOException {
