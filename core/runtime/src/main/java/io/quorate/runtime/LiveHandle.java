@@ -1,5 +1,6 @@
 package io.quorate.runtime;
 
+import java.util.OptionalLong;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
@@ -85,4 +86,9 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   public boolean diskStalls() {
     return driver.node.disk.stalls();
   }
+
+@Override
+public OptionalLong resumption() {
+return driver.loop.call(driver.node.introductions::resumption);
+}
 }

@@ -1,5 +1,7 @@
 package io.quorate.runtime.codec;
 
+import java.util.SortedMap;
+import java.util.Set;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.bytes.Parcel;
@@ -67,6 +69,8 @@ public final class PeerCodec {
 
   /// Stays the same in every release, as [#VERSION] does.
   private static final int VERSION_REPORT = 27;
+private static final int INVENTORY_REQUEST = 28;
+private static final int INVENTORY = 29;
 
   private final Encoder encoder = new Encoder();
 
@@ -149,7 +153,9 @@ public final class PeerCodec {
           ChecksumScope.encode(encoder, basis);
         }
       }
-      case PeerMessage.DiskRebuildRequest(var number) ->
+      case PeerMessage.InventoryRequest(var number) -> encoder.u8(INVENTORY_REQUEST).u64(NO_GROUP).u64(number);
+case PeerMessage.InventoryResponse(var number, var inventory) -> addInventory(number, inventory);
+case PeerMessage.DiskRebuildRequest(var number) ->
           encoder.u8(MEND_QUESTION).u64(NO_GROUP).u64(number);
       case PeerMessage.DiskRebuildResponse answer -> addAnswer(answer);
       case PeerMessage.Notice(var group, var content) ->
@@ -184,7 +190,21 @@ public final class PeerCodec {
     return new Engine.Epoch(in.u64(), new NodeId(in.u64()));
   }
 
-  private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
+  private void addInventory(long number, Inventory inventory) {
+encoder.u8(INVENTORY).u64(NO_GROUP).u64(number).flag(inventory.isCopy()).u64(inventory.run());
+for (Set<Long> numbers : List.of(inventory.knownRuns(), inventory.dropped(), inventory.logs().keySet())) {
+encoder.u32(numbers.size());
+numbers.forEach(encoder::u64);
+}
+for (LogEnd end : inventory.logs().values()) {
+encoder.u8(tag(end.engine()));
+add(end.epoch());
+encoder.u64(end.completeIndex()).u64(end.lastIndex());
+ContentCodec.encode(encoder, end.members());
+}
+}
+
+private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
     encoder.u8(MEND_ANSWER).u64(NO_GROUP).u64(answer.number());
     encoder.flag(answer.rebuilding()).flag(answer.registers());
     encoder.u32(answer.replicas().size());
@@ -281,7 +301,15 @@ public final class PeerCodec {
             case STATE_SUM_WITH_BASIS ->
                 new PeerMessage.StateChecksum(
                     group, in.u64(), numbers(in), ChecksumScope.decode(in));
-            case MEND_QUESTION -> {
+            case INVENTORY_REQUEST -> {
+requireNoGroup(group);
+yield new PeerMessage.InventoryRequest(in.u64());
+}
+case INVENTORY -> {
+requireNoGroup(group);
+yield new PeerMessage.InventoryResponse(in.u64(), inventory(in));
+}
+case MEND_QUESTION -> {
               requireNoGroup(group);
               yield new PeerMessage.DiskRebuildRequest(in.u64());
             }
@@ -343,7 +371,19 @@ public final class PeerCodec {
     };
   }
 
-  private static PeerMessage.DiskRebuildResponse mendAnswer(Decoder<MalformedException> in) {
+  private static Inventory inventory(Decoder<MalformedException> in) {
+boolean isCopy = in.flag();
+long run = in.u64();
+SortedSet<Long> knownRuns = groups(in);
+SortedSet<Long> dropped = groups(in);
+SortedMap<Long, LogEnd> logs = new TreeMap<>();
+for (long group : groups(in)) {
+logs.put(group, new LogEnd(engine(in.u8()), epoch(in), in.u64(), in.u64(), ContentCodec.decodeConfiguration(in)));
+}
+return new Inventory(isCopy, run, knownRuns, logs, dropped);
+}
+
+private static PeerMessage.DiskRebuildResponse mendAnswer(Decoder<MalformedException> in) {
     long number = in.u64();
     boolean mending = in.flag();
     boolean registers = in.flag();

@@ -1,5 +1,8 @@
 package io.quorate.runtime.node;
 
+import java.util.SortedMap;
+import io.quorate.runtime.codec.LogEnd;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Input;
@@ -72,7 +75,8 @@ public final class Inbox {
           node.outbox.send(from, new PeerMessage.Addresses(addresses));
         }
       }
-      case PeerMessage.Version version -> {
+      case PeerMessage.InventoryRequest(var number) -> sendInventory(from, number);
+case PeerMessage.Version version -> {
         node.versions.received(from, version);
         node.upgrade.askAgain(from);
         node.marks.announce(from);
@@ -82,7 +86,7 @@ public final class Inbox {
       case PeerMessage.Incarnations(var byMember) ->
           node.peers.incarnationsReceived(from, byMember);
       case PeerMessage.NodeHeartbeat _ -> {} // every frame is a heartbeat
-      case PeerMessage.DiskRebuildResponse _, PeerMessage.Addresses _ -> {} // of a finished rebuild
+      case PeerMessage.DiskRebuildResponse _, PeerMessage.InventoryResponse _, PeerMessage.Addresses _ -> {} // of a finished rebuild
     }
   }
 
@@ -131,4 +135,15 @@ public final class Inbox {
         node.recovery.incarnations(),
         node.recovery.dropped());
   }
+
+/// A leader counts on what the older copy has acknowledged, so the copy must not resume before
+/// the leader has stepped down.
+private void sendInventory(NodeId to, long number) {
+if (node.replicas.all().stream().noneMatch(replica -> replica.engine.status().leads())) {
+SortedMap<Long, LogEnd> logs = node.recovery.logEnds(node.self);
+node.replicas.all().forEach(replica -> logs.put(replica.group, LogEnd.of(replica.engine)));
+Inventory own = new Inventory(false, node.origin, node.marks.runs(), logs, node.recovery.dropped());
+node.outbox.send(to, new PeerMessage.InventoryResponse(number, own));
+}
+}
 }

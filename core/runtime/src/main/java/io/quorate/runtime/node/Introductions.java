@@ -1,5 +1,6 @@
 package io.quorate.runtime.node;
 
+import java.util.OptionalLong;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
@@ -88,7 +89,12 @@ public final class Introductions {
     }
   }
 
-  /// Older segments are about to be deleted.
+  /// The start at which this disk has resumed as an older copy, if that was one of its latest.
+public OptionalLong resumption() {
+return lineage.runs().stream().filter(run -> run.run() == Mark.RESUMED).mapToLong(Mark::start).max();
+}
+
+/// Older segments are about to be deleted.
   void recordAgain() {
     if (incarnation.isPresent()) {
       change(lineage);

@@ -1,5 +1,8 @@
 package io.quorate.runtime.node;
 
+import java.util.Collections;
+import java.util.TreeSet;
+import java.util.SortedSet;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
@@ -30,6 +33,9 @@ public final class Marks {
 
   private Set<NodeId> members = Set.of();
 
+/// The runs of peers that the log has named, or that have begun since.
+private final SortedSet<Long> runs;
+
   /// How often `known` has changed, and how often it had when each peer was told.
   private long changes;
 
@@ -41,6 +47,7 @@ public final class Marks {
   Marks(Node node) {
     this.node = node;
     this.known = new TreeMap<>(node.recovery.marks());
+this.runs = new TreeSet<>(node.recovery.runs());
   }
 
   /// Begins the marks of this run with the next batch.
@@ -53,7 +60,11 @@ public final class Marks {
     return Optional.ofNullable(known.get(member));
   }
 
-  /// The mark of this run, which may not be durable yet.
+  SortedSet<Long> runs() {
+return Collections.unmodifiableSortedSet(runs);
+}
+
+/// The mark of this run, which may not be durable yet.
   Optional<Mark> current() {
     return Optional.ofNullable(written);
   }
@@ -103,7 +114,8 @@ public final class Marks {
       } else if (last == null || (member.equals(from) && mark.start() > last.start())) {
         update(member, mark);
         node.writes.add(node.codec.encodeMarks(Map.of(member, mark)));
-        node.placement.started(member, node.now());
+        runs.add(mark.run());
+node.placement.started(member, node.now());
       }
     });
   }

@@ -1,5 +1,6 @@
 package io.quorate.runtime.node;
 
+import java.util.OptionalLong;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
@@ -21,6 +22,9 @@ public interface NodeHandle {
 
   /// The event loop of the node's thread, for timers and further sockets.
   NodeLoop loop();
+
+/// See [Introductions#resumption].
+OptionalLong resumption();
 
   /// Suggests addresses that another member has named, to be tried besides the stored ones. A node
   /// that was down while members were replaced or moved learns the new addresses from the log, but

@@ -66,6 +66,9 @@ import org.slf4j.LoggerFactory;
 /// [RebuildPeers] has the answers of step 1. [RebuildGroups] knows what is still missing in each
 /// group. [SnapshotFetcher] does step 3, and [LogRepair] writes the log.
 ///
+/// *The disk is an older copy.* That counts as a damaged log. If so many are that no group can
+/// decide without them, some keep their logs instead ([Resumption]).
+///
 /// The node gets the cluster version from the handshakes, and the new log has it.
 ///
 /// In step 1 *all members* have to answer: the node may have voted in a new group that only one of
@@ -89,6 +92,7 @@ public final class DiskRebuild {
   private final SnapshotFetcher snapshots;
   private final StoredStates states;
   private final IntactSnapshots intact;
+private final Optional<CopyComparison> comparison;
 
   /// Questions of other members that wait until the one before is answered: each may load a whole
   /// state. A member asks for one part of a group after the other, so only its last question
@@ -160,7 +164,8 @@ public final class DiskRebuild {
             this::send,
             this::background,
             delay -> askAt = now + delay);
-    this.coordinator = salvaged.coordinator();
+    this.comparison = damage.olderCopy().map(copy -> new CopyComparison(self, copy.inventory(), options, number, this::send));
+this.coordinator = salvaged.coordinator();
     this.log = new LogRepair(disk, logOptions, damage.identity());
   }
 
@@ -187,12 +192,12 @@ public final class DiskRebuild {
     verdict.accept(peers.meet(peer, incarnation));
   }
 
-  Introduction introduction() {
+  public Introduction introduction() {
     return peers.introduction();
   }
 
   /// See [io.quorate.net.Admission#objection].
-  Optional<String> objection(Introduction said) {
+  public Optional<String> objection(Introduction said) {
     return peers.objection(said);
   }
 
@@ -201,6 +206,7 @@ public final class DiskRebuild {
     versions.connected(peer);
     peers.connected(peer);
     intact.connected(peer);
+comparison.ifPresent(CopyComparison::connected);
     snapshots.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
@@ -218,7 +224,9 @@ public final class DiskRebuild {
               peers.answered(from, answer);
           case PeerMessage.RejoinResponse answer when answer.number() == number ->
               groups.rejoined(answer);
-          case PeerMessage.SnapshotRequest request ->
+          case PeerMessage.InventoryRequest(var asked) -> comparison.ifPresent(copies -> copies.requested(from, asked));
+case PeerMessage.InventoryResponse answer when answer.number() == number -> comparison.ifPresent(copies -> copies.answered(from, answer.inventory()));
+case PeerMessage.SnapshotRequest request ->
               intact.requested(from, versions.of(from), request);
           case PeerMessage.StatePartRequest request -> {
             questions.put(new Asker(from, request.group()), request);
@@ -279,7 +287,11 @@ public final class DiskRebuild {
     if (peers.allMembersHaveAnswered()) {
       groups.listed(peers.takeAnswers());
     }
-    snapshots.due(now);
+    if (groups.awaitAllLeaders() && comparison.filter(CopyComparison::mayResume).isPresent()) {
+resume();
+return Long.MAX_VALUE;
+}
+snapshots.due(now);
     if (askAt - now <= 0) {
       askAt = now + options.engineOptions().heartbeatInterval().toNanos();
       ask();
@@ -312,6 +324,9 @@ public final class DiskRebuild {
           .forEach(peer -> send(peer, new PeerMessage.DiskRebuildRequest(number)));
     }
     askToRejoin();
+if (groups.awaitAllLeaders()) {
+comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
+}
     snapshots.request(peers.nodes(), now);
   }
 
@@ -337,7 +352,19 @@ public final class DiskRebuild {
     return versions.of(peer) >= PeerMessage.Version.REJOIN;
   }
 
-  /// All snapshots are durable. Replaces the log if it is damaged.
+  private void resume() {
+writingLog = true;
+List<LogRecord> records = peers.encodeResumption(new RecordCodec(), damage.olderCopy().orElseThrow());
+background(() -> {
+log.append(records);
+return true;
+}, _ -> {
+LOG.warn("the members have no majority without older copies of their disks, so this copy takes part again. Each group continues from its most complete log; writes that no disk holds are lost");
+complete = true;
+});
+}
+
+/// All snapshots are durable. Replaces the log if it is damaged.
   private void writeLog() {
     writingLog = true;
     Callable<Boolean> newLog = logRepair();
@@ -388,7 +415,7 @@ public final class DiskRebuild {
 
   private void report() {
     LOG.warn(
-        "disk rebuild: {}. This node takes part in no group; it waits for {}", damage, awaited());
+        "disk rebuild: {}. This node takes part in no group; it waits for {}{}", damage, awaited(), comparison.filter(_ -> !groups.areKnown() || !groups.toRejoin().isEmpty()).map(copies -> ". " + copies.advice()).orElse(""));
   }
 
   private String awaited() {

@@ -164,7 +164,12 @@ final class RebuildGroups {
         .toList();
   }
 
-  /// Why leaders of the groups [#toRejoin] object, as far as they have said so.
+  /// Whether all members have answered, and no group has let this node rejoin.
+boolean awaitAllLeaders() {
+return known && toRejoin().size() == needs.size();
+}
+
+/// Why leaders of the groups [#toRejoin] object, as far as they have said so.
   Map<Long, Reason> objections() {
     Map<Long, Reason> current = new TreeMap<>(objections);
     current.keySet().retainAll(toRejoin());

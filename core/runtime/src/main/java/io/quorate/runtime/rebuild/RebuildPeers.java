@@ -233,13 +233,23 @@ final class RebuildPeers {
 
   /// What the new log has to say of the peers.
   List<LogRecord> encode(RecordCodec codec) {
+return encode(codec, new Mark(lastStart + 1, 0, 0));
+}
+
+/// What makes the log of an older copy count again. Peers that are copies themselves may remember
+/// any of its starts.
+List<LogRecord> encodeResumption(RecordCodec codec, Damage.OlderCopy copy) {
+return encode(codec, new Mark(Math.max(lastStart, copy.starts()) + 1, Mark.RESUMED, 0));
+}
+
+private List<LogRecord> encode(RecordCodec codec, Mark own) {
     List<LogRecord> records = new ArrayList<>();
     // The starts go on after all that peers remember, and earlier ones are not compared.
     records.add(
         codec.encode(
             new Lineage(lineage.generation(), lineage.founders(), List.of(), Standing.GOOD)));
     records.addAll(codec.encode(version));
-    records.add(codec.encodeMarks(Map.of(self, new Mark(lastStart + 1, 0, 0))));
+    records.add(codec.encodeMarks(Map.of(self, own)));
     incarnations.forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
     addresses.forEach((peer, where) -> records.add(codec.encodeAddresses(peer, where)));
     return records;

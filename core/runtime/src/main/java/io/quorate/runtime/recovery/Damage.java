@@ -1,5 +1,6 @@
 package io.quorate.runtime.recovery;
 
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.Identity;
@@ -18,17 +19,23 @@ import java.util.Optional;
 /// @param log what is wrong with the log, if anything is
 /// @param damagedSnapshots the damaged ones, if they are the newest of their groups
 /// @param intactSnapshots the newest snapshots that are intact, by group
+/// @param olderCopy present if the only damage is that the disk is one
 public record Damage(
     Identity identity,
     Optional<DamagedLogException> log,
     List<DamagedSnapshot> damagedSnapshots,
-    Map<Long, SnapshotHead> intactSnapshots) {
+    Map<Long, SnapshotHead> intactSnapshots, Optional<OlderCopy> olderCopy) {
   public Damage {
     damagedSnapshots = List.copyOf(damagedSnapshots);
     intactSnapshots = Map.copyOf(intactSnapshots);
   }
 
-  /// @param stored as its name says
+  /// An intact disk that lacks its later writes.
+///
+/// @param starts how often the node was started, as far as this disk tells
+public record OlderCopy(Inventory inventory, long starts) {}
+
+/// @param stored as its name says
   /// @param baseIndex the log goes on from each snapshot that reaches this entry
   /// @param members of its group, as far as an intact log tells
   public record DamagedSnapshot(

@@ -1,5 +1,9 @@
 package io.quorate.runtime.recovery;
 
+import java.util.SortedMap;
+import io.quorate.protocol.EngineOptions;
+import io.quorate.runtime.codec.LogEnd;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
@@ -57,7 +61,12 @@ public final class RecoveredState {
   private final Map<NodeId, List<HostPort>> addresses = new TreeMap<>();
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private final Map<NodeId, Mark> marks = new TreeMap<>();
-  private Lineage lineage = Lineage.FIRST;
+  
+/// The first run of each node that the log names after its last vote or entry.
+private final Map<NodeId, Long> lastActiveRuns = new TreeMap<>();
+
+private final SortedSet<Long> runs = new TreeSet<>();
+private Lineage lineage = Lineage.FIRST;
   private StoredVersion version = StoredVersion.INITIAL;
 
   /// Nothing: this is the node's first start.
@@ -155,7 +164,11 @@ public final class RecoveredState {
   /// @throws RuntimeException if the record is not a node's, or does not fit the ones before it
   public void replay(long segment, LogRecord record) {
     Optional.ofNullable(groups.get(record.group())).ifPresent(log -> log.begins(segment));
-    switch (RecordCodec.decode(record)) {
+    NodeRecord decoded = RecordCodec.decode(record);
+if (isVoteOrEntry(decoded)) {
+lastActiveRuns.clear();
+}
+switch (decoded) {
       case NodeRecord.RaftBase(var group, var head) ->
           foundOrKnown(group, head, segment).goesOnFrom(head).raft().begin(head);
       case NodeRecord.RaftHardState(var group, var state) ->
@@ -177,7 +190,7 @@ public final class RecoveredState {
       case NodeRecord.PeerIncarnation(var peer, var incarnation) -> incarnation(peer, incarnation);
       case NodeRecord.OwnLineage(var stored) -> lineage = stored;
       case NodeRecord.Version(var stored) -> version = stored.requireReadable();
-      case NodeRecord.Marks(var byNode) -> marks.putAll(byNode);
+      case NodeRecord.Marks(var byNode) -> byNode.forEach(this::mark);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses(peer, where);
       case NodeRecord.TransactionCommitted(var transaction, var participants) ->
           coordinator.committed(transaction, participants);
@@ -186,7 +199,18 @@ public final class RecoveredState {
     }
   }
 
-  private Found foundOrKnown(long group, SnapshotHead head, long segment) {
+  private static boolean isVoteOrEntry(NodeRecord record) {
+return record instanceof NodeRecord.RaftHardState || record instanceof NodeRecord.RaftEntries
+|| (record instanceof NodeRecord.MultiPaxos(_, var fact) && (fact instanceof MultiPaxosRecord.Promised || fact instanceof MultiPaxosRecord.AcceptedValues));
+}
+
+private void mark(NodeId node, Mark mark) {
+marks.put(node, mark);
+lastActiveRuns.putIfAbsent(node, mark.run());
+runs.add(mark.run());
+}
+
+private Found foundOrKnown(long group, SnapshotHead head, long segment) {
     Found found = groups.get(group);
     if (found == null) {
       found = new Found(group, Optional.empty(), head, 0);
@@ -285,7 +309,25 @@ public final class RecoveredState {
     return Collections.unmodifiableMap(marks);
   }
 
-  public CoordinatorRecords coordinator() {
+  /// The runs of all marks in the log.
+public SortedSet<Long> runs() {
+return Collections.unmodifiableSortedSet(runs);
+}
+
+/// The ends of the logs of the groups that are not hosted.
+public SortedMap<Long, LogEnd> logEnds(NodeId self) {
+SortedMap<Long, LogEnd> ends = new TreeMap<>();
+groups.forEach((group, found) -> found.log.ifPresent(log -> ends.put(group, LogEnd.of(log.start(self, log.kind(), EngineOptions.DEFAULT)))));
+return ends;
+}
+
+/// Describes this disk as an older copy.
+Damage.OlderCopy asOlderCopy(NodeId self) {
+return new Damage.OlderCopy(new Inventory(true, lastActiveRuns.getOrDefault(self, 0L), runs, logEnds(self), dropped),
+Optional.ofNullable(marks.get(self)).map(Mark::start).orElse(0L));
+}
+
+public CoordinatorRecords coordinator() {
     return coordinator;
   }
 

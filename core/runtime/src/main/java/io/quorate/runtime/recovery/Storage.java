@@ -1,5 +1,6 @@
 package io.quorate.runtime.recovery;
 
+import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.codec.Lineage.Standing;
@@ -73,7 +74,9 @@ public sealed interface Storage {
     }
     DamagedLogException why =
         new DamagedLogException(disk.path(""), 0, "it is an older copy of the directory");
-    return new Damaged(new Damage(intact.wal.identity(), Optional.of(why), List.of(), snapshots));
+    Identity identity = intact.wal.identity();
+Damage.OlderCopy copy = intact.recovery.asOlderCopy(new NodeId(identity.nodeId()));
+return new Damaged(new Damage(identity, Optional.of(why), List.of(), snapshots, Optional.of(copy)));
   }
 
   /// Reads a disk. If it is intact, the log owns it from now on.
@@ -155,9 +158,9 @@ public sealed interface Storage {
               damaged,
               snapshots.keptBytes(),
               records -> openLog(disk, identity, options, records).wal().close());
-      return new Damaged(new Damage(found, Optional.empty(), replaceable, sound));
+      return new Damaged(new Damage(found, Optional.empty(), replaceable, sound, Optional.empty()));
     } catch (DamagedLogException e) {
-      return new Damaged(new Damage(found, Optional.of(e), damaged, sound));
+      return new Damaged(new Damage(found, Optional.of(e), damaged, sound, Optional.empty()));
     }
   }
 

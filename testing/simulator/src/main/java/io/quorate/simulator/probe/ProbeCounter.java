@@ -178,7 +178,7 @@ public final class ProbeCounter
           PeerMessage.Addresses _,
           PeerMessage.NodeHealth _,
           PeerMessage.StateChecksum _,
-          PeerMessage.DiskRebuildRequest _,
+          PeerMessage.DiskRebuildRequest _, PeerMessage.InventoryRequest _, PeerMessage.InventoryResponse _,
           PeerMessage.DiskRebuildResponse _,
           PeerMessage.Notice _,
           PeerMessage.RejoinRequest _,

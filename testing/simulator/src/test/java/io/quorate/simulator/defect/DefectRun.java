@@ -1,5 +1,7 @@
 package io.quorate.simulator.defect;
 
+import io.quorate.simulator.world.Violation;
+import io.quorate.simulator.world.RestoredVolumes;
 import io.quorate.protocol.zab.ZabProtocol;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.Simulation;
@@ -43,7 +45,9 @@ public final class DefectRun implements DefectSimulation {
     } else if (numbers.is("zab")) {
       Focus focus = faults(defect, Focus.class).stream().findFirst().orElse(Focus.NONE);
       return seed -> broadcast(seed, focus);
-    } else if (numbers.is("lost")) {
+    } else if (numbers.is("restored")) {
+return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterator().next());
+} else if (numbers.is("lost")) {
       return seed ->
           describe(LostValues.run(seed, faults(defect, LostValues.Trouble.class)).failure());
     }
@@ -88,4 +92,13 @@ public final class DefectRun implements DefectSimulation {
         .map(BroadcastRule::name)
         .orElse("");
   }
+
+private static String restore(long seed, RestoredVolumes.Story story) {
+try {
+RestoredVolumes.run(seed, story);
+return "";
+} catch (Violation e) {
+return e.rule() + ": " + e.getMessage();
+}
+}
 }

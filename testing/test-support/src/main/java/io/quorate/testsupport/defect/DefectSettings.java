@@ -29,6 +29,7 @@ import java.util.TreeMap;
 /// | `lost` | 1 to simulate a group whose members lose all copies of a value; the faults are those of `LostValues.Trouble` | 0 |
 /// | `multi-paxos` | 1 to use that engine | 0 |
 /// | `quiesces` | 1 to let idle groups quiesce | 0 |
+/// | `restored` | 1 to simulate disks that are replaced by older copies; the fault is a `RestoredVolumes.Story` | 0 |
 /// | `sessions` | 1 for clients that all read at the consistency level whose rule has to find the defect | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
 /// | `upgrade` | 1 to raise the cluster version | 0 |
@@ -65,7 +66,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("lease", 0),
           Map.entry("lost", 0),
           Map.entry("multi-paxos", 0),
-          Map.entry("quiesces", 0),
+          Map.entry("quiesces", 0), Map.entry("restored", 0),
           Map.entry("sessions", 0),
           Map.entry("tree", 0),
           Map.entry("upgrade", 0),

@@ -1,0 +1,54 @@
+package io.quorate.runtime.codec;
+
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.SnapshotHead;
+import io.quorate.protocol.Write;
+import io.quorate.protocol.raft.RaftWrite;
+import io.quorate.protocol.multipaxos.MultiPaxosWrite;
+import io.quorate.protocol.multipaxos.MultiPaxosRecord;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Collections;
+
+/// The end of a group's log on one node, to compare it with those of other nodes.
+///
+/// @param epoch the highest in which the node has accepted an entry
+/// @param completeIndex the log has all entries up to here, as the leader of `epoch` had them
+public record LogEnd(EngineName engine, Engine.Epoch epoch, long completeIndex, long lastIndex, Configuration members) {
+  /// Takes time in proportion to the entries in memory.
+  public static LogEnd of(Engine engine) {
+    Engine.Status status = engine.status();
+    Engine.Epoch base = new Engine.Epoch(engine.snapshotHead(status.commitIndex()).map(SnapshotHead::epoch).orElse(0L));
+    Write log = engine.retainedLog();
+    return log instanceof RaftWrite raft ? of(raft, base, status) : of((MultiPaxosWrite) log, base, status);
+  }
+
+  private static LogEnd of(RaftWrite log, Engine.Epoch base, Engine.Status status) {
+    Engine.Epoch epoch = log.entries().isEmpty() ? base : new Engine.Epoch(log.entries().getLast().term());
+    return new LogEnd(EngineName.RAFT, epoch, status.lastIndex(), status.lastIndex(), status.configuration());
+  }
+
+  private static LogEnd of(MultiPaxosWrite log, Engine.Epoch base, Engine.Status status) {
+    Map<Long, Engine.Epoch> ballots = new TreeMap<>();
+    for (MultiPaxosRecord record : log.records()) {
+      if (record instanceof MultiPaxosRecord.AcceptedValues(var values)) {
+        values.forEach(each -> ballots.put(each.slot(), new Engine.Epoch(each.ballot().round(), each.ballot().node())));
+      }
+    }
+    Engine.Epoch epoch = ballots.isEmpty() ? base : Collections.max(ballots.values());
+    long complete = status.commitIndex();
+    while (epoch.equals(ballots.get(complete + 1))) {
+      complete++;
+    }
+    return new LogEnd(EngineName.MULTI_PAXOS, epoch, complete, status.lastIndex(), status.configuration());
+  }
+
+  /// Whether this log has all entries of the other one that may be committed. With Raft, an entry
+  /// of a later term follows all that were committed before it (§5.4).
+  public boolean covers(LogEnd other) {
+    int order = epoch.compareTo(other.epoch);
+    return (order > 0 && engine == EngineName.RAFT) || (order >= 0 && completeIndex >= other.lastIndex);
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.server;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.node.NodeHandle;
+import io.quorate.server.cluster.DurableText;
+import io.quorate.server.keyspace.HostedKeyspaces;
+import io.quorate.server.keyspace.Keyspace;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.OptionalLong;
+import java.time.Duration;
+import java.time.Instant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ends the sessions and replaces the history of each keyspace, after this server has resumed with
+/// an older copy of its disk. Acknowledged writes may be lost, as after a [QuorumRecovery].
+///
+/// Each start repeats this until [QuorumRecovery#RECORD] says that it is done.
+final class HistoryReplacement {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryReplacement.class);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final HostedKeyspaces keyspaces;
+  private final Path record;
+  private final String report;
+  private final Set<Long> replaced = new TreeSet<>();
+
+  private HistoryReplacement(HostedKeyspaces keyspaces, Path record, String report) {
+    this.keyspaces = keyspaces;
+    this.record = record;
+    this.report = report;
+  }
+
+  static void startIfDue(NodeHandle node, HostedKeyspaces keyspaces, Path dataFolder) throws IOException {
+    OptionalLong start = node.resumption();
+    if (start.isEmpty()) {
+      return;
+    }
+    Path record = dataFolder.resolve(QuorumRecovery.RECORD);
+    String report = "the cluster has continued from older copies of its disks (start %d of this server), under a new history. Revisions can repeat: restart all clients".formatted(start.getAsLong());
+    if (!Files.exists(record) || !Files.readString(record).contains(report)) {
+      keyspaces.scheduler().execute(new HistoryReplacement(keyspaces, record, report)::refresh);
+    }
+  }
+
+  /// The copy may not know all keyspaces.
+  private void refresh() {
+    keyspaces.refresh(outcome -> after(outcome, this::replaceNext));
+  }
+
+  private void replaceNext() {
+    keyspaces.all().stream().filter(keyspace -> !replaced.contains(keyspace.entry().group())).findFirst()
+        .ifPresentOrElse(this::replace, () -> keyspaces.scheduler().runInBackground(this::finish));
+  }
+
+  /// The history comes first: one command protects all clients that name it.
+  private void replace(Keyspace keyspace) {
+    keyspace.keys().group().query(Consistency.LINEARIZABLE,
+        sessions -> sessions.commandsAfterLoss(1 + RANDOM.nextLong(Long.MAX_VALUE - 1)),
+        outcome -> after(outcome, () -> submit(keyspace, outcome.orElseThrow().reversed().iterator())));
+  }
+
+  private void submit(Keyspace keyspace, Iterator<Bytes> commands) {
+    if (commands.hasNext()) {
+      keyspace.keys().group().submit(commands.next(), outcome -> after(outcome, () -> submit(keyspace, commands)));
+    } else {
+      replaced.add(keyspace.entry().group());
+      replaceNext();
+    }
+  }
+
+  private void after(Outcome<?> outcome, Runnable next) {
+    if (outcome instanceof Outcome.Done) {
+      next.run();
+    } else {
+      keyspaces.scheduler().schedule(PAUSE, this::refresh);
+    }
+  }
+
+  private void finish() {
+    LOG.warn("{}", report);
+    try {
+      DurableText.append(record, List.of(Instant.now() + " " + report));
+    } catch (IOException e) {
+      LOG.warn("cannot write {}, so the next start replaces the history again: {}", record, e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,229 @@
+package io.quorate.simulator.world;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Parcel;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.node.Node;
+import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.rebuild.DiskRebuild;
+import io.quorate.runtime.recovery.LineageException;
+import io.quorate.runtime.recovery.Storage;
+import io.quorate.wal.Identity;
+import io.quorate.wal.WalOptions;
+import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.snapshot.SnapshotStore;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.SplittableRandom;
+import java.util.Objects;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/// A machine of [RestoredVolumes]. It runs a node or a disk rebuild, with the handshakes of
+/// production, and a supervisor starts the next process when one ends.
+final class CopiedMachine {
+  static final List<Long> GROUPS = List.of(1L, 2L);
+  private static final WalOptions LOG = new WalOptions(Runnable::run).withBatchBytesMax(16 << 10).withSegmentBytes(64 << 10);
+
+  final NodeId id;
+  final Map<Long, Group<Texts, Boolean>> groups = new TreeMap<>();
+  final Map<Long, Texts> states = new TreeMap<>();
+  MemoryDisk disk = new MemoryDisk();
+
+  /// Counts the ends of processes, so that their pending actions are dropped.
+  int life;
+
+  private final RestoredVolumes world;
+  private @Nullable Node node;
+  private @Nullable DiskRebuild rebuild;
+  private boolean isOn;
+  private long dueAt;
+
+  /// The commands that were applied.
+  static final class Texts implements StateMachine<Boolean> {
+    final List<String> all = new ArrayList<>();
+
+    @Override
+    public Boolean apply(long index, Bytes command) {
+      return all.add(command.toUtf8());
+    }
+
+    @Override
+    public View view() {
+      byte[] lines = String.join("\n", all).getBytes(StandardCharsets.UTF_8);
+      return out -> out.write(lines);
+    }
+
+    @Override
+    public Runnable load(InputStream in) throws IOException {
+      String lines = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return () -> {
+        all.clear();
+        lines.lines().forEach(all::add);
+      };
+    }
+  }
+
+  CopiedMachine(NodeId id, RestoredVolumes world) {
+    this.id = id;
+    this.world = world;
+  }
+
+  boolean runs() {
+    return node != null || rebuild != null;
+  }
+
+  boolean hasResumed() {
+    return node != null && node.introductions.resumption().isPresent();
+  }
+
+  void start() {
+    isOn = true;
+    if (runs()) {
+      return;
+    }
+    try {
+      SnapshotStore store = SnapshotStore.open(disk);
+      Identity identity = new Identity(1, id.value(), id.value());
+      switch (Storage.open(disk, store, identity, LOG, _ -> {}).forStart(disk)) {
+        case Storage.Intact intact -> startNode(intact);
+        case Storage.Damaged(var damage) -> {
+          store.beginRebuild();
+          rebuild = new DiskRebuild(id, world.options, damage, new TreeSet<>(world.members.members()), disk, LOG, store,
+              _ -> Optional.empty(), this::send, this::background, this::wakeUp, world.random.nextLong());
+        }
+      }
+      wakeUp();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void startNode(Storage.Intact intact) {
+    Ports.Log log = (ticket, records) -> later(() -> {
+      intact.wal().append(records);
+      Objects.requireNonNull(node).durable(ticket);
+    });
+    Ports ports = new Ports(this::send, log, intact.snapshots(), this::background, new SplittableRandom(world.random.nextLong()), this::wakeUp);
+    node = new Node(id, world.options, ports, intact.recovery());
+    node.introductions.begin(id.value(), 0);
+    for (long group : GROUPS) {
+      Texts state = new Texts();
+      states.put(group, state);
+      groups.put(group, node.host(group, world.members, state));
+    }
+    node.upgrade.start();
+  }
+
+  void kill() {
+    isOn = false;
+    life++;
+    node = null;
+    rebuild = null;
+    groups.clear();
+    states.clear();
+    disk.restart();
+    world.disconnect(this);
+  }
+
+  /// One step of virtual time.
+  void tick(long now) {
+    if (isOn && world.random.nextInt(20) == 0) {
+      start();
+    }
+    if (now < dueAt) {
+      return;
+    }
+    dueAt = Long.MAX_VALUE;
+    boolean hasEnded;
+    try {
+      long deadline = node != null ? node.run(now) : rebuild != null ? rebuild.run(now) : dueAt;
+      dueAt = Math.min(dueAt, deadline);
+      hasEnded = rebuild != null && rebuild.isComplete();
+    } catch (LineageException _) {
+      hasEnded = true;
+    }
+    if (hasEnded) {
+      kill();
+      isOn = true;
+    }
+  }
+
+  Introduction introduction(NodeId peer) {
+    return node != null ? node.introductions.to(peer) : Objects.requireNonNull(rebuild).introduction();
+  }
+
+  /// Calls `admitted` later, unless the peer is refused.
+  void admit(NodeId peer, Introduction said, Runnable admitted) {
+    Consumer<Optional<String>> verdict = refusal -> {
+      if (refusal.isEmpty() && (node == null || node.upgrade.follow(said.clusterVersion()).isEmpty())) {
+        later(admitted);
+      }
+    };
+    if (node != null && node.introductions.objection(peer, peer.value(), said, true).isEmpty()) {
+      node.peers.meet(peer, peer.value(), verdict);
+    } else if (rebuild != null && rebuild.objection(said).isEmpty()) {
+      rebuild.meet(peer, peer.value(), verdict);
+    }
+  }
+
+  void connected(NodeId peer) {
+    tell(running -> running.connected(peer), waiting -> waiting.connected(peer));
+  }
+
+  void disconnected(NodeId peer) {
+    tell(running -> running.disconnected(peer), _ -> {});
+  }
+
+  void receive(NodeId from, Parcel frame) {
+    later(() -> tell(running -> running.inbox.received(from, frame), waiting -> waiting.received(from, frame)));
+  }
+
+  private void tell(Consumer<Node> running, Consumer<DiskRebuild> waiting) {
+    Optional.ofNullable(node).ifPresent(running);
+    Optional.ofNullable(rebuild).ifPresent(waiting);
+    wakeUp();
+  }
+
+  private boolean send(NodeId to, Parcel frame) {
+    return world.send(id, to, frame);
+  }
+
+  private <T> void background(Callable<T> work, Consumer<T> done) {
+    later(() -> {
+      FutureTask<T> task = new FutureTask<>(work);
+      task.run();
+      if (task.state() == Future.State.FAILED) {
+        throw new IllegalStateException(task.exceptionNow());
+      }
+      done.accept(task.resultNow());
+    });
+  }
+
+  private void later(Runnable action) {
+    int then = life;
+    world.later(() -> {
+      if (life == then) {
+        action.run();
+      }
+    });
+  }
+
+  private void wakeUp() {
+    dueAt = 0;
+  }
+}

@@ -1,0 +1,13 @@
+package io.quorate.simulator.world;
+
+import io.quorate.testsupport.Seeds;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RestoredVolumesTest {
+  @ParameterizedTest
+  @EnumSource(RestoredVolumes.Story.class)
+  void restored_disks_lose_nothing_that_one_of_them_holds(RestoredVolumes.Story story) {
+    Seeds.of(3, 40, 3).forEach(seed -> RestoredVolumes.run(seed, story));
+  }
+}
