@@ -14,7 +14,7 @@ public final class DamagedLogException extends RuntimeException {
         "%s is damaged at byte %d: %s. Nothing was changed. This node cannot take part with this log:"
                 .formatted(file, offset, what)
             + " restore its directory from an exact copy made after the node last stopped. If its"
-            + " cluster has other members, you can also remove the directory and add the node again"
+            + " cluster has other members, you can also move the directory away and add the node again"
             + " as a new member.");
     this.file = file;
     this.offset = offset;

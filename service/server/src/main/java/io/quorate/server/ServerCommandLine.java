@@ -78,23 +78,28 @@ public final class ServerCommandLine {
     }
   }
 
-  private static int removed(ServerOptions options) {
-    LOG.error(
-        "stopping: this server was removed from the cluster, which does not need the data in {} any"
-            + " more. To add the server again, delete this directory and use 'etcdctl member add'",
-        options.dataFolder());
-    return REMOVED;
-  }
+  /// Logs one reason as the last line. A recovery of the quorum also removes the former members, so
+/// a server can learn of both. It cannot tell from the removal alone whether its data are unique.
+private static void logReason(EtcdServer server, ServerOptions options) {
+if (!server.failure().isDone()) {
+LOG.error("stopped: this server was removed from the cluster. Keep {}: if 'quorate recover-quorum' has"
++ " removed the server, it may hold the only copy of acknowledged writes. To add the"
++ " server again, use 'etcdctl member add' and another directory", options.dataFolder());
+} else if (server.failure().join() instanceof LineageException reason) {
+LOG.error("stopped: {}", reason.getMessage());
+}
+}
 
   /// Runs as a shutdown hook. After a signal, the JVM would exit with 128 plus the signal's number,
   /// which service managers treat as a failure. Therefore it is halted with 0.
   private static void shutDown(
-      EtcdServer server, ServiceManager serviceManager, CompletableFuture<Integer> end) {
+      EtcdServer server, ServerOptions options, ServiceManager serviceManager, CompletableFuture<Integer> end) {
     serviceManager.stopping();
     haltAtLast(end.getNow(OK));
     if (end.isDone()) {
       server.close();
-      return;
+logReason(server, options);
+return;
     }
     LOG.info("received a signal; shutting down");
     server.close();
@@ -158,10 +163,10 @@ public final class ServerCommandLine {
       var _ = server.ready().thenRun(serviceManager::ready);
       CompletableFuture<Integer> failed = server.failure().thenApply(ServerCommandLine::exitCode);
       CompletableFuture<Integer> end =
-          server.removal().thenApply(_ -> removed(options)).applyToEither(failed, x -> x);
+          server.removal().thenApply(_ -> REMOVED).applyToEither(failed, x -> x);
       Runtime.getRuntime()
           .addShutdownHook(
-              Thread.ofPlatform().unstarted(() -> shutDown(server, serviceManager, end)));
+              Thread.ofPlatform().unstarted(() -> shutDown(server, options, serviceManager, end)));
       return end.join();
     } catch (FlagException e) {
       throw e;
