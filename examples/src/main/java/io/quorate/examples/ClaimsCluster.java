@@ -28,18 +28,18 @@ public final class ClaimsCluster {
             A, new HostPort("127.0.0.1", portA),
             B, new HostPort("127.0.0.1", portB),
             C, new HostPort("127.0.0.1", portC));
-    try (ClaimsNode a = new ClaimsNode(folder.resolve("a"), A, members);
-        ClaimsNode b = new ClaimsNode(folder.resolve("b"), B, members)) {
+    try (ClaimsNode a = ClaimsNode.found(folder.resolve("a"), A, members);
+        ClaimsNode b = ClaimsNode.found(folder.resolve("b"), B, members)) {
       a.start();
       b.start();
-      try (ClaimsNode c = new ClaimsNode(folder.resolve("c"), C, members)) {
+      try (ClaimsNode c = ClaimsNode.found(folder.resolve("c"), C, members)) {
         c.start();
         out.println(a.claim("berlin", "ada"));
         out.println(b.claim("berlin", "bob"));
         out.println("c says: " + c.owner("berlin"));
       }
       out.println("Without c: " + b.claim("cairo", "bob"));
-      try (ClaimsNode c = new ClaimsNode(folder.resolve("c"), C, members)) {
+      try (ClaimsNode c = ClaimsNode.reopen(folder.resolve("c"), C, members)) {
         c.start();
         out.println("c is back and says: " + c.owner("cairo"));
         out.println(c.claim("delhi", "cem"));

@@ -18,12 +18,22 @@ public final class ClaimsNode implements AutoCloseable {
   private final LiveNode node;
   private final Group<Claims, String> claims;
 
-  public ClaimsNode(Path directory, NodeId self, Map<NodeId, HostPort> members) {
-    node = LiveNode.open(LiveNode.Settings.of(directory, CLUSTER, self, members));
+  private ClaimsNode(LiveNode node) {
+this.node = node;
     claims = node.host(CLAIMS, new Claims());
   }
 
-  public void start() {
+  /// For the first start of a new cluster.
+public static ClaimsNode found(Path directory, NodeId self, Map<NodeId, HostPort> members) {
+return new ClaimsNode(LiveNode.found(LiveNode.Settings.of(directory, CLUSTER, self, members)));
+}
+
+/// For all later starts.
+public static ClaimsNode reopen(Path directory, NodeId self, Map<NodeId, HostPort> members) {
+return new ClaimsNode(LiveNode.reopen(LiveNode.Settings.of(directory, CLUSTER, self, members)));
+}
+
+public void start() {
     node.start();
   }
 

@@ -29,7 +29,7 @@ public final class ClaimsOperations {
   static void run(Path folder, String first, String second, PrintStream out)
       throws IOException, InterruptedException, TimeoutException {
     Path backup = folder.resolve("claims.backup");
-    try (LiveNode founder = LiveNode.open(LiveNode.Settings.of(folder.resolve("1"), 1, first))) {
+    try (LiveNode founder = LiveNode.found(LiveNode.Settings.of(folder.resolve("1"), 1, first))) {
       Group<Claims, String> claims = founder.host(1, new Claims());
       founder.start();
       claims.submit(Bytes.utf8("berlin ada")).join().orElseThrow();
@@ -56,7 +56,7 @@ public final class ClaimsOperations {
   private static String restore(Path directory, String address, Path backup) throws IOException {
     LiveNode.Settings settings = LiveNode.Settings.of(directory, 1, address).withCluster(2);
     LiveNode.restore(settings, List.of(backup));
-    try (LiveNode node = LiveNode.open(settings)) {
+    try (LiveNode node = LiveNode.reopen(settings)) {
       Group<Claims, String> claims = node.host(1, new Claims());
       node.start();
       return "berlin belongs to " + claims.submit(Bytes.utf8("berlin bob")).join().orElseThrow();

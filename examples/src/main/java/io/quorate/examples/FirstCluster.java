@@ -15,7 +15,7 @@ import java.util.Arrays;
 /// [Claims], such as `berlin ada`.
 ///
 /// Start it once for each node, with the number of the node and the addresses of all: with `1
-/// localhost:7001` for a single one.
+/// localhost:7001` for a single one. The first start of a new cluster needs `-Dfound=true`.
 public final class FirstCluster {
   private FirstCluster() {}
 
@@ -28,11 +28,12 @@ public final class FirstCluster {
     int self = Integer.parseInt(arguments[0]);
     String[] members = Arrays.copyOfRange(arguments, 1, arguments.length);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    run(Path.of("claims" + self), self, members, in, System.out);
+    run(Path.of("claims" + self), self, members, Boolean.getBoolean("found"), in, System.out);
   }
 
-  static void run(Path directory, int self, String[] members, BufferedReader in, PrintStream out) {
-    try (LiveNode node = LiveNode.open(LiveNode.Settings.of(directory, self, members))) {
+  static void run(Path directory, int self, String[] members, boolean isNewCluster, BufferedReader in, PrintStream out) {
+    LiveNode.Settings settings = LiveNode.Settings.of(directory, self, members);
+try (LiveNode node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings)) {
       Group<Claims, String> claims = node.host(1, new Claims());
       node.start();
       in.lines().forEach(line -> out.println(claims.submit(Bytes.utf8(line)).join()));

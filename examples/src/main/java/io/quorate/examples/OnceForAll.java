@@ -36,9 +36,9 @@ public final class OnceForAll {
             B, new HostPort("127.0.0.1", portB),
             C, new HostPort("127.0.0.1", portC));
     try (LiveNode a =
-            LiveNode.open(LiveNode.Settings.of(folder.resolve("a"), CLUSTER, A, members));
+            LiveNode.found(LiveNode.Settings.of(folder.resolve("a"), CLUSTER, A, members));
         LiveNode b =
-            LiveNode.open(LiveNode.Settings.of(folder.resolve("b"), CLUSTER, B, members))) {
+            LiveNode.found(LiveNode.Settings.of(folder.resolve("b"), CLUSTER, B, members))) {
       Registers atA = a.hostRegisters(ANSWERS, RegisterLimits.DEFAULT);
       Registers atB = b.hostRegisters(ANSWERS, RegisterLimits.DEFAULT);
       a.start();
@@ -46,7 +46,7 @@ public final class OnceForAll {
       out.println("a hears: " + told(atA.write("who is first?", Bytes.utf8("ada")).join()));
       out.println("b hears: " + told(atB.write("who is first?", Bytes.utf8("bob")).join()));
       try (LiveNode c =
-          LiveNode.open(LiveNode.Settings.of(folder.resolve("c"), CLUSTER, C, members))) {
+          LiveNode.found(LiveNode.Settings.of(folder.resolve("c"), CLUSTER, C, members))) {
         Registers atC = c.hostRegisters(ANSWERS, RegisterLimits.DEFAULT);
         c.start();
         out.println("c comes and hears: " + told(atC.read("who is first?").join()));

@@ -28,7 +28,7 @@ class ExamplesTest {
   void a_single_node_executes_the_lines_of_its_input() throws IOException {
     String[] members = {"127.0.0.1:" + freePorts(1).getFirst()};
     BufferedReader in = new BufferedReader(new StringReader("berlin ada\nberlin bob"));
-    assertThat(printed(out -> FirstCluster.run(folder, 1, members, in, out)))
+    assertThat(printed(out -> FirstCluster.run(folder, 1, members, true, in, out)))
         .hasSize(2)
         .allMatch(line -> line.matches("Done\\[result=ada, index=\\d+]"));
   }
@@ -66,10 +66,10 @@ class ExamplesTest {
   void tickets_have_consecutive_numbers_also_after_a_restart() throws IOException {
     LiveNode.Settings settings =
         LiveNode.Settings.of(folder, 1, "127.0.0.1:" + freePorts(1).getFirst());
-    try (LiveNode node = LiveNode.open(settings)) {
+    try (LiveNode node = LiveNode.found(settings)) {
       assertThat(Tickets.draw(node, 2)).containsExactly(1, 2);
     }
-    try (LiveNode node = LiveNode.open(settings)) {
+    try (LiveNode node = LiveNode.reopen(settings)) {
       assertThat(Tickets.draw(node, 1)).containsExactly(3);
     }
   }

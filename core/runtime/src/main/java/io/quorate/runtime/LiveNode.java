@@ -47,8 +47,8 @@ import org.apiguardian.api.API;
 
 /// A [Node] in production: on sockets, a disk and a thread of its own.
 ///
-/// [#open] it, [#host] the groups, [#start] it. If the disk fails or an invariant is violated, the
-/// node stops permanently, logs the reason, and completes [#failure].
+/// [#found] or [#reopen] it, [#host] the groups, [#start] it. If the disk fails or an invariant is
+/// violated, the node stops permanently, logs the reason, and completes [#failure].
 @API(status = STABLE)
 public final class LiveNode implements GroupHost, AutoCloseable {
   /// How long a stop waits for the disk.
@@ -165,6 +165,9 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   private final PeerConnections peers;
   private final NodeHandle handle;
 
+/// Whether [#open] has created the directory of a node that knows no other one.
+private volatile boolean mayHaveLostDisk;
+
   private LiveNode(Settings settings, MemoryAccounts memory, NodeDirectory directory) {
     this.settings = settings;
     this.driver = new NodeDriver(settings, memory, directory);
@@ -174,7 +177,33 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     this.handle = new LiveHandle(driver, this);
   }
 
-  /// Reads the node's log, or creates one. If something durable on the disk is missing or altered,
+  /// Creates the directory of a founder of a new cluster, and opens it. Call this once, when an
+/// operator asks for a new cluster, and [#reopen] at all later starts. Never call it because the
+/// directory is empty: a member that has lost its disk would found a second cluster.
+///
+/// @throws IllegalStateException if the directory holds the data of a node
+public static LiveNode found(Settings settings) {
+if (identity(settings.directory).isPresent()) {
+throw new IllegalStateException("%s holds the data of a node: a cluster is founded once, and later starts use LiveNode.reopen".formatted(settings.directory));
+}
+return open(settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), true);
+}
+
+/// As [#open(Settings)], but never creates a node.
+///
+/// @throws IllegalStateException if the directory holds no data of a node
+public static LiveNode reopen(Settings settings) {
+if (identity(settings.directory).isEmpty()) {
+throw new IllegalStateException(("%s holds no data of a node. A new cluster begins with LiveNode.found. If node %s has lost its"
++ " disk, remove it from its cluster, and add it with a new number").formatted(settings.directory, settings.self));
+}
+return open(settings);
+}
+
+/// For a node that [joins][#join]. Founders should use [#found] and [#reopen], because this method
+/// cannot tell a first start from a lost disk.
+///
+/// Reads the node's log, or creates one. If something durable on the disk is missing or altered,
   /// this returns when the disk was rebuilt from the other members
   /// ([io.quorate.runtime.rebuild.DiskRebuild]). Until then the node looks to them as if it had
   /// crashed.
@@ -203,7 +232,10 @@ public final class LiveNode implements GroupHost, AutoCloseable {
       Settings settings,
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines) {
-    return open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
+    boolean isNewAndAlone = settings.members.size() == 1 && identity(settings.directory).isEmpty();
+LiveNode opened = open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
+opened.mayHaveLostDisk = isNewAndAlone;
+return opened;
   }
 
   /// As [#open(Settings)], but does not wait until writes are on the device. The data survive the
@@ -398,7 +430,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   /// Creates the directory of a founder of a new cluster from [backups][#backUp(long, Path)], one
-  /// for each group. Call it with the same files for all members in the settings. Then [#open] them
+  /// for each group. Call it with the same files for all members in the settings. Then [#reopen] them
   /// and [#host] the groups as usual. If it fails, it leaves nothing behind.
   ///
   /// @throws IllegalArgumentException if the settings have the cluster number of a backup (see
@@ -471,10 +503,16 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   }
 
   /// Listens for the other nodes, connects to them and begins.
+///
+/// If [#open] has created the directory of a single founder, this takes two seconds: a cluster that
+/// has grown from an earlier disk of this node can then stop it before it gets commands.
   ///
   /// @throws java.io.UncheckedIOException if an address cannot be listened on
   public void start() {
     driver.start();
+if (mayHaveLostDisk) {
+driver.awaitCallers();
+}
   }
 
   /// See [Node#coordinatorLog].

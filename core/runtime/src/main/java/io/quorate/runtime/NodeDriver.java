@@ -1,5 +1,9 @@
 package io.quorate.runtime;
 
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import io.quorate.runtime.recovery.LineageException;
 import io.quorate.bytes.Parcel;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.net.Lane;
@@ -55,7 +59,10 @@ final class NodeDriver {
   /// After so long without an end of a run, the log says where the node's thread is.
   private static final Duration BLOCKED = Duration.ofSeconds(5);
 
-  private static final int EVENT_BUFFER_SIZE = 4096;
+  /// Twice the longest pause between two attempts to dial a peer.
+private static final Duration REDIAL = Duration.ofSeconds(2);
+
+private static final int EVENT_BUFFER_SIZE = 4096;
   private static final int MAX_EVENT_READERS = 16;
 
   final NodeLoop loop = NodeLoop.start("node");
@@ -126,7 +133,18 @@ final class NodeDriver {
     works.execute(this::reportIfBlocked);
   }
 
-  private void reportIfBlocked() {
+  /// Waits until the members of a cluster that counts on this node have had time to dial it.
+void awaitCallers() {
+try {
+var _ = failure.get(REDIAL.toNanos(), TimeUnit.NANOSECONDS);
+} catch (TimeoutException | ExecutionException _) {
+// No member has objected.
+} catch (InterruptedException _) {
+Thread.currentThread().interrupt();
+}
+}
+
+private void reportIfBlocked() {
     BlockedThread blocked = new BlockedThread(task, BLOCKED);
     try {
       while (!closed.get()) {
@@ -239,7 +257,10 @@ final class NodeDriver {
     if (!stopped) {
       LOG.error("stopping the node: {}", cause.getMessage(), cause);
       halt();
-      failure.complete(cause);
+      if (cause instanceof LineageException reason && reason.isSecondCluster()) {
+NodeDirectory.markSecondCluster(settings.directory(), reason);
+}
+failure.complete(cause);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.examples.namespace;
 
+import java.util.stream.IntStream;
+import java.nio.file.Files;
 import io.quorate.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,8 +29,10 @@ final class LocalCluster implements AutoCloseable {
     this.masterPeers = addresses.subList(SIZE, 2 * SIZE);
     this.chunkServers = addresses.subList(2 * SIZE, 3 * SIZE);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-    for (int i = 0; i < SIZE; i++) {
-      masterProcesses.add(start("master", i, join(masterPeers), masters.get(i).toString()));
+    // All directories are on this machine, so it can tell that no master has data.
+boolean isNew = IntStream.range(0, SIZE).noneMatch(i -> Files.exists(folder.resolve("master" + i)));
+for (int i = 0; i < SIZE; i++) {
+      masterProcesses.add(start("master", i, join(masterPeers), masters.get(i).toString(), isNew ? "found" : "reopen"));
       chunkServerProcesses.add(start("chunks", i, chunkServers.get(i).toString(), join(masters)));
     }
   }

@@ -47,14 +47,14 @@ public final class NamespaceDemo {
     return IntStream.range(FIRST_PORT, FIRST_PORT + 3 * LocalCluster.SIZE).boxed().toList();
   }
 
-  /// `master DIRECTORY NUMBER MASTERS ADDRESS`, where clients use the address.
+  /// `master DIRECTORY NUMBER MASTERS ADDRESS found|reopen`, where clients use the address.
   private static void master(String[] arguments) throws IOException {
     List<HostPort> addresses = addresses(arguments[3]);
     Map<NodeId, HostPort> masters = new TreeMap<>();
     addresses.forEach(address -> masters.put(new NodeId(masters.size() + 1), address));
     NodeId self = new NodeId(Long.parseLong(arguments[2]) + 1);
     Path folder = Path.of(arguments[1]);
-    try (Master master = new Master(folder, self, masters, HostPort.parse(arguments[4]))) {
+    try (Master master = new Master(folder, self, masters, HostPort.parse(arguments[4]), arguments[5].equals("found"))) {
       master.failure().join();
     }
   }

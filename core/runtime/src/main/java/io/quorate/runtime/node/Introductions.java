@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 ///
 /// | the peer | this node |
 /// | --- | --- |
+/// | knows this founder with another disk, and is of an earlier cluster | stops for good |
 /// | is of an earlier or unrelated generation | refuses it |
 /// | is a known member at its address, and of a later generation | stops for good |
 /// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader first |
@@ -145,14 +146,29 @@ return lineage.runs().stream().filter(run -> run.run() == Mark.RESUMED).mapToLon
     if (lineage.standing() != Standing.GOOD) {
       return Optional.of("node %s is stopping".formatted(node.self));
     }
-    return said.generation()
+    if (isSecondCluster(peer, peerIncarnation, said)) {
+node.fail(LineageException.secondCluster(node.names.of(peer)));
+return Optional.of(KnownPeers.diskWasReplaced(node.self));
+}
+return said.generation()
         .flatMap(generation -> objectionToGeneration(generation, isKnown))
         .or(() -> objectionToFounders(peer, said))
         .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)))
         .or(() -> ClusterUpgrade.objection(node.upgrade.version(), said));
   }
 
-  /// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
+  /// Whether this node has founded its groups after it had lost a disk that the peer knows. A peer
+/// does not count if it has been replaced here, or was founded later: then it is the stray one.
+private boolean isSecondCluster(NodeId peer, long peerIncarnation, Introduction said) {
+boolean knowsOtherDisk = said.seen().isPresent() && incarnation.filter(own -> said.markOf(own).isEmpty()).isPresent();
+long peerSince = said.founders().map(Founders::sinceMillis).orElse(0L);
+return knowsOtherDisk
+&& lineage.generation().equals(Generation.FIRST)
+&& lineage.founders().filter(own -> own.sinceMillis() > peerSince).isPresent()
+&& node.recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;
+}
+
+/// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
   /// a drill, and another disk may be left over from a cluster that this one has replaced.
   private Optional<String> objectionToGeneration(Generation other, boolean isKnown) {
     Generation own = lineage.generation();

@@ -5,18 +5,34 @@ package io.quorate.runtime.recovery;
 public final class LineageException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  private final boolean isSuperseded;
+  private enum Kind { SUPERSEDED, SECOND_CLUSTER, OTHER }
 
-  private LineageException(String message, boolean isSuperseded) {
+private final Kind kind;
+
+  private LineageException(String message, Kind kind) {
     super(message);
-    this.isSuperseded = isSuperseded;
+    this.kind = kind;
     setStackTrace(new StackTraceElement[0]);
   }
 
   /// Whether the node will not start again.
   public boolean isSuperseded() {
-    return isSuperseded;
-  }
+    return kind == Kind.SUPERSEDED;
+}
+
+/// Whether the node has founded a cluster although it was a member of one.
+public boolean isSecondCluster() {
+return kind == Kind.SECOND_CLUSTER;
+}
+
+public static LineageException secondCluster(String peer) {
+return new LineageException(
+("node %s knows this node with another disk: its disk was replaced or wiped, and it has founded a"
++ " second cluster. Keep its directory if clients have written to it. Replace the node:"
++ " a server with 'quorate rejoin', an embedded node with LiveNode.removeNode and"
++ " LiveNode.addNode. If a majority has lost its data, use 'quorate recover-quorum' or"
++ " a backup").formatted(peer), Kind.SECOND_CLUSTER);
+}
 
   public static LineageException superseded() {
     return new LineageException(
@@ -24,7 +40,7 @@ public final class LineageException extends IllegalStateException {
             + " the cluster from before. It has stopped, to end a split brain. Writes that it has"
             + " acknowledged since are only in its directory: keep a copy of that, then add this node"
             + " to the recovered cluster with an empty directory",
-        true);
+        Kind.SUPERSEDED);
   }
 
   public static LineageException rolledBack(String peer) {
@@ -33,18 +49,18 @@ public final class LineageException extends IllegalStateException {
                 + " copy, and may lack votes and acknowledged entries. Start the node again: it then"
                 + " rebuilds its disk from the other members before it takes part")
             .formatted(peer),
-        false);
+        Kind.OTHER);
   }
 
   public static LineageException otherFounders(String peer, long group, int own, int others) {
     return new LineageException(
         ("node %s belongs to a cluster that exists already, and has other founders (%d there, %d here,"
                 + " in group %d). A cluster does not grow by a longer list of founders: that would make a"
-                + " second one. Keep a copy of this node's directory if clients have"
-                + " written to it. Then empty it, and add the node to the existing cluster: a"
+                + " second one. Move this node's directory away, and keep it if clients have"
+ + " written to it. Then add the node to the existing cluster: a"
                 + " server with 'quorate member add' and --initial-cluster-state existing, an embedded"
                 + " node with LiveNode.join and LiveNode.addNode")
             .formatted(peer, others, own, group),
-        false);
+        Kind.OTHER);
   }
 }

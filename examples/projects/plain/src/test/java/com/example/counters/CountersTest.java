@@ -18,13 +18,13 @@ class CountersTest {
   @Test
   void counters_survive_a_restart() throws IOException {
     LiveNode.Settings settings = LiveNode.Settings.of(directory, 1, "127.0.0.1:" + freePort());
-    try (LiveNode node = LiveNode.open(settings)) {
+    try (LiveNode node = LiveNode.found(settings)) {
       Group<Counters, Long> counters = node.host(1, new Counters());
       node.start();
       assertEquals(1, counters.submit(Bytes.utf8("visits")).join().orElseThrow());
       assertEquals(2, counters.submit(Bytes.utf8("visits")).join().orElseThrow());
     }
-    try (LiveNode node = LiveNode.open(settings)) {
+    try (LiveNode node = LiveNode.reopen(settings)) {
       Group<Counters, Long> counters = node.host(1, new Counters());
       node.start();
       var visits = counters.query(Consistency.LINEARIZABLE, state -> state.count("visits"));

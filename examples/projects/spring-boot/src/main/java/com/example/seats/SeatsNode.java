@@ -10,11 +10,13 @@ import org.springframework.stereotype.Component;
 @Component
 class SeatsNode implements SmartLifecycle {
   private final LiveNode.Settings settings;
-  private volatile LiveNode node;
+  private volatile boolean isNewCluster;
+private volatile LiveNode node;
   private volatile Group<Seats, String> seats;
 
   SeatsNode(ClusterProperties cluster) {
     settings = LiveNode.Settings.of(cluster.directory(), cluster.self(), cluster.members());
+isNewCluster = cluster.found();
   }
 
   Group<Seats, String> seats() {
@@ -28,7 +30,8 @@ class SeatsNode implements SmartLifecycle {
 
   @Override
   public void start() {
-    node = LiveNode.open(settings);
+    node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings);
+isNewCluster = false;
     seats = node.host(1, new Seats());
     node.start();
   }

@@ -58,7 +58,7 @@ class MembershipTest {
 
   @BeforeEach
   void start() {
-    node = LiveNode.open(LoneNode.settings(folder));
+    node = LiveNode.found(LoneNode.settings(folder));
     ClusterState state = new ClusterState();
     cluster = node.host(1, state);
     membership = membership(state, Duration.ofSeconds(20), List::of);

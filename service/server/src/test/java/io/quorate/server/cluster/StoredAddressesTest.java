@@ -36,7 +36,7 @@ class StoredAddressesTest {
 
   @BeforeEach
   void open() {
-    node = LiveNode.open(LoneNode.settings(folder));
+    node = LiveNode.found(LoneNode.settings(folder));
   }
 
   @AfterEach

@@ -59,7 +59,7 @@ class LockQueueTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {
-    node = LiveNode.open(LoneNode.settings(folder));
+    node = LiveNode.found(LoneNode.settings(folder));
     keyspace = LoneNode.host(node);
     node.start();
     threads = Executors.newSingleThreadExecutor();

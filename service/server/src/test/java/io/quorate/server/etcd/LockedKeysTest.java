@@ -71,7 +71,7 @@ class LockedKeysTest {
             1000,
             64 << 20,
             1 << 20);
-    node = LiveNode.open(LoneNode.settings(folder).withOptions(options));
+    node = LiveNode.found(LoneNode.settings(folder).withOptions(options));
     keyspace = LoneNode.host(node);
     node.start();
     SessionIds ids = new SessionIds(new NodeScheduler(node));

@@ -91,7 +91,7 @@ class WatchCallTest {
 
   @BeforeEach
   void start(@TempDir Path folder) throws Exception {
-    node = LiveNode.open(LoneNode.settings(folder));
+    node = LiveNode.found(LoneNode.settings(folder));
     keyspace = LoneNode.host(node);
     node.start();
     WatchDispatcher<byte[]> dispatcher =

@@ -55,7 +55,7 @@ class TransactionServiceTest {
 
   @BeforeEach
   void start() {
-    node = LiveNode.open(LoneNode.settings(folder));
+    node = LiveNode.found(LoneNode.settings(folder));
     transactions =
         TransactionNode.host(
             node,
