@@ -16,39 +16,43 @@ import java.util.Collections;
 ///
 /// @param epoch the highest in which the node has accepted an entry
 /// @param completeIndex the log has all entries up to here, as the leader of `epoch` had them
-public record LogEnd(EngineName engine, Engine.Epoch epoch, long completeIndex, long lastIndex, Configuration members) {
+public record LogEnd(EngineName engine, Engine.Epoch epoch, long commitIndex, long completeIndex, long lastIndex, Configuration members) {
   /// Takes time in proportion to the entries in memory.
-  public static LogEnd of(Engine engine) {
+  public static LogEnd of(EngineName name, Engine engine) {
     Engine.Status status = engine.status();
-    Engine.Epoch base = new Engine.Epoch(engine.snapshotHead(status.commitIndex()).map(SnapshotHead::epoch).orElse(0L));
+    long last = status.lastIndex();
+if (last == status.baseIndex()) {
+long epoch = engine.snapshotHead(last).map(SnapshotHead::epoch).orElse(0L);
+return new LogEnd(name, new Engine.Epoch(epoch), last, last, last, status.configuration());
+}
     Write log = engine.retainedLog();
-    return log instanceof RaftWrite raft ? of(raft, base, status) : of((MultiPaxosWrite) log, base, status);
+    return log instanceof RaftWrite raft ? of(raft, status) : of((MultiPaxosWrite) log, status);
   }
 
-  private static LogEnd of(RaftWrite log, Engine.Epoch base, Engine.Status status) {
-    Engine.Epoch epoch = log.entries().isEmpty() ? base : new Engine.Epoch(log.entries().getLast().term());
-    return new LogEnd(EngineName.RAFT, epoch, status.lastIndex(), status.lastIndex(), status.configuration());
+  private static LogEnd of(RaftWrite log,  Engine.Status status) {
+    Engine.Epoch epoch =  new Engine.Epoch(log.entries().getLast().term());
+    return new LogEnd(EngineName.RAFT, epoch, status.commitIndex(), status.lastIndex(), status.lastIndex(), status.configuration());
   }
 
-  private static LogEnd of(MultiPaxosWrite log, Engine.Epoch base, Engine.Status status) {
+  private static LogEnd of(MultiPaxosWrite log,  Engine.Status status) {
     Map<Long, Engine.Epoch> ballots = new TreeMap<>();
     for (MultiPaxosRecord record : log.records()) {
       if (record instanceof MultiPaxosRecord.AcceptedValues(var values)) {
         values.forEach(each -> ballots.put(each.slot(), new Engine.Epoch(each.ballot().round(), each.ballot().node())));
       }
     }
-    Engine.Epoch epoch = ballots.isEmpty() ? base : Collections.max(ballots.values());
+    Engine.Epoch epoch =  Collections.max(ballots.values());
     long complete = status.commitIndex();
     while (epoch.equals(ballots.get(complete + 1))) {
       complete++;
     }
-    return new LogEnd(EngineName.MULTI_PAXOS, epoch, complete, status.lastIndex(), status.configuration());
+    return new LogEnd(EngineName.MULTI_PAXOS, epoch, status.commitIndex(), complete, status.lastIndex(), status.configuration());
   }
 
   /// Whether this log has all entries of the other one that may be committed. With Raft, an entry
   /// of a later term follows all that were committed before it (§5.4).
   public boolean covers(LogEnd other) {
     int order = epoch.compareTo(other.epoch);
-    return (order > 0 && engine == EngineName.RAFT) || (order >= 0 && completeIndex >= other.lastIndex);
+    return commitIndex >= other.lastIndex || (order > 0 && engine == EngineName.RAFT) || (order >= 0 && completeIndex >= other.lastIndex);
   }
 }

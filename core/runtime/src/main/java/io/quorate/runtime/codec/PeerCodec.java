@@ -199,7 +199,7 @@ numbers.forEach(encoder::u64);
 for (LogEnd end : inventory.logs().values()) {
 encoder.u8(tag(end.engine()));
 add(end.epoch());
-encoder.u64(end.completeIndex()).u64(end.lastIndex());
+encoder.u64(end.commitIndex()).u64(end.completeIndex()).u64(end.lastIndex());
 ContentCodec.encode(encoder, end.members());
 }
 }
@@ -378,7 +378,7 @@ SortedSet<Long> knownRuns = groups(in);
 SortedSet<Long> dropped = groups(in);
 SortedMap<Long, LogEnd> logs = new TreeMap<>();
 for (long group : groups(in)) {
-logs.put(group, new LogEnd(engine(in.u8()), epoch(in), in.u64(), in.u64(), ContentCodec.decodeConfiguration(in)));
+logs.put(group, new LogEnd(engine(in.u8()), epoch(in), in.u64(), in.u64(), in.u64(), ContentCodec.decodeConfiguration(in)));
 }
 return new Inventory(isCopy, run, knownRuns, logs, dropped);
 }

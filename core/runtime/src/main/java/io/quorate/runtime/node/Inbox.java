@@ -141,7 +141,7 @@ case PeerMessage.Version version -> {
 private void sendInventory(NodeId to, long number) {
 if (node.replicas.all().stream().noneMatch(replica -> replica.engine.status().leads())) {
 SortedMap<Long, LogEnd> logs = node.recovery.logEnds(node.self);
-node.replicas.all().forEach(replica -> logs.put(replica.group, LogEnd.of(replica.engine)));
+node.replicas.all().forEach(replica -> logs.put(replica.group, LogEnd.of(replica.summary().engine(), replica.engine)));
 Inventory own = new Inventory(false, node.origin, node.marks.runs(), logs, node.recovery.dropped());
 node.outbox.send(to, new PeerMessage.InventoryResponse(number, own));
 }

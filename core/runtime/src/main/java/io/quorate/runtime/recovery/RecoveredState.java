@@ -317,7 +317,7 @@ return Collections.unmodifiableSortedSet(runs);
 /// The ends of the logs of the groups that are not hosted.
 public SortedMap<Long, LogEnd> logEnds(NodeId self) {
 SortedMap<Long, LogEnd> ends = new TreeMap<>();
-groups.forEach((group, found) -> found.log.ifPresent(log -> ends.put(group, LogEnd.of(log.start(self, log.kind(), EngineOptions.DEFAULT)))));
+groups.forEach((group, found) -> found.log.ifPresent(log -> ends.put(group, LogEnd.of(log.kind().name(), log.start(self, log.kind(), EngineOptions.DEFAULT)))));
 return ends;
 }
 

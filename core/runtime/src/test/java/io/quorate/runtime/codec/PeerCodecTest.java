@@ -171,7 +171,7 @@ class PeerCodecTest {
             11, 12, Map.of(new NodeId(-3), 13L), new ChecksumScope(14, 15)));
     MESSAGES.add(new PeerMessage.DiskRebuildRequest(-12));
 MESSAGES.add(new PeerMessage.InventoryRequest(-13));
-LogEnd end = new LogEnd(EngineName.RAFT, new Engine.Epoch(3), 4, 5, Configuration.of(nodes(1, 2)));
+LogEnd end = new LogEnd(EngineName.RAFT, new Engine.Epoch(3), 2, 4, 5, Configuration.of(nodes(1, 2)));
 MESSAGES.add(new PeerMessage.InventoryResponse(13, new Inventory(true, -2, new TreeSet<>(List.of(-4L, 6L)), new TreeMap<>(Map.of(7L, end)), new TreeSet<>(List.of(8L)))));
     MESSAGES.add(PeerMessage.DiskRebuildResponse.rebuilding(12));
     MESSAGES.add(

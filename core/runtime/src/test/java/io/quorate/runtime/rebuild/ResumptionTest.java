@@ -57,14 +57,14 @@ class ResumptionTest {
 
   @Test
   void a_later_ballot_does_not_make_up_for_missing_slots() {
-    LogEnd gapped = new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(2), 3, 9, ALL);
-    assertThat(gapped.covers(new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(1), 4, 4, ALL))).isFalse();
+    LogEnd gapped = new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(2), 0, 3, 9, ALL);
+    assertThat(gapped.covers(new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(1), 0, 4, 4, ALL))).isFalse();
   }
 
   private void disk(NodeId node, boolean isCopy, Configuration members, long... lastIndexes) {
     SortedMap<Long, LogEnd> logs = new TreeMap<>();
     for (long last : lastIndexes) {
-      logs.put(logs.size() + 1L, new LogEnd(EngineName.RAFT, new Engine.Epoch(1), last, last, members));
+      logs.put(logs.size() + 1L, new LogEnd(EngineName.RAFT, new Engine.Epoch(1), 0, last, last, members));
     }
     disks.put(node, new Inventory(isCopy, node.value(), new TreeSet<>(List.of(1L, 2L, 3L)), logs, new TreeSet<>()));
   }

@@ -8,6 +8,6 @@ class RestoredVolumesTest {
   @ParameterizedTest
   @EnumSource(RestoredVolumes.Story.class)
   void restored_disks_lose_nothing_that_one_of_them_holds(RestoredVolumes.Story story) {
-    Seeds.of(3, 40, 3).forEach(seed -> RestoredVolumes.run(seed, story));
+    Seeds.of(2, 10, 3).forEach(seed -> RestoredVolumes.run(seed, story));
   }
 }

@@ -1,0 +1,201 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.quorate.client.SessionState;
+import io.quorate.bytes.Bytes;
+import io.quorate.cli.process.Quorate;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Outcome;
+import io.quorate.client.ReadLevel;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testsupport.SystemTest;
+import io.quorate.testsupport.CampaignTest;
+import java.util.List;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The procedures of `docs/disaster-recovery.md`, with servers that have the default settings.
+
+@CampaignTest
+class DisasterRecoveryProcessTest {
+  @TempDir private Path folder;
+
+  private final List<Bytes> keys = new ArrayList<>();
+
+  @Test
+  void a_cluster_continues_from_volume_snapshots_of_different_moments() throws Exception {
+    try (LocalCluster cluster = start(3)) {
+      List<ServerProcess> nodes = cluster.nodes();
+SessionState session = new SessionState();
+      for (ServerProcess node : nodes) {
+        nodes.forEach(this::put);
+        nodes.forEach(this::put);
+        read(node, session);
+node.signal("STOP");
+        copy(node);
+        node.signal("CONT");
+      }
+      // The last of them may not have been durable on the member that was copied last.
+      keys.subList(keys.size() - nodes.size(), keys.size()).clear();
+      nodes.forEach(ServerProcess::kill);
+      for (ServerProcess node : nodes) {
+        restoreCopy(node);
+      }
+
+      nodes.getLast().start();
+      LocalCluster.await("the newest member", () -> LocalCluster.status(nodes.getLast()));
+      LocalCluster.await("the report", Duration.ofMinutes(2), () -> {
+        nodes.stream().filter(node -> !node.isAlive()).forEach(ServerProcess::start);
+        return nodes.stream().filter(node -> Files.exists(node.dataFolder().resolve("recovered-quorum.txt"))).findAny();
+      });
+      nodes.forEach(node -> verify(cluster, node));
+assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("session");
+    }
+  }
+
+  @Test
+  void a_copy_of_one_member_becomes_a_cluster_again() throws Exception {
+    try (LocalCluster cluster = start(3)) {
+      List<ServerProcess> nodes = List.copyOf(cluster.nodes());
+      ServerProcess survivor = nodes.getFirst();
+      nodes.getLast().stop();
+      put(survivor);
+      survivor.stop();
+      copy(survivor);
+      nodes.get(1).stop();
+      restoreCopy(survivor);
+
+      String own = "--data-dir=" + survivor.dataFolder();
+      String other = "--compare=" + nodes.getLast().dataFolder();
+      assertThat(quorate("recover-quorum", own, other)).contains("Nothing was changed");
+      assertThat(quorate("recover-quorum", own, other, "--yes")).contains("Recovered");
+      cluster.others(survivor).forEach(cluster::remove);
+      survivor.start();
+      verify(cluster, survivor);
+      verify(cluster, add(cluster, survivor));
+    }
+  }
+
+  @Test
+  void a_survivor_starts_with_force_new_cluster() {
+    try (LocalCluster cluster = start(2)) {
+      cluster.nodes().forEach(ServerProcess::kill);
+      ServerProcess survivor = cluster.withFlags(cluster.nodes().getFirst(), "--force-new-cluster");
+      survivor.start();
+      verify(cluster, survivor);
+    }
+  }
+
+  @Test
+  void a_single_server_starts_from_a_copy_and_from_a_backup() throws Exception {
+    try (LocalCluster cluster = start(1)) {
+      ServerProcess node = cluster.nodes().getFirst();
+      node.stop();
+      copy(node);
+      restoreCopy(node);
+      node.start();
+      verify(cluster, node);
+
+      String backup = folder.resolve("backup.db").toString();
+      quorate("backup", backup, "--endpoints", cluster.endpoints());
+      node.stop();
+      LocalCluster.delete(node.dataFolder());
+      quorate("restore", backup, "--data-dir=" + node.dataFolder(), "--name=" + node.name(),
+          "--initial-cluster=" + node.name() + "=" + node.peerUrl(), "--initial-advertise-peer-urls=" + node.peerUrl());
+      node.start();
+      verify(cluster, node);
+    }
+  }
+
+  @Test
+  void the_only_founder_stops_if_it_returns_empty_to_its_grown_cluster() {
+    try (LocalCluster cluster = start(1)) {
+      ServerProcess founder = cluster.nodes().getFirst();
+      verify(cluster, add(cluster, founder));
+      founder.kill();
+      LocalCluster.delete(founder.dataFolder());
+      for (String advice : List.of("quorate rejoin", "second-cluster.txt")) {
+        founder.start();
+        assertThat(founder.exitCode()).isOne();
+        assertThat(founder.lastLogLines().lines().toList().getLast()).contains(advice);
+      }
+    }
+  }
+
+  private LocalCluster start(int size) {
+    LocalCluster cluster = Quorate.cluster(folder, size, List.of());
+    try {
+      cluster.start();
+      put(cluster.nodes().getFirst());
+      return cluster;
+    } catch (RuntimeException | AssertionError e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  private static ServerProcess add(LocalCluster cluster, ServerProcess member) {
+    ServerProcess added = cluster.newMember();
+    try (EtcdClient client = client(member)) {
+      var _ = client.addMember(List.of(added.peerUrl()));
+    }
+    added.start();
+    return added;
+  }
+
+  private void put(ServerProcess node) {
+    Bytes key = Bytes.utf8("k" + keys.size());
+    try (EtcdClient client = client(node)) {
+      LocalCluster.await("a write", () -> Optional.of(client.put(key, key)).filter(Outcome.Done.class::isInstance));
+    }
+    keys.add(key);
+  }
+
+  private void read(ServerProcess node, SessionState session) {
+try (EtcdClient client = client(node)) {
+var _ = client.inSession(session).get(keys.getFirst(), ReadLevel.SEQUENTIAL);
+}
+}
+
+private void verify(LocalCluster cluster, ServerProcess node) {
+    cluster.awaitReady(node);
+    put(node);
+    try (EtcdClient client = client(node)) {
+      assertThat(keys).allMatch(key -> client.get(key, ReadLevel.SERIALIZABLE).first().isPresent());
+    }
+  }
+
+  private Path copyOf(ServerProcess node) {
+    return folder.resolve(node.name() + ".copy");
+  }
+
+  private void copy(ServerProcess node) throws IOException, InterruptedException {
+    assertThat(new ProcessBuilder("cp", "-a", node.dataFolder().toString(), copyOf(node).toString()).start().waitFor()).isZero();
+  }
+
+  private void restoreCopy(ServerProcess node) throws IOException {
+    LocalCluster.delete(node.dataFolder());
+    Files.move(copyOf(node), node.dataFolder());
+  }
+
+  private static EtcdClient client(ServerProcess node) {
+    return EtcdClient.of(node.endpoint(), Duration.ofSeconds(30));
+  }
+
+  private static String quorate(String... arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    assertThat(QuorateCommand.run(out, out, arguments)).as(text::toString).isZero();
+    return text.toString();
+  }
+}
