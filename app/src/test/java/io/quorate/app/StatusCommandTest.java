@@ -166,7 +166,8 @@ class StatusCommandTest {
           .contains(
               "NO LEADER: cluster state (group 1), reported by " + endpoint,
               "NO LEADER: keyspace default (group 2), reported by " + endpoint,
-              "NO LEADER: decision log (group 3), reported by " + endpoint, "quorate recover-quorum");
+              "NO LEADER: decision log (group 3), reported by " + endpoint,
+              "quorate recover-quorum");
       assertThat(status(endpoint, "--json")).isOne();
       JsonNode groups =
           JsonMapper.shared().readTree(out.toString()).get(0).get("member").get("groups");

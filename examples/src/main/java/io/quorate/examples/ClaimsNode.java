@@ -19,21 +19,21 @@ public final class ClaimsNode implements AutoCloseable {
   private final Group<Claims, String> claims;
 
   private ClaimsNode(LiveNode node) {
-this.node = node;
+    this.node = node;
     claims = node.host(CLAIMS, new Claims());
   }
 
   /// For the first start of a new cluster.
-public static ClaimsNode found(Path directory, NodeId self, Map<NodeId, HostPort> members) {
-return new ClaimsNode(LiveNode.found(LiveNode.Settings.of(directory, CLUSTER, self, members)));
-}
+  public static ClaimsNode found(Path directory, NodeId self, Map<NodeId, HostPort> members) {
+    return new ClaimsNode(LiveNode.found(LiveNode.Settings.of(directory, CLUSTER, self, members)));
+  }
 
-/// For all later starts.
-public static ClaimsNode reopen(Path directory, NodeId self, Map<NodeId, HostPort> members) {
-return new ClaimsNode(LiveNode.reopen(LiveNode.Settings.of(directory, CLUSTER, self, members)));
-}
+  /// For all later starts.
+  public static ClaimsNode reopen(Path directory, NodeId self, Map<NodeId, HostPort> members) {
+    return new ClaimsNode(LiveNode.reopen(LiveNode.Settings.of(directory, CLUSTER, self, members)));
+  }
 
-public void start() {
+  public void start() {
     node.start();
   }
 

@@ -31,9 +31,15 @@ public final class FirstCluster {
     run(Path.of("claims" + self), self, members, Boolean.getBoolean("found"), in, System.out);
   }
 
-  static void run(Path directory, int self, String[] members, boolean isNewCluster, BufferedReader in, PrintStream out) {
+  static void run(
+      Path directory,
+      int self,
+      String[] members,
+      boolean isNewCluster,
+      BufferedReader in,
+      PrintStream out) {
     LiveNode.Settings settings = LiveNode.Settings.of(directory, self, members);
-try (LiveNode node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings)) {
+    try (LiveNode node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings)) {
       Group<Claims, String> claims = node.host(1, new Claims());
       node.start();
       in.lines().forEach(line -> out.println(claims.submit(Bytes.utf8(line)).join()));

@@ -45,7 +45,16 @@ class ProjectsProcessTest {
 
     Path counters = PROJECTS.resolve("plain/target/counters-1.0.jar").toAbsolutePath();
     String address = "127.0.0.1:" + freePort();
-    assertThat(run(folder, "tea\ntea\n", java(), "-Dfound=true", "-jar", counters.toString(), "1", address))
+    assertThat(
+            run(
+                folder,
+                "tea\ntea\n",
+                java(),
+                "-Dfound=true",
+                "-jar",
+                counters.toString(),
+                "1",
+                address))
         .contains("tea: 1", "tea: 2");
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.runtime;
 
-import java.util.OptionalLong;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
@@ -10,6 +9,7 @@ import io.quorate.runtime.node.NodeHandle;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -87,8 +87,8 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
     return driver.node.disk.stalls();
   }
 
-@Override
-public OptionalLong resumption() {
-return driver.loop.call(driver.node.introductions::resumption);
-}
+  @Override
+  public OptionalLong resumption() {
+    return driver.loop.call(driver.node.introductions::resumption);
+  }
 }

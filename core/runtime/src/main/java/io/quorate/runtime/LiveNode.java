@@ -165,8 +165,8 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   private final PeerConnections peers;
   private final NodeHandle handle;
 
-/// Whether [#open] has created the directory of a node that knows no other one.
-private volatile boolean mayHaveLostDisk;
+  /// Whether [#open] has created the directory of a node that knows no other one.
+  private volatile boolean mayHaveLostDisk;
 
   private LiveNode(Settings settings, MemoryAccounts memory, NodeDirectory directory) {
     this.settings = settings;
@@ -178,32 +178,36 @@ private volatile boolean mayHaveLostDisk;
   }
 
   /// Creates the directory of a founder of a new cluster, and opens it. Call this once, when an
-/// operator asks for a new cluster, and [#reopen] at all later starts. Never call it because the
-/// directory is empty: a member that has lost its disk would found a second cluster.
-///
-/// @throws IllegalStateException if the directory holds the data of a node
-public static LiveNode found(Settings settings) {
-if (identity(settings.directory).isPresent()) {
-throw new IllegalStateException("%s holds the data of a node: a cluster is founded once, and later starts use LiveNode.reopen".formatted(settings.directory));
-}
-return open(settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), true);
-}
+  /// operator asks for a new cluster, and [#reopen] at all later starts. Never call it because the
+  /// directory is empty: a member that has lost its disk would found a second cluster.
+  ///
+  /// @throws IllegalStateException if the directory holds the data of a node
+  public static LiveNode found(Settings settings) {
+    if (identity(settings.directory).isPresent()) {
+      throw new IllegalStateException(
+          "%s holds the data of a node: a cluster is founded once, and later starts use LiveNode.reopen"
+              .formatted(settings.directory));
+    }
+    return open(settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), true);
+  }
 
-/// As [#open(Settings)], but never creates a node.
-///
-/// @throws IllegalStateException if the directory holds no data of a node
-public static LiveNode reopen(Settings settings) {
-if (identity(settings.directory).isEmpty()) {
-throw new IllegalStateException(("%s holds no data of a node. A new cluster begins with LiveNode.found. If node %s has lost its"
-+ " disk, remove it from its cluster, and add it with a new number").formatted(settings.directory, settings.self));
-}
-return open(settings);
-}
+  /// As [#open(Settings)], but never creates a node.
+  ///
+  /// @throws IllegalStateException if the directory holds no data of a node
+  public static LiveNode reopen(Settings settings) {
+    if (identity(settings.directory).isEmpty()) {
+      throw new IllegalStateException(
+          ("%s holds no data of a node. A new cluster begins with LiveNode.found. If node %s has lost its"
+                  + " disk, remove it from its cluster, and add it with a new number")
+              .formatted(settings.directory, settings.self));
+    }
+    return open(settings);
+  }
 
-/// For a node that [joins][#join]. Founders should use [#found] and [#reopen], because this method
-/// cannot tell a first start from a lost disk.
-///
-/// Reads the node's log, or creates one. If something durable on the disk is missing or altered,
+  /// For a node that [joins][#join]. Founders should use [#found] and [#reopen], because this
+  /// method cannot tell a first start from a lost disk.
+  ///
+  /// Reads the node's log, or creates one. If something durable on the disk is missing or altered,
   /// this returns when the disk was rebuilt from the other members
   /// ([io.quorate.runtime.rebuild.DiskRebuild]). Until then the node looks to them as if it had
   /// crashed.
@@ -233,9 +237,10 @@ return open(settings);
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines) {
     boolean isNewAndAlone = settings.members.size() == 1 && identity(settings.directory).isEmpty();
-LiveNode opened = open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
-opened.mayHaveLostDisk = isNewAndAlone;
-return opened;
+    LiveNode opened =
+        open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
+    opened.mayHaveLostDisk = isNewAndAlone;
+    return opened;
   }
 
   /// As [#open(Settings)], but does not wait until writes are on the device. The data survive the
@@ -430,8 +435,8 @@ return opened;
   }
 
   /// Creates the directory of a founder of a new cluster from [backups][#backUp(long, Path)], one
-  /// for each group. Call it with the same files for all members in the settings. Then [#reopen] them
-  /// and [#host] the groups as usual. If it fails, it leaves nothing behind.
+  /// for each group. Call it with the same files for all members in the settings. Then [#reopen]
+  /// them and [#host] the groups as usual. If it fails, it leaves nothing behind.
   ///
   /// @throws IllegalArgumentException if the settings have the cluster number of a backup (see
   ///   [Settings#withCluster]), or two backups are of the same group
@@ -503,16 +508,16 @@ return opened;
   }
 
   /// Listens for the other nodes, connects to them and begins.
-///
-/// If [#open] has created the directory of a single founder, this takes two seconds: a cluster that
-/// has grown from an earlier disk of this node can then stop it before it gets commands.
+  ///
+  /// If [#open] has created the directory of a single founder, this takes two seconds: a cluster
+  /// that has grown from an earlier disk of this node can then stop it before it gets commands.
   ///
   /// @throws java.io.UncheckedIOException if an address cannot be listened on
   public void start() {
     driver.start();
-if (mayHaveLostDisk) {
-driver.awaitCallers();
-}
+    if (mayHaveLostDisk) {
+      driver.awaitCallers();
+    }
   }
 
   /// See [Node#coordinatorLog].

@@ -1,10 +1,10 @@
 package io.quorate.runtime;
 
-import io.quorate.runtime.recovery.LineageException;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.rebuild.LiveDiskRebuild;
 import io.quorate.runtime.recovery.Damage;
+import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.NewNode;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.FileDisk;
@@ -36,9 +36,9 @@ final class NodeDirectory implements AutoCloseable {
   private static final long SNAPSHOT_KIB_PER_SECOND = 64 << 10;
 
   /// The file that keeps the founder of a second cluster from starting again.
-private static final String SECOND_CLUSTER = "second-cluster.txt";
+  private static final String SECOND_CLUSTER = "second-cluster.txt";
 
-private final FileDisk disk;
+  private final FileDisk disk;
   private final ExecutorService background;
   private final Storage.Intact content;
 
@@ -62,12 +62,13 @@ private final FileDisk disk;
       LongFunction<Optional<StateMachine<?>>> stateMachines,
       boolean synced) {
     Path note = settings.directory().resolve(SECOND_CLUSTER);
-if (Files.exists(note)) {
-throw new IllegalStateException(
-("this node has founded a second cluster after its disk was replaced or wiped; %s says what to do."
-+ " To continue with this cluster instead, stop all nodes of the other one, and remove that file").formatted(note));
-}
-return open(settings, Optional.of(others), stateMachines, synced);
+    if (Files.exists(note)) {
+      throw new IllegalStateException(
+          ("this node has founded a second cluster after its disk was replaced or wiped; %s says what to do."
+                  + " To continue with this cluster instead, stop all nodes of the other one, and remove that file")
+              .formatted(note));
+    }
+    return open(settings, Optional.of(others), stateMachines, synced);
   }
 
   /// @param others empty if the disk must be intact by now
@@ -142,15 +143,15 @@ return open(settings, Optional.of(others), stateMachines, synced);
   }
 
   /// Otherwise each restart would accept commands until a member of the first cluster dials again.
-static void markSecondCluster(Path directory, LineageException reason) {
-try {
-Files.writeString(directory.resolve(SECOND_CLUSTER), reason.getMessage() + "\n");
-} catch (IOException e) {
-LOG.warn("cannot write {} in {}: {}", SECOND_CLUSTER, directory, e.getMessage());
-}
-}
+  static void markSecondCluster(Path directory, LineageException reason) {
+    try {
+      Files.writeString(directory.resolve(SECOND_CLUSTER), reason.getMessage() + "\n");
+    } catch (IOException e) {
+      LOG.warn("cannot write {} in {}: {}", SECOND_CLUSTER, directory, e.getMessage());
+    }
+  }
 
-/// See [LiveNode#identity].
+  /// See [LiveNode#identity].
   static Optional<Identity> identity(Path directory) {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();

@@ -1,9 +1,5 @@
 package io.quorate.runtime;
 
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import io.quorate.runtime.recovery.LineageException;
 import io.quorate.bytes.Parcel;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.net.Lane;
@@ -19,6 +15,7 @@ import io.quorate.runtime.node.NodeEventLog;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.node.Ports;
 import io.quorate.runtime.node.Writes;
+import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.DurabilityListener;
 import io.quorate.wal.LogRecord;
@@ -31,9 +28,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -60,9 +60,9 @@ final class NodeDriver {
   private static final Duration BLOCKED = Duration.ofSeconds(5);
 
   /// Twice the longest pause between two attempts to dial a peer.
-private static final Duration REDIAL = Duration.ofSeconds(2);
+  private static final Duration REDIAL = Duration.ofSeconds(2);
 
-private static final int EVENT_BUFFER_SIZE = 4096;
+  private static final int EVENT_BUFFER_SIZE = 4096;
   private static final int MAX_EVENT_READERS = 16;
 
   final NodeLoop loop = NodeLoop.start("node");
@@ -134,17 +134,17 @@ private static final int EVENT_BUFFER_SIZE = 4096;
   }
 
   /// Waits until the members of a cluster that counts on this node have had time to dial it.
-void awaitCallers() {
-try {
-var _ = failure.get(REDIAL.toNanos(), TimeUnit.NANOSECONDS);
-} catch (TimeoutException | ExecutionException _) {
-// No member has objected.
-} catch (InterruptedException _) {
-Thread.currentThread().interrupt();
-}
-}
+  void awaitCallers() {
+    try {
+      var _ = failure.get(REDIAL.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException _) {
+      // No member has objected.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
 
-private void reportIfBlocked() {
+  private void reportIfBlocked() {
     BlockedThread blocked = new BlockedThread(task, BLOCKED);
     try {
       while (!closed.get()) {
@@ -258,9 +258,9 @@ private void reportIfBlocked() {
       LOG.error("stopping the node: {}", cause.getMessage(), cause);
       halt();
       if (cause instanceof LineageException reason && reason.isSecondCluster()) {
-NodeDirectory.markSecondCluster(settings.directory(), reason);
-}
-failure.complete(cause);
+        NodeDirectory.markSecondCluster(settings.directory(), reason);
+      }
+      failure.complete(cause);
     }
   }
 

@@ -141,57 +141,57 @@ class LiveLineageTest {
   }
 
   @Test
-void a_founder_that_returns_empty_to_its_grown_cluster_stops_for_good() throws Exception {
-start(1, 1);
-put(1, "a");
-LiveNode second = LiveNode.open(settings(2, 1, 2));
-running.put(2, new Running(second, second.join(GROUP, new Notes())));
-second.start();
-running.get(1).node.addNode(new NodeId(2), place(2).getFirst(), Duration.ofSeconds(30));
-put(2, "b");
-loseDisk(1);
+  void a_founder_that_returns_empty_to_its_grown_cluster_stops_for_good() throws Exception {
+    start(1, 1);
+    put(1, "a");
+    LiveNode second = LiveNode.open(settings(2, 1, 2));
+    running.put(2, new Running(second, second.join(GROUP, new Notes())));
+    second.start();
+    running.get(1).node.addNode(new NodeId(2), place(2).getFirst(), Duration.ofSeconds(30));
+    put(2, "b");
+    loseDisk(1);
 
-start(1, 1);
-assertThat(failure(1)).hasMessageContaining("second cluster");
-assertThat(second.failure()).isNotDone();
-stop(1);
-stop(2);
-assertThatThrownBy(() -> start(1, 1)).hasMessageContaining("second-cluster.txt");
-Files.delete(directory(1).resolve("second-cluster.txt"));
-start(1, 1);
-put(1, "c");
-}
+    start(1, 1);
+    assertThat(failure(1)).hasMessageContaining("second cluster");
+    assertThat(second.failure()).isNotDone();
+    stop(1);
+    stop(2);
+    assertThatThrownBy(() -> start(1, 1)).hasMessageContaining("second-cluster.txt");
+    Files.delete(directory(1).resolve("second-cluster.txt"));
+    start(1, 1);
+    put(1, "c");
+  }
 
-@Test
-void a_majority_of_founders_without_data_stops_when_it_meets_the_rest() throws IOException {
-startAll();
-for (int id : new int[] {1, 2, 3, 1, 2, 3}) {
-put(id, "a");
-}
-stop(3);
-loseDisk(1);
-loseDisk(2);
+  @Test
+  void a_majority_of_founders_without_data_stops_when_it_meets_the_rest() throws IOException {
+    startAll();
+    for (int id : new int[] {1, 2, 3, 1, 2, 3}) {
+      put(id, "a");
+    }
+    stop(3);
+    loseDisk(1);
+    loseDisk(2);
 
-startAll();
-assertThat(List.of(failure(1), failure(2))).allMatch(LineageException::isSecondCluster);
-assertThat(running.get(3).node.failure()).isNotDone();
-}
+    startAll();
+    assertThat(List.of(failure(1), failure(2))).allMatch(LineageException::isSecondCluster);
+    assertThat(running.get(3).node.failure()).isNotDone();
+  }
 
-@Test
-void a_node_is_founded_once_and_reopened_only_with_its_data() {
-assertThatThrownBy(() -> LiveNode.reopen(settings(1, 1))).hasMessageContaining("holds no data");
-assertThat(directory(1)).doesNotExist();
-LiveNode.found(settings(1, 1)).close();
-assertThatThrownBy(() -> LiveNode.found(settings(1, 1))).hasMessageContaining("founded once");
-LiveNode.reopen(settings(1, 1)).close();
-}
+  @Test
+  void a_node_is_founded_once_and_reopened_only_with_its_data() {
+    assertThatThrownBy(() -> LiveNode.reopen(settings(1, 1))).hasMessageContaining("holds no data");
+    assertThat(directory(1)).doesNotExist();
+    LiveNode.found(settings(1, 1)).close();
+    assertThatThrownBy(() -> LiveNode.found(settings(1, 1))).hasMessageContaining("founded once");
+    LiveNode.reopen(settings(1, 1)).close();
+  }
 
-private void loseDisk(int id) throws IOException {
-stop(id);
-Files.move(directory(id), folder.resolve("lost" + id));
-}
+  private void loseDisk(int id) throws IOException {
+    stop(id);
+    Files.move(directory(id), folder.resolve("lost" + id));
+  }
 
-private void recover(int id) throws IOException {
+  private void recover(int id) throws IOException {
     try (StoppedNode survivor = StoppedNode.open(directory(id))) {
       survivor.makeOnlyMember(Map.of(), new TreeMap<>());
     }
@@ -245,11 +245,12 @@ private void recover(int id) throws IOException {
   private LiveNode.Settings settings(int id, int... founders) {
     Map<NodeId, List<HostPort>> members = new TreeMap<>();
     Arrays.stream(founders).forEach(each -> members.put(new NodeId(each), place(each)));
-    return new LiveNode.Settings(directory(id), 7, new NodeId(id), members, place(id), Tls.none(), OPTIONS);
-}
+    return new LiveNode.Settings(
+        directory(id), 7, new NodeId(id), members, place(id), Tls.none(), OPTIONS);
+  }
 
-private void start(int id, int... founders) {
-LiveNode node = LiveNode.open(settings(id, founders));
+  private void start(int id, int... founders) {
+    LiveNode node = LiveNode.open(settings(id, founders));
     running.put(id, new Running(node, node.host(GROUP, new Notes())));
     node.start();
   }

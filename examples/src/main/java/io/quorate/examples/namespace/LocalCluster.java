@@ -1,13 +1,13 @@
 package io.quorate.examples.namespace;
 
-import java.util.stream.IntStream;
-import java.nio.file.Files;
 import io.quorate.net.HostPort;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Three masters and three chunk servers on this machine, each a process.
@@ -30,9 +30,16 @@ final class LocalCluster implements AutoCloseable {
     this.chunkServers = addresses.subList(2 * SIZE, 3 * SIZE);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     // All directories are on this machine, so it can tell that no master has data.
-boolean isNew = IntStream.range(0, SIZE).noneMatch(i -> Files.exists(folder.resolve("master" + i)));
-for (int i = 0; i < SIZE; i++) {
-      masterProcesses.add(start("master", i, join(masterPeers), masters.get(i).toString(), isNew ? "found" : "reopen"));
+    boolean isNew =
+        IntStream.range(0, SIZE).noneMatch(i -> Files.exists(folder.resolve("master" + i)));
+    for (int i = 0; i < SIZE; i++) {
+      masterProcesses.add(
+          start(
+              "master",
+              i,
+              join(masterPeers),
+              masters.get(i).toString(),
+              isNew ? "found" : "reopen"));
       chunkServerProcesses.add(start("chunks", i, chunkServers.get(i).toString(), join(masters)));
     }
   }

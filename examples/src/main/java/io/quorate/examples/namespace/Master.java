@@ -34,10 +34,15 @@ public final class Master implements AutoCloseable {
   private final HttpServer http;
 
   /// @param clients where this master listens for clients
-  public Master(Path folder, NodeId self, Map<NodeId, HostPort> masters, HostPort clients, boolean isNewCluster)
+  public Master(
+      Path folder,
+      NodeId self,
+      Map<NodeId, HostPort> masters,
+      HostPort clients,
+      boolean isNewCluster)
       throws IOException {
     LiveNode.Settings settings = LiveNode.Settings.of(folder, CLUSTER, self, masters);
-node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings);
+    node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings);
     namespace = node.host(NAMESPACE, new Namespace());
     node.start();
     http = Http.serve(clients, this::answer);

@@ -54,7 +54,9 @@ public final class NamespaceDemo {
     addresses.forEach(address -> masters.put(new NodeId(masters.size() + 1), address));
     NodeId self = new NodeId(Long.parseLong(arguments[2]) + 1);
     Path folder = Path.of(arguments[1]);
-    try (Master master = new Master(folder, self, masters, HostPort.parse(arguments[4]), arguments[5].equals("found"))) {
+    try (Master master =
+        new Master(
+            folder, self, masters, HostPort.parse(arguments[4]), arguments[5].equals("found"))) {
       master.failure().join();
     }
   }

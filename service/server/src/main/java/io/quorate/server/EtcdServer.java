@@ -147,7 +147,7 @@ public final class EtcdServer implements AutoCloseable {
     spreadLeadersPeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
-HistoryReplacement.startIfDue(handle, core.keyspaces(), options.dataFolder());
+    HistoryReplacement.startIfDue(handle, core.keyspaces(), options.dataFolder());
     this.alarms = core.alarms(this::shortages);
     this.ports =
         new ServerPorts(

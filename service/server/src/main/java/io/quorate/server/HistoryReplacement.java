@@ -7,17 +7,17 @@ import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.cluster.DurableText;
 import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.keyspace.Keyspace;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.OptionalLong;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.security.SecureRandom;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +41,16 @@ final class HistoryReplacement {
     this.report = report;
   }
 
-  static void startIfDue(NodeHandle node, HostedKeyspaces keyspaces, Path dataFolder) throws IOException {
+  static void startIfDue(NodeHandle node, HostedKeyspaces keyspaces, Path dataFolder)
+      throws IOException {
     OptionalLong start = node.resumption();
     if (start.isEmpty()) {
       return;
     }
     Path record = dataFolder.resolve(QuorumRecovery.RECORD);
-    String report = "the cluster has continued from older copies of its disks (start %d of this server), under a new history. Revisions can repeat: restart all clients".formatted(start.getAsLong());
+    String report =
+        "the cluster has continued from older copies of its disks (start %d of this server), under a new history. Revisions can repeat: restart all clients"
+            .formatted(start.getAsLong());
     if (!Files.exists(record) || !Files.readString(record).contains(report)) {
       keyspaces.scheduler().execute(new HistoryReplacement(keyspaces, record, report)::refresh);
     }
@@ -59,20 +62,31 @@ final class HistoryReplacement {
   }
 
   private void replaceNext() {
-    keyspaces.all().stream().filter(keyspace -> !replaced.contains(keyspace.entry().group())).findFirst()
+    keyspaces.all().stream()
+        .filter(keyspace -> !replaced.contains(keyspace.entry().group()))
+        .findFirst()
         .ifPresentOrElse(this::replace, () -> keyspaces.scheduler().runInBackground(this::finish));
   }
 
   /// The history comes first: one command protects all clients that name it.
   private void replace(Keyspace keyspace) {
-    keyspace.keys().group().query(Consistency.LINEARIZABLE,
-        sessions -> sessions.commandsAfterLoss(1 + RANDOM.nextLong(Long.MAX_VALUE - 1)),
-        outcome -> after(outcome, () -> submit(keyspace, outcome.orElseThrow().reversed().iterator())));
+    keyspace
+        .keys()
+        .group()
+        .query(
+            Consistency.LINEARIZABLE,
+            sessions -> sessions.commandsAfterLoss(1 + RANDOM.nextLong(Long.MAX_VALUE - 1)),
+            outcome ->
+                after(
+                    outcome, () -> submit(keyspace, outcome.orElseThrow().reversed().iterator())));
   }
 
   private void submit(Keyspace keyspace, Iterator<Bytes> commands) {
     if (commands.hasNext()) {
-      keyspace.keys().group().submit(commands.next(), outcome -> after(outcome, () -> submit(keyspace, commands)));
+      keyspace
+          .keys()
+          .group()
+          .submit(commands.next(), outcome -> after(outcome, () -> submit(keyspace, commands)));
     } else {
       replaced.add(keyspace.entry().group());
       replaceNext();
@@ -92,7 +106,10 @@ final class HistoryReplacement {
     try {
       DurableText.append(record, List.of(Instant.now() + " " + report));
     } catch (IOException e) {
-      LOG.warn("cannot write {}, so the next start replaces the history again: {}", record, e.getMessage());
+      LOG.warn(
+          "cannot write {}, so the next start replaces the history again: {}",
+          record,
+          e.getMessage());
     }
   }
 }

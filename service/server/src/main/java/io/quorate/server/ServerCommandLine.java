@@ -79,27 +79,32 @@ public final class ServerCommandLine {
   }
 
   /// Logs one reason as the last line. A recovery of the quorum also removes the former members, so
-/// a server can learn of both. It cannot tell from the removal alone whether its data are unique.
-private static void logReason(EtcdServer server, ServerOptions options) {
-if (!server.failure().isDone()) {
-LOG.error("stopped: this server was removed from the cluster. Keep {}: if 'quorate recover-quorum' has"
-+ " removed the server, it may hold the only copy of acknowledged writes. To add the"
-+ " server again, use 'etcdctl member add' and another directory", options.dataFolder());
-} else if (server.failure().join() instanceof LineageException reason) {
-LOG.error("stopped: {}", reason.getMessage());
-}
-}
+  /// a server can learn of both. It cannot tell from the removal alone whether its data are unique.
+  private static void logReason(EtcdServer server, ServerOptions options) {
+    if (!server.failure().isDone()) {
+      LOG.error(
+          "stopped: this server was removed from the cluster. Keep {}: if 'quorate recover-quorum' has"
+              + " removed the server, it may hold the only copy of acknowledged writes. To add the"
+              + " server again, use 'etcdctl member add' and another directory",
+          options.dataFolder());
+    } else if (server.failure().join() instanceof LineageException reason) {
+      LOG.error("stopped: {}", reason.getMessage());
+    }
+  }
 
   /// Runs as a shutdown hook. After a signal, the JVM would exit with 128 plus the signal's number,
   /// which service managers treat as a failure. Therefore it is halted with 0.
   private static void shutDown(
-      EtcdServer server, ServerOptions options, ServiceManager serviceManager, CompletableFuture<Integer> end) {
+      EtcdServer server,
+      ServerOptions options,
+      ServiceManager serviceManager,
+      CompletableFuture<Integer> end) {
     serviceManager.stopping();
     haltAtLast(end.getNow(OK));
     if (end.isDone()) {
       server.close();
-logReason(server, options);
-return;
+      logReason(server, options);
+      return;
     }
     LOG.info("received a signal; shutting down");
     server.close();

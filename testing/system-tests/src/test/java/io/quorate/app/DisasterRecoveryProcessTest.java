@@ -2,25 +2,25 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.quorate.client.SessionState;
+
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
+import io.quorate.client.SessionState;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
-import io.quorate.testsupport.SystemTest;
 import io.quorate.testsupport.CampaignTest;
-import java.util.List;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.time.Duration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,12 +36,12 @@ class DisasterRecoveryProcessTest {
   void a_cluster_continues_from_volume_snapshots_of_different_moments() throws Exception {
     try (LocalCluster cluster = start(3)) {
       List<ServerProcess> nodes = cluster.nodes();
-SessionState session = new SessionState();
+      SessionState session = new SessionState();
       for (ServerProcess node : nodes) {
         nodes.forEach(this::put);
         nodes.forEach(this::put);
         read(node, session);
-node.signal("STOP");
+        node.signal("STOP");
         copy(node);
         node.signal("CONT");
       }
@@ -54,12 +54,17 @@ node.signal("STOP");
 
       nodes.getLast().start();
       LocalCluster.await("the newest member", () -> LocalCluster.status(nodes.getLast()));
-      LocalCluster.await("the report", Duration.ofMinutes(2), () -> {
-        nodes.stream().filter(node -> !node.isAlive()).forEach(ServerProcess::start);
-        return nodes.stream().filter(node -> Files.exists(node.dataFolder().resolve("recovered-quorum.txt"))).findAny();
-      });
+      LocalCluster.await(
+          "the report",
+          Duration.ofMinutes(2),
+          () -> {
+            nodes.stream().filter(node -> !node.isAlive()).forEach(ServerProcess::start);
+            return nodes.stream()
+                .filter(node -> Files.exists(node.dataFolder().resolve("recovered-quorum.txt")))
+                .findAny();
+          });
       nodes.forEach(node -> verify(cluster, node));
-assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("session");
+      assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("session");
     }
   }
 
@@ -110,8 +115,13 @@ assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("s
       quorate("backup", backup, "--endpoints", cluster.endpoints());
       node.stop();
       LocalCluster.delete(node.dataFolder());
-      quorate("restore", backup, "--data-dir=" + node.dataFolder(), "--name=" + node.name(),
-          "--initial-cluster=" + node.name() + "=" + node.peerUrl(), "--initial-advertise-peer-urls=" + node.peerUrl());
+      quorate(
+          "restore",
+          backup,
+          "--data-dir=" + node.dataFolder(),
+          "--name=" + node.name(),
+          "--initial-cluster=" + node.name() + "=" + node.peerUrl(),
+          "--initial-advertise-peer-urls=" + node.peerUrl());
       node.start();
       verify(cluster, node);
     }
@@ -156,18 +166,20 @@ assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("s
   private void put(ServerProcess node) {
     Bytes key = Bytes.utf8("k" + keys.size());
     try (EtcdClient client = client(node)) {
-      LocalCluster.await("a write", () -> Optional.of(client.put(key, key)).filter(Outcome.Done.class::isInstance));
+      LocalCluster.await(
+          "a write",
+          () -> Optional.of(client.put(key, key)).filter(Outcome.Done.class::isInstance));
     }
     keys.add(key);
   }
 
   private void read(ServerProcess node, SessionState session) {
-try (EtcdClient client = client(node)) {
-var _ = client.inSession(session).get(keys.getFirst(), ReadLevel.SEQUENTIAL);
-}
-}
+    try (EtcdClient client = client(node)) {
+      var _ = client.inSession(session).get(keys.getFirst(), ReadLevel.SEQUENTIAL);
+    }
+  }
 
-private void verify(LocalCluster cluster, ServerProcess node) {
+  private void verify(LocalCluster cluster, ServerProcess node) {
     cluster.awaitReady(node);
     put(node);
     try (EtcdClient client = client(node)) {
@@ -180,7 +192,11 @@ private void verify(LocalCluster cluster, ServerProcess node) {
   }
 
   private void copy(ServerProcess node) throws IOException, InterruptedException {
-    assertThat(new ProcessBuilder("cp", "-a", node.dataFolder().toString(), copyOf(node).toString()).start().waitFor()).isZero();
+    assertThat(
+            new ProcessBuilder("cp", "-a", node.dataFolder().toString(), copyOf(node).toString())
+                .start()
+                .waitFor())
+        .isZero();
   }
 
   private void restoreCopy(ServerProcess node) throws IOException {

@@ -112,9 +112,12 @@ class LostQuorumProcessTest {
       behind.start();
       lost.start();
       assertThat(List.of(behind, lost)).allMatch(node -> awaitEnd(node) == REMOVED);
-for (ServerProcess former : List.of(behind, lost)) {
-assertThat(Files.readAllLines(former.log()).getLast()).containsIgnoringCase("keep ").contains("recover-quorum").doesNotContain("delete");
-}
+      for (ServerProcess former : List.of(behind, lost)) {
+        assertThat(Files.readAllLines(former.log()).getLast())
+            .containsIgnoringCase("keep ")
+            .contains("recover-quorum")
+            .doesNotContain("delete");
+      }
     }
   }
 

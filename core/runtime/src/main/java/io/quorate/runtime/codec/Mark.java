@@ -15,9 +15,9 @@ import java.util.Map;
 /// @param batches how many the node has written to its log since that start
 public record Mark(long start, long run, long batches) {
   /// Stands for the run in which an older copy has resumed with its log. Real runs are even.
-public static final long RESUMED = 1;
+  public static final long RESUMED = 1;
 
-private static final int BYTES = 3 * Long.BYTES;
+  private static final int BYTES = 3 * Long.BYTES;
 
   public Mark next() {
     return new Mark(start, run, batches + 1);

@@ -1,7 +1,5 @@
 package io.quorate.runtime.codec;
 
-import java.util.SortedMap;
-import java.util.Set;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.bytes.Parcel;
@@ -20,6 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -69,8 +69,9 @@ public final class PeerCodec {
 
   /// Stays the same in every release, as [#VERSION] does.
   private static final int VERSION_REPORT = 27;
-private static final int INVENTORY_REQUEST = 28;
-private static final int INVENTORY = 29;
+
+  private static final int INVENTORY_REQUEST = 28;
+  private static final int INVENTORY = 29;
 
   private final Encoder encoder = new Encoder();
 
@@ -153,9 +154,11 @@ private static final int INVENTORY = 29;
           ChecksumScope.encode(encoder, basis);
         }
       }
-      case PeerMessage.InventoryRequest(var number) -> encoder.u8(INVENTORY_REQUEST).u64(NO_GROUP).u64(number);
-case PeerMessage.InventoryResponse(var number, var inventory) -> addInventory(number, inventory);
-case PeerMessage.DiskRebuildRequest(var number) ->
+      case PeerMessage.InventoryRequest(var number) ->
+          encoder.u8(INVENTORY_REQUEST).u64(NO_GROUP).u64(number);
+      case PeerMessage.InventoryResponse(var number, var inventory) ->
+          addInventory(number, inventory);
+      case PeerMessage.DiskRebuildRequest(var number) ->
           encoder.u8(MEND_QUESTION).u64(NO_GROUP).u64(number);
       case PeerMessage.DiskRebuildResponse answer -> addAnswer(answer);
       case PeerMessage.Notice(var group, var content) ->
@@ -191,20 +194,21 @@ case PeerMessage.DiskRebuildRequest(var number) ->
   }
 
   private void addInventory(long number, Inventory inventory) {
-encoder.u8(INVENTORY).u64(NO_GROUP).u64(number).flag(inventory.isCopy()).u64(inventory.run());
-for (Set<Long> numbers : List.of(inventory.knownRuns(), inventory.dropped(), inventory.logs().keySet())) {
-encoder.u32(numbers.size());
-numbers.forEach(encoder::u64);
-}
-for (LogEnd end : inventory.logs().values()) {
-encoder.u8(tag(end.engine()));
-add(end.epoch());
-encoder.u64(end.commitIndex()).u64(end.completeIndex()).u64(end.lastIndex());
-ContentCodec.encode(encoder, end.members());
-}
-}
+    encoder.u8(INVENTORY).u64(NO_GROUP).u64(number).flag(inventory.isCopy()).u64(inventory.run());
+    for (Set<Long> numbers :
+        List.of(inventory.knownRuns(), inventory.dropped(), inventory.logs().keySet())) {
+      encoder.u32(numbers.size());
+      numbers.forEach(encoder::u64);
+    }
+    for (LogEnd end : inventory.logs().values()) {
+      encoder.u8(tag(end.engine()));
+      add(end.epoch());
+      encoder.u64(end.commitIndex()).u64(end.completeIndex()).u64(end.lastIndex());
+      ContentCodec.encode(encoder, end.members());
+    }
+  }
 
-private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
+  private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
     encoder.u8(MEND_ANSWER).u64(NO_GROUP).u64(answer.number());
     encoder.flag(answer.rebuilding()).flag(answer.registers());
     encoder.u32(answer.replicas().size());
@@ -302,14 +306,14 @@ private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
                 new PeerMessage.StateChecksum(
                     group, in.u64(), numbers(in), ChecksumScope.decode(in));
             case INVENTORY_REQUEST -> {
-requireNoGroup(group);
-yield new PeerMessage.InventoryRequest(in.u64());
-}
-case INVENTORY -> {
-requireNoGroup(group);
-yield new PeerMessage.InventoryResponse(in.u64(), inventory(in));
-}
-case MEND_QUESTION -> {
+              requireNoGroup(group);
+              yield new PeerMessage.InventoryRequest(in.u64());
+            }
+            case INVENTORY -> {
+              requireNoGroup(group);
+              yield new PeerMessage.InventoryResponse(in.u64(), inventory(in));
+            }
+            case MEND_QUESTION -> {
               requireNoGroup(group);
               yield new PeerMessage.DiskRebuildRequest(in.u64());
             }
@@ -372,18 +376,26 @@ case MEND_QUESTION -> {
   }
 
   private static Inventory inventory(Decoder<MalformedException> in) {
-boolean isCopy = in.flag();
-long run = in.u64();
-SortedSet<Long> knownRuns = groups(in);
-SortedSet<Long> dropped = groups(in);
-SortedMap<Long, LogEnd> logs = new TreeMap<>();
-for (long group : groups(in)) {
-logs.put(group, new LogEnd(engine(in.u8()), epoch(in), in.u64(), in.u64(), in.u64(), ContentCodec.decodeConfiguration(in)));
-}
-return new Inventory(isCopy, run, knownRuns, logs, dropped);
-}
+    boolean isCopy = in.flag();
+    long run = in.u64();
+    SortedSet<Long> knownRuns = groups(in);
+    SortedSet<Long> dropped = groups(in);
+    SortedMap<Long, LogEnd> logs = new TreeMap<>();
+    for (long group : groups(in)) {
+      logs.put(
+          group,
+          new LogEnd(
+              engine(in.u8()),
+              epoch(in),
+              in.u64(),
+              in.u64(),
+              in.u64(),
+              ContentCodec.decodeConfiguration(in)));
+    }
+    return new Inventory(isCopy, run, knownRuns, logs, dropped);
+  }
 
-private static PeerMessage.DiskRebuildResponse mendAnswer(Decoder<MalformedException> in) {
+  private static PeerMessage.DiskRebuildResponse mendAnswer(Decoder<MalformedException> in) {
     long number = in.u64();
     boolean mending = in.flag();
     boolean registers = in.flag();

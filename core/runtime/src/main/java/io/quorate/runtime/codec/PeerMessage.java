@@ -46,7 +46,9 @@ public sealed interface PeerMessage {
           Addresses _,
           NodeHealth _,
           StateChecksum _,
-          DiskRebuildRequest _, InventoryRequest _, InventoryResponse _,
+          DiskRebuildRequest _,
+          InventoryRequest _,
+          InventoryResponse _,
           DiskRebuildResponse _ ->
           Lane.LONG;
       case SnapshotBlock _, StatePart _ -> Lane.BULK;
@@ -59,7 +61,9 @@ public sealed interface PeerMessage {
     return switch (this) {
       case Version _,
           VersionReport _,
-          DiskRebuildRequest _, InventoryRequest _, InventoryResponse _,
+          DiskRebuildRequest _,
+          InventoryRequest _,
+          InventoryResponse _,
           DiskRebuildResponse _,
           RejoinRequest _,
           SnapshotRequest _,
@@ -166,8 +170,8 @@ public sealed interface PeerMessage {
     /// The first version with [VersionReport].
     public static final int CLUSTER_VERSION = 14;
 
-/// The first version with [InventoryRequest].
-public static final int INVENTORY = 14;
+    /// The first version with [InventoryRequest].
+    public static final int INVENTORY = 14;
 
     public Version {
       if (version < 0 || version > 255) {
@@ -354,14 +358,14 @@ public static final int INVENTORY = 14;
   ///   process is not mistaken for one to this process
   record DiskRebuildRequest(long number) implements PeerMessage {}
 
-/// The question of a node whose disk is an older copy. A peer does not answer while it leads a
-/// group, or if its own disk is damaged.
-///
-/// @param number as in [DiskRebuildRequest]
-record InventoryRequest(long number) implements PeerMessage {}
+  /// The question of a node whose disk is an older copy. A peer does not answer while it leads a
+  /// group, or if its own disk is damaged.
+  ///
+  /// @param number as in [DiskRebuildRequest]
+  record InventoryRequest(long number) implements PeerMessage {}
 
-/// @param number that of the request
-record InventoryResponse(long number, Inventory inventory) implements PeerMessage {}
+  /// @param number that of the request
+  record InventoryResponse(long number, Inventory inventory) implements PeerMessage {}
 
   /// @param number that of the request
   /// @param rebuilding whether the sender rebuilds its own disk and cannot help; the rest is then

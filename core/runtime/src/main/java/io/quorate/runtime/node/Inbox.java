@@ -1,12 +1,11 @@
 package io.quorate.runtime.node;
 
-import java.util.SortedMap;
-import io.quorate.runtime.codec.LogEnd;
-import io.quorate.runtime.codec.Inventory;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Inventory;
+import io.quorate.runtime.codec.LogEnd;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.MemberNotice;
 import io.quorate.runtime.codec.PeerCodec;
@@ -15,6 +14,7 @@ import io.quorate.runtime.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +76,7 @@ public final class Inbox {
         }
       }
       case PeerMessage.InventoryRequest(var number) -> sendInventory(from, number);
-case PeerMessage.Version version -> {
+      case PeerMessage.Version version -> {
         node.versions.received(from, version);
         node.upgrade.askAgain(from);
         node.marks.announce(from);
@@ -86,7 +86,9 @@ case PeerMessage.Version version -> {
       case PeerMessage.Incarnations(var byMember) ->
           node.peers.incarnationsReceived(from, byMember);
       case PeerMessage.NodeHeartbeat _ -> {} // every frame is a heartbeat
-      case PeerMessage.DiskRebuildResponse _, PeerMessage.InventoryResponse _, PeerMessage.Addresses _ -> {} // of a finished rebuild
+      case PeerMessage.DiskRebuildResponse _,
+          PeerMessage.InventoryResponse _,
+          PeerMessage.Addresses _ -> {} // of a finished rebuild
     }
   }
 
@@ -136,14 +138,18 @@ case PeerMessage.Version version -> {
         node.recovery.dropped());
   }
 
-/// A leader counts on what the older copy has acknowledged, so the copy must not resume before
-/// the leader has stepped down.
-private void sendInventory(NodeId to, long number) {
-if (node.replicas.all().stream().noneMatch(replica -> replica.engine.status().leads())) {
-SortedMap<Long, LogEnd> logs = node.recovery.logEnds(node.self);
-node.replicas.all().forEach(replica -> logs.put(replica.group, LogEnd.of(replica.summary().engine(), replica.engine)));
-Inventory own = new Inventory(false, node.origin, node.marks.runs(), logs, node.recovery.dropped());
-node.outbox.send(to, new PeerMessage.InventoryResponse(number, own));
-}
-}
+  /// A leader counts on what the older copy has acknowledged, so the copy must not resume before
+  /// the leader has stepped down.
+  private void sendInventory(NodeId to, long number) {
+    if (node.replicas.all().stream().noneMatch(replica -> replica.engine.status().leads())) {
+      SortedMap<Long, LogEnd> logs = node.recovery.logEnds(node.self);
+      node.replicas
+          .all()
+          .forEach(replica ->
+              logs.put(replica.group, LogEnd.of(replica.summary().engine(), replica.engine)));
+      Inventory own =
+          new Inventory(false, node.origin, node.marks.runs(), logs, node.recovery.dropped());
+      node.outbox.send(to, new PeerMessage.InventoryResponse(number, own));
+    }
+  }
 }

@@ -1,6 +1,5 @@
 package io.quorate.runtime.node;
 
-import java.util.OptionalLong;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
@@ -14,6 +13,7 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.version.ClusterVersion;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// Decides in the handshake whether the data of this node and of a peer belong together.
@@ -91,11 +91,14 @@ public final class Introductions {
   }
 
   /// The start at which this disk has resumed as an older copy, if that was one of its latest.
-public OptionalLong resumption() {
-return lineage.runs().stream().filter(run -> run.run() == Mark.RESUMED).mapToLong(Mark::start).max();
-}
+  public OptionalLong resumption() {
+    return lineage.runs().stream()
+        .filter(run -> run.run() == Mark.RESUMED)
+        .mapToLong(Mark::start)
+        .max();
+  }
 
-/// Older segments are about to be deleted.
+  /// Older segments are about to be deleted.
   void recordAgain() {
     if (incarnation.isPresent()) {
       change(lineage);
@@ -147,10 +150,10 @@ return lineage.runs().stream().filter(run -> run.run() == Mark.RESUMED).mapToLon
       return Optional.of("node %s is stopping".formatted(node.self));
     }
     if (isSecondCluster(peer, peerIncarnation, said)) {
-node.fail(LineageException.secondCluster(node.names.of(peer)));
-return Optional.of(KnownPeers.diskWasReplaced(node.self));
-}
-return said.generation()
+      node.fail(LineageException.secondCluster(node.names.of(peer)));
+      return Optional.of(KnownPeers.diskWasReplaced(node.self));
+    }
+    return said.generation()
         .flatMap(generation -> objectionToGeneration(generation, isKnown))
         .or(() -> objectionToFounders(peer, said))
         .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)))
@@ -158,17 +161,19 @@ return said.generation()
   }
 
   /// Whether this node has founded its groups after it had lost a disk that the peer knows. A peer
-/// does not count if it has been replaced here, or was founded later: then it is the stray one.
-private boolean isSecondCluster(NodeId peer, long peerIncarnation, Introduction said) {
-boolean knowsOtherDisk = said.seen().isPresent() && incarnation.filter(own -> said.markOf(own).isEmpty()).isPresent();
-long peerSince = said.founders().map(Founders::sinceMillis).orElse(0L);
-return knowsOtherDisk
-&& lineage.generation().equals(Generation.FIRST)
-&& lineage.founders().filter(own -> own.sinceMillis() > peerSince).isPresent()
-&& node.recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;
-}
+  /// does not count if it has been replaced here, or was founded later: then it is the stray one.
+  private boolean isSecondCluster(NodeId peer, long peerIncarnation, Introduction said) {
+    boolean knowsOtherDisk =
+        said.seen().isPresent()
+            && incarnation.filter(own -> said.markOf(own).isEmpty()).isPresent();
+    long peerSince = said.founders().map(Founders::sinceMillis).orElse(0L);
+    return knowsOtherDisk
+        && lineage.generation().equals(Generation.FIRST)
+        && lineage.founders().filter(own -> own.sinceMillis() > peerSince).isPresent()
+        && node.recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;
+  }
 
-/// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
+  /// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
   /// a drill, and another disk may be left over from a cluster that this one has replaced.
   private Optional<String> objectionToGeneration(Generation other, boolean isKnown) {
     Generation own = lineage.generation();

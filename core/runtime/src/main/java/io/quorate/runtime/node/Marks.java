@@ -1,17 +1,17 @@
 package io.quorate.runtime.node;
 
-import java.util.Collections;
-import java.util.TreeSet;
-import java.util.SortedSet;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// How far the logs of this node and of its peers have come, so that a member notices when it gets
@@ -33,8 +33,8 @@ public final class Marks {
 
   private Set<NodeId> members = Set.of();
 
-/// The runs of peers that the log has named, or that have begun since.
-private final SortedSet<Long> runs;
+  /// The runs of peers that the log has named, or that have begun since.
+  private final SortedSet<Long> runs;
 
   /// How often `known` has changed, and how often it had when each peer was told.
   private long changes;
@@ -47,7 +47,7 @@ private final SortedSet<Long> runs;
   Marks(Node node) {
     this.node = node;
     this.known = new TreeMap<>(node.recovery.marks());
-this.runs = new TreeSet<>(node.recovery.runs());
+    this.runs = new TreeSet<>(node.recovery.runs());
   }
 
   /// Begins the marks of this run with the next batch.
@@ -61,10 +61,10 @@ this.runs = new TreeSet<>(node.recovery.runs());
   }
 
   SortedSet<Long> runs() {
-return Collections.unmodifiableSortedSet(runs);
-}
+    return Collections.unmodifiableSortedSet(runs);
+  }
 
-/// The mark of this run, which may not be durable yet.
+  /// The mark of this run, which may not be durable yet.
   Optional<Mark> current() {
     return Optional.ofNullable(written);
   }
@@ -115,7 +115,7 @@ return Collections.unmodifiableSortedSet(runs);
         update(member, mark);
         node.writes.add(node.codec.encodeMarks(Map.of(member, mark)));
         runs.add(mark.run());
-node.placement.started(member, node.now());
+        node.placement.started(member, node.now());
       }
     });
   }

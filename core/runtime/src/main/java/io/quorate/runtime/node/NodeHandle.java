@@ -1,6 +1,5 @@
 package io.quorate.runtime.node;
 
-import java.util.OptionalLong;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
@@ -11,6 +10,7 @@ import io.quorate.runtime.PeerCheck;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -23,8 +23,8 @@ public interface NodeHandle {
   /// The event loop of the node's thread, for timers and further sockets.
   NodeLoop loop();
 
-/// See [Introductions#resumption].
-OptionalLong resumption();
+  /// See [Introductions#resumption].
+  OptionalLong resumption();
 
   /// Suggests addresses that another member has named, to be tried besides the stored ones. A node
   /// that was down while members were replaced or moved learns the new addresses from the log, but

@@ -8,8 +8,8 @@ import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.node.PeerVersions;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /// Exchanges the inventories from which an older copy decides about its [Resumption].
@@ -24,7 +24,12 @@ final class CopyComparison {
   private long askAt;
 
   /// @param number identifies this attempt in messages
-  CopyComparison(NodeId self, Inventory own, NodeOptions options, long number, BiConsumer<NodeId, PeerMessage> send) {
+  CopyComparison(
+      NodeId self,
+      Inventory own,
+      NodeOptions options,
+      long number,
+      BiConsumer<NodeId, PeerMessage> send) {
     this.self = self;
     this.own = own;
     this.options = options;
@@ -35,7 +40,8 @@ final class CopyComparison {
   void ask(long now, Set<NodeId> peers, PeerVersions versions) {
     if (askAt - now <= 0) {
       askAt = now + options.engineOptions().electionTimeout().toNanos();
-      peers.stream().filter(peer -> versions.of(peer) >= PeerMessage.Version.INVENTORY)
+      peers.stream()
+          .filter(peer -> versions.of(peer) >= PeerMessage.Version.INVENTORY)
           .forEach(peer -> send.accept(peer, new PeerMessage.InventoryRequest(number)));
     }
   }
@@ -53,23 +59,28 @@ final class CopyComparison {
   void answered(NodeId from, Inventory inventory) {
     answers.put(self, own);
     answers.put(from, inventory);
-    Resumption.decide(self, answers).ifPresent(decided -> {
-      verdict = decided;
-      answers.clear();
-    });
+    Resumption.decide(self, answers)
+        .ifPresent(decided -> {
+          verdict = decided;
+          answers.clear();
+        });
   }
 
   /// With flexible quorums, an election may not need all members of a majority.
   boolean mayResume() {
-    boolean isFlexible = options.engine() instanceof EngineKind.MultiPaxos(var quorums) && !quorums.equals(Quorums.MAJORITIES);
+    boolean isFlexible =
+        options.engine() instanceof EngineKind.MultiPaxos(var quorums)
+            && !quorums.equals(Quorums.MAJORITIES);
     return verdict instanceof Resumption.Resume && !isFlexible;
   }
 
   /// What the operator can do.
   String advice() {
-    String condition = verdict instanceof Resumption.Unsafe(var reason)
-        ? "The older copies cannot continue by themselves: %s. If that lasts".formatted(reason)
-        : "Start all members. If they elect no leader then, or some are lost";
-    return condition + ", stop all members, keep their directories, and run 'quorate recover-quorum --data-dir DIR --compare OTHERS' for the one to continue from (embedded nodes: LiveNode.restore)";
+    String condition =
+        verdict instanceof Resumption.Unsafe(var reason)
+            ? "The older copies cannot continue by themselves: %s. If that lasts".formatted(reason)
+            : "Start all members. If they elect no leader then, or some are lost";
+    return condition
+        + ", stop all members, keep their directories, and run 'quorate recover-quorum --data-dir DIR --compare OTHERS' for the one to continue from (embedded nodes: LiveNode.restore)";
   }
 }

@@ -92,7 +92,7 @@ public final class DiskRebuild {
   private final SnapshotFetcher snapshots;
   private final StoredStates states;
   private final IntactSnapshots intact;
-private final Optional<CopyComparison> comparison;
+  private final Optional<CopyComparison> comparison;
 
   /// Questions of other members that wait until the one before is answered: each may load a whole
   /// state. A member asks for one part of a group after the other, so only its last question
@@ -164,8 +164,11 @@ private final Optional<CopyComparison> comparison;
             this::send,
             this::background,
             delay -> askAt = now + delay);
-    this.comparison = damage.olderCopy().map(copy -> new CopyComparison(self, copy.inventory(), options, number, this::send));
-this.coordinator = salvaged.coordinator();
+    this.comparison =
+        damage
+            .olderCopy()
+            .map(copy -> new CopyComparison(self, copy.inventory(), options, number, this::send));
+    this.coordinator = salvaged.coordinator();
     this.log = new LogRepair(disk, logOptions, damage.identity());
   }
 
@@ -206,7 +209,7 @@ this.coordinator = salvaged.coordinator();
     versions.connected(peer);
     peers.connected(peer);
     intact.connected(peer);
-comparison.ifPresent(CopyComparison::connected);
+    comparison.ifPresent(CopyComparison::connected);
     snapshots.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
@@ -224,9 +227,11 @@ comparison.ifPresent(CopyComparison::connected);
               peers.answered(from, answer);
           case PeerMessage.RejoinResponse answer when answer.number() == number ->
               groups.rejoined(answer);
-          case PeerMessage.InventoryRequest(var asked) -> comparison.ifPresent(copies -> copies.requested(from, asked));
-case PeerMessage.InventoryResponse answer when answer.number() == number -> comparison.ifPresent(copies -> copies.answered(from, answer.inventory()));
-case PeerMessage.SnapshotRequest request ->
+          case PeerMessage.InventoryRequest(var asked) ->
+              comparison.ifPresent(copies -> copies.requested(from, asked));
+          case PeerMessage.InventoryResponse answer when answer.number() == number ->
+              comparison.ifPresent(copies -> copies.answered(from, answer.inventory()));
+          case PeerMessage.SnapshotRequest request ->
               intact.requested(from, versions.of(from), request);
           case PeerMessage.StatePartRequest request -> {
             questions.put(new Asker(from, request.group()), request);
@@ -288,10 +293,10 @@ case PeerMessage.SnapshotRequest request ->
       groups.listed(peers.takeAnswers());
     }
     if (groups.awaitAllLeaders() && comparison.filter(CopyComparison::mayResume).isPresent()) {
-resume();
-return Long.MAX_VALUE;
-}
-snapshots.due(now);
+      resume();
+      return Long.MAX_VALUE;
+    }
+    snapshots.due(now);
     if (askAt - now <= 0) {
       askAt = now + options.engineOptions().heartbeatInterval().toNanos();
       ask();
@@ -324,9 +329,9 @@ snapshots.due(now);
           .forEach(peer -> send(peer, new PeerMessage.DiskRebuildRequest(number)));
     }
     askToRejoin();
-if (groups.awaitAllLeaders()) {
-comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
-}
+    if (groups.awaitAllLeaders()) {
+      comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
+    }
     snapshots.request(peers.nodes(), now);
   }
 
@@ -353,18 +358,22 @@ comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
   }
 
   private void resume() {
-writingLog = true;
-List<LogRecord> records = peers.encodeResumption(new RecordCodec(), damage.olderCopy().orElseThrow());
-background(() -> {
-log.append(records);
-return true;
-}, _ -> {
-LOG.warn("the members have no majority without older copies of their disks, so this copy takes part again. Each group continues from its most complete log; writes that no disk holds are lost");
-complete = true;
-});
-}
+    writingLog = true;
+    List<LogRecord> records =
+        peers.encodeResumption(new RecordCodec(), damage.olderCopy().orElseThrow());
+    background(
+        () -> {
+          log.append(records);
+          return true;
+        },
+        _ -> {
+          LOG.warn(
+              "the members have no majority without older copies of their disks, so this copy takes part again. Each group continues from its most complete log; writes that no disk holds are lost");
+          complete = true;
+        });
+  }
 
-/// All snapshots are durable. Replaces the log if it is damaged.
+  /// All snapshots are durable. Replaces the log if it is damaged.
   private void writeLog() {
     writingLog = true;
     Callable<Boolean> newLog = logRepair();
@@ -415,7 +424,13 @@ complete = true;
 
   private void report() {
     LOG.warn(
-        "disk rebuild: {}. This node takes part in no group; it waits for {}{}", damage, awaited(), comparison.filter(_ -> !groups.areKnown() || !groups.toRejoin().isEmpty()).map(copies -> ". " + copies.advice()).orElse(""));
+        "disk rebuild: {}. This node takes part in no group; it waits for {}{}",
+        damage,
+        awaited(),
+        comparison
+            .filter(_ -> !groups.areKnown() || !groups.toRejoin().isEmpty())
+            .map(copies -> ". " + copies.advice())
+            .orElse(""));
   }
 
   private String awaited() {

@@ -165,11 +165,11 @@ final class RebuildGroups {
   }
 
   /// Whether all members have answered, and no group has let this node rejoin.
-boolean awaitAllLeaders() {
-return known && toRejoin().size() == needs.size();
-}
+  boolean awaitAllLeaders() {
+    return known && toRejoin().size() == needs.size();
+  }
 
-/// Why leaders of the groups [#toRejoin] object, as far as they have said so.
+  /// Why leaders of the groups [#toRejoin] object, as far as they have said so.
   Map<Long, Reason> objections() {
     Map<Long, Reason> current = new TreeMap<>(objections);
     current.keySet().retainAll(toRejoin());

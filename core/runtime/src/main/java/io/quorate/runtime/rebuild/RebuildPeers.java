@@ -233,16 +233,16 @@ final class RebuildPeers {
 
   /// What the new log has to say of the peers.
   List<LogRecord> encode(RecordCodec codec) {
-return encode(codec, new Mark(lastStart + 1, 0, 0));
-}
+    return encode(codec, new Mark(lastStart + 1, 0, 0));
+  }
 
-/// What makes the log of an older copy count again. Peers that are copies themselves may remember
-/// any of its starts.
-List<LogRecord> encodeResumption(RecordCodec codec, Damage.OlderCopy copy) {
-return encode(codec, new Mark(Math.max(lastStart, copy.starts()) + 1, Mark.RESUMED, 0));
-}
+  /// What makes the log of an older copy count again. Peers that are copies themselves may remember
+  /// any of its starts.
+  List<LogRecord> encodeResumption(RecordCodec codec, Damage.OlderCopy copy) {
+    return encode(codec, new Mark(Math.max(lastStart, copy.starts()) + 1, Mark.RESUMED, 0));
+  }
 
-private List<LogRecord> encode(RecordCodec codec, Mark own) {
+  private List<LogRecord> encode(RecordCodec codec, Mark own) {
     List<LogRecord> records = new ArrayList<>();
     // The starts go on after all that peers remember, and earlier ones are not compared.
     records.add(

@@ -4,14 +4,14 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.LogEnd;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.SortedMap;
-import java.util.Optional;
-import java.util.Comparator;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Decides whether an older copy takes part again with the log that it has.
@@ -36,8 +36,10 @@ final class Resumption {
   record Unsafe(String reason) implements Verdict {}
 
   private static final Comparator<Inventory> MOST_COMPLETE_FIRST =
-      Comparator.<Inventory>comparingLong(disk -> disk.logs().values().stream().mapToLong(end -> end.epoch().number()).sum())
-          .thenComparingLong(disk -> disk.logs().values().stream().mapToLong(LogEnd::lastIndex).sum())
+      Comparator.<Inventory>comparingLong(
+              disk -> disk.logs().values().stream().mapToLong(end -> end.epoch().number()).sum())
+          .thenComparingLong(
+              disk -> disk.logs().values().stream().mapToLong(LogEnd::lastIndex).sum())
           .reversed();
 
   private final SortedMap<NodeId, Inventory> disks;
@@ -51,9 +53,15 @@ final class Resumption {
   /// @param disks of this node and of the peers that have answered
   /// @return empty if the answer of a member is missing
   static Optional<Verdict> decide(NodeId self, SortedMap<NodeId, Inventory> disks) {
-    List<Configuration> named = disks.values().stream().flatMap(disk -> disk.logs().values().stream())
-        .map(LogEnd::members).filter(members -> !members.equals(Configuration.UNKNOWN)).distinct().toList();
-    if (named.isEmpty() || !named.stream().allMatch(each -> disks.keySet().containsAll(each.members()))) {
+    List<Configuration> named =
+        disks.values().stream()
+            .flatMap(disk -> disk.logs().values().stream())
+            .map(LogEnd::members)
+            .filter(members -> !members.equals(Configuration.UNKNOWN))
+            .distinct()
+            .toList();
+    if (named.isEmpty()
+        || !named.stream().allMatch(each -> disks.keySet().containsAll(each.members()))) {
       return Optional.empty();
     }
     return Optional.of(new Resumption(disks).verdict(self, named));
@@ -70,9 +78,12 @@ final class Resumption {
       return new Unsafe("the logs name different members: " + named);
     }
     majority.retainAll(members.voters());
-    List<NodeId> copies = members.voters().stream().filter(node -> disk(node).isCopy())
-        .sorted(Comparator.comparing(this::disk, MOST_COMPLETE_FIRST))
-        .limit(members.majority() - majority.size()).toList();
+    List<NodeId> copies =
+        members.voters().stream()
+            .filter(node -> disk(node).isCopy())
+            .sorted(Comparator.comparing(this::disk, MOST_COMPLETE_FIRST))
+            .limit(members.majority() - majority.size())
+            .toList();
     majority.addAll(copies);
     Optional<String> objection = fork().or(() -> entriesOutside(majority));
     if (objection.isPresent()) {
@@ -89,7 +100,9 @@ final class Resumption {
     for (NodeId witness : witnesses) {
       for (NodeId node : disks.keySet()) {
         if (!node.equals(witness) && !disk(witness).knownRuns().contains(disk(node).run())) {
-          return Optional.of("node %s has run without node %s, so each may have writes that the other lacks".formatted(node, witness));
+          return Optional.of(
+              "node %s has run without node %s, so each may have writes that the other lacks"
+                  .formatted(node, witness));
         }
       }
     }
@@ -100,10 +113,14 @@ final class Resumption {
     for (NodeId node : disks.keySet()) {
       for (Map.Entry<Long, LogEnd> log : disk(node).logs().entrySet()) {
         long group = log.getKey();
-        boolean isCovered = majority.stream().flatMap(voter -> Stream.ofNullable(disk(voter).logs().get(group)))
-            .anyMatch(end -> end.covers(log.getValue()));
+        boolean isCovered =
+            majority.stream()
+                .flatMap(voter -> Stream.ofNullable(disk(voter).logs().get(group)))
+                .anyMatch(end -> end.covers(log.getValue()));
         if (!isCovered && !majority.contains(node) && !dropped.contains(group)) {
-          return Optional.of("node %s has entries of group %d that the nodes %s lack".formatted(node, group, majority));
+          return Optional.of(
+              "node %s has entries of group %d that the nodes %s lack"
+                  .formatted(node, group, majority));
         }
       }
     }

@@ -1,7 +1,7 @@
 package io.quorate.runtime.recovery;
 
-import io.quorate.runtime.codec.Inventory;
 import io.quorate.protocol.SnapshotHead;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.Identity;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
@@ -24,18 +24,19 @@ public record Damage(
     Identity identity,
     Optional<DamagedLogException> log,
     List<DamagedSnapshot> damagedSnapshots,
-    Map<Long, SnapshotHead> intactSnapshots, Optional<OlderCopy> olderCopy) {
+    Map<Long, SnapshotHead> intactSnapshots,
+    Optional<OlderCopy> olderCopy) {
   public Damage {
     damagedSnapshots = List.copyOf(damagedSnapshots);
     intactSnapshots = Map.copyOf(intactSnapshots);
   }
 
   /// An intact disk that lacks its later writes.
-///
-/// @param starts how often the node was started, as far as this disk tells
-public record OlderCopy(Inventory inventory, long starts) {}
+  ///
+  /// @param starts how often the node was started, as far as this disk tells
+  public record OlderCopy(Inventory inventory, long starts) {}
 
-/// @param stored as its name says
+  /// @param stored as its name says
   /// @param baseIndex the log goes on from each snapshot that reaches this entry
   /// @param members of its group, as far as an intact log tells
   public record DamagedSnapshot(

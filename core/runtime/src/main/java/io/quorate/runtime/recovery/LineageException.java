@@ -5,9 +5,13 @@ package io.quorate.runtime.recovery;
 public final class LineageException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  private enum Kind { SUPERSEDED, SECOND_CLUSTER, OTHER }
+  private enum Kind {
+    SUPERSEDED,
+    SECOND_CLUSTER,
+    OTHER
+  }
 
-private final Kind kind;
+  private final Kind kind;
 
   private LineageException(String message, Kind kind) {
     super(message);
@@ -18,21 +22,23 @@ private final Kind kind;
   /// Whether the node will not start again.
   public boolean isSuperseded() {
     return kind == Kind.SUPERSEDED;
-}
+  }
 
-/// Whether the node has founded a cluster although it was a member of one.
-public boolean isSecondCluster() {
-return kind == Kind.SECOND_CLUSTER;
-}
+  /// Whether the node has founded a cluster although it was a member of one.
+  public boolean isSecondCluster() {
+    return kind == Kind.SECOND_CLUSTER;
+  }
 
-public static LineageException secondCluster(String peer) {
-return new LineageException(
-("node %s knows this node with another disk: its disk was replaced or wiped, and it has founded a"
-+ " second cluster. Keep its directory if clients have written to it. Replace the node:"
-+ " a server with 'quorate rejoin', an embedded node with LiveNode.removeNode and"
-+ " LiveNode.addNode. If a majority has lost its data, use 'quorate recover-quorum' or"
-+ " a backup").formatted(peer), Kind.SECOND_CLUSTER);
-}
+  public static LineageException secondCluster(String peer) {
+    return new LineageException(
+        ("node %s knows this node with another disk: its disk was replaced or wiped, and it has founded a"
+                + " second cluster. Keep its directory if clients have written to it. Replace the node:"
+                + " a server with 'quorate rejoin', an embedded node with LiveNode.removeNode and"
+                + " LiveNode.addNode. If a majority has lost its data, use 'quorate recover-quorum' or"
+                + " a backup")
+            .formatted(peer),
+        Kind.SECOND_CLUSTER);
+  }
 
   public static LineageException superseded() {
     return new LineageException(
@@ -57,7 +63,7 @@ return new LineageException(
         ("node %s belongs to a cluster that exists already, and has other founders (%d there, %d here,"
                 + " in group %d). A cluster does not grow by a longer list of founders: that would make a"
                 + " second one. Move this node's directory away, and keep it if clients have"
- + " written to it. Then add the node to the existing cluster: a"
+                + " written to it. Then add the node to the existing cluster: a"
                 + " server with 'quorate member add' and --initial-cluster-state existing, an embedded"
                 + " node with LiveNode.join and LiveNode.addNode")
             .formatted(peer, others, own, group),

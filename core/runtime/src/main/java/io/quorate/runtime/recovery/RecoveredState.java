@@ -1,16 +1,15 @@
 package io.quorate.runtime.recovery;
 
-import java.util.SortedMap;
-import io.quorate.protocol.EngineOptions;
-import io.quorate.runtime.codec.LogEnd;
-import io.quorate.runtime.codec.Inventory;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.LogEnd;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.NodeRecord;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,12 +61,12 @@ public final class RecoveredState {
   private final Map<NodeId, List<HostPort>> addresses = new TreeMap<>();
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private final Map<NodeId, Mark> marks = new TreeMap<>();
-  
-/// The first run of each node that the log names after its last vote or entry.
-private final Map<NodeId, Long> lastActiveRuns = new TreeMap<>();
 
-private final SortedSet<Long> runs = new TreeSet<>();
-private Lineage lineage = Lineage.FIRST;
+  /// The first run of each node that the log names after its last vote or entry.
+  private final Map<NodeId, Long> lastActiveRuns = new TreeMap<>();
+
+  private final SortedSet<Long> runs = new TreeSet<>();
+  private Lineage lineage = Lineage.FIRST;
   private StoredVersion version = StoredVersion.INITIAL;
 
   /// Nothing: this is the node's first start.
@@ -165,10 +165,10 @@ private Lineage lineage = Lineage.FIRST;
   public void replay(long segment, LogRecord record) {
     Optional.ofNullable(groups.get(record.group())).ifPresent(log -> log.begins(segment));
     NodeRecord decoded = RecordCodec.decode(record);
-if (isVoteOrEntry(decoded)) {
-lastActiveRuns.clear();
-}
-switch (decoded) {
+    if (isVoteOrEntry(decoded)) {
+      lastActiveRuns.clear();
+    }
+    switch (decoded) {
       case NodeRecord.RaftBase(var group, var head) ->
           foundOrKnown(group, head, segment).goesOnFrom(head).raft().begin(head);
       case NodeRecord.RaftHardState(var group, var state) ->
@@ -200,17 +200,20 @@ switch (decoded) {
   }
 
   private static boolean isVoteOrEntry(NodeRecord record) {
-return record instanceof NodeRecord.RaftHardState || record instanceof NodeRecord.RaftEntries
-|| (record instanceof NodeRecord.MultiPaxos(_, var fact) && (fact instanceof MultiPaxosRecord.Promised || fact instanceof MultiPaxosRecord.AcceptedValues));
-}
+    return record instanceof NodeRecord.RaftHardState
+        || record instanceof NodeRecord.RaftEntries
+        || (record instanceof NodeRecord.MultiPaxos(_, var fact)
+            && (fact instanceof MultiPaxosRecord.Promised
+                || fact instanceof MultiPaxosRecord.AcceptedValues));
+  }
 
-private void mark(NodeId node, Mark mark) {
-marks.put(node, mark);
-lastActiveRuns.putIfAbsent(node, mark.run());
-runs.add(mark.run());
-}
+  private void mark(NodeId node, Mark mark) {
+    marks.put(node, mark);
+    lastActiveRuns.putIfAbsent(node, mark.run());
+    runs.add(mark.run());
+  }
 
-private Found foundOrKnown(long group, SnapshotHead head, long segment) {
+  private Found foundOrKnown(long group, SnapshotHead head, long segment) {
     Found found = groups.get(group);
     if (found == null) {
       found = new Found(group, Optional.empty(), head, 0);
@@ -310,24 +313,29 @@ private Found foundOrKnown(long group, SnapshotHead head, long segment) {
   }
 
   /// The runs of all marks in the log.
-public SortedSet<Long> runs() {
-return Collections.unmodifiableSortedSet(runs);
-}
+  public SortedSet<Long> runs() {
+    return Collections.unmodifiableSortedSet(runs);
+  }
 
-/// The ends of the logs of the groups that are not hosted.
-public SortedMap<Long, LogEnd> logEnds(NodeId self) {
-SortedMap<Long, LogEnd> ends = new TreeMap<>();
-groups.forEach((group, found) -> found.log.ifPresent(log -> ends.put(group, LogEnd.of(log.kind().name(), log.start(self, log.kind(), EngineOptions.DEFAULT)))));
-return ends;
-}
+  /// The ends of the logs of the groups that are not hosted.
+  public SortedMap<Long, LogEnd> logEnds(NodeId self) {
+    SortedMap<Long, LogEnd> ends = new TreeMap<>();
+    groups.forEach((group, found) ->
+        found.log.ifPresent(log ->
+            ends.put(
+                group,
+                LogEnd.of(log.kind().name(), log.start(self, log.kind(), EngineOptions.DEFAULT)))));
+    return ends;
+  }
 
-/// Describes this disk as an older copy.
-Damage.OlderCopy asOlderCopy(NodeId self) {
-return new Damage.OlderCopy(new Inventory(true, lastActiveRuns.getOrDefault(self, 0L), runs, logEnds(self), dropped),
-Optional.ofNullable(marks.get(self)).map(Mark::start).orElse(0L));
-}
+  /// Describes this disk as an older copy.
+  Damage.OlderCopy asOlderCopy(NodeId self) {
+    return new Damage.OlderCopy(
+        new Inventory(true, lastActiveRuns.getOrDefault(self, 0L), runs, logEnds(self), dropped),
+        Optional.ofNullable(marks.get(self)).map(Mark::start).orElse(0L));
+  }
 
-public CoordinatorRecords coordinator() {
+  public CoordinatorRecords coordinator() {
     return coordinator;
   }
 

@@ -75,8 +75,9 @@ public sealed interface Storage {
     DamagedLogException why =
         new DamagedLogException(disk.path(""), 0, "it is an older copy of the directory");
     Identity identity = intact.wal.identity();
-Damage.OlderCopy copy = intact.recovery.asOlderCopy(new NodeId(identity.nodeId()));
-return new Damaged(new Damage(identity, Optional.of(why), List.of(), snapshots, Optional.of(copy)));
+    Damage.OlderCopy copy = intact.recovery.asOlderCopy(new NodeId(identity.nodeId()));
+    return new Damaged(
+        new Damage(identity, Optional.of(why), List.of(), snapshots, Optional.of(copy)));
   }
 
   /// Reads a disk. If it is intact, the log owns it from now on.

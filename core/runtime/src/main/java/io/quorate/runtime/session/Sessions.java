@@ -129,9 +129,9 @@ public final class Sessions<S extends StateMachine<R>, R>
   /// Commands for a group that continues although it has lost entries which were acknowledged. They
   /// end all its sessions and replace its history, so that nobody continues what may be lost.
   ///
-  /// No member may run a release before 0.3, because those do not know the last command. It
-  /// makes the node take a snapshot, which they can read, and from which new members start. If no
-  /// session ever had a random id, all releases know the commands.
+  /// No member may run a release before 0.3, because those do not know the last command. It makes
+  /// the node take a snapshot, which they can read, and from which new members start. If no session
+  /// ever had a random id, all releases know the commands.
   ///
   /// @param random a random number above 0, drawn for this call
   @API(status = INTERNAL)

@@ -4,7 +4,6 @@ import static io.quorate.runtime.codec.Malformations.decodesOrRefuses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.TreeMap;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
@@ -38,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -170,9 +170,18 @@ class PeerCodecTest {
         new PeerMessage.StateChecksum(
             11, 12, Map.of(new NodeId(-3), 13L), new ChecksumScope(14, 15)));
     MESSAGES.add(new PeerMessage.DiskRebuildRequest(-12));
-MESSAGES.add(new PeerMessage.InventoryRequest(-13));
-LogEnd end = new LogEnd(EngineName.RAFT, new Engine.Epoch(3), 2, 4, 5, Configuration.of(nodes(1, 2)));
-MESSAGES.add(new PeerMessage.InventoryResponse(13, new Inventory(true, -2, new TreeSet<>(List.of(-4L, 6L)), new TreeMap<>(Map.of(7L, end)), new TreeSet<>(List.of(8L)))));
+    MESSAGES.add(new PeerMessage.InventoryRequest(-13));
+    LogEnd end =
+        new LogEnd(EngineName.RAFT, new Engine.Epoch(3), 2, 4, 5, Configuration.of(nodes(1, 2)));
+    MESSAGES.add(
+        new PeerMessage.InventoryResponse(
+            13,
+            new Inventory(
+                true,
+                -2,
+                new TreeSet<>(List.of(-4L, 6L)),
+                new TreeMap<>(Map.of(7L, end)),
+                new TreeSet<>(List.of(8L)))));
     MESSAGES.add(PeerMessage.DiskRebuildResponse.rebuilding(12));
     MESSAGES.add(
         new PeerMessage.DiskRebuildResponse(

@@ -1,6 +1,7 @@
 package io.quorate.runtime.rebuild;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
@@ -8,9 +9,9 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.LogEnd;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
 class ResumptionTest {
@@ -44,7 +45,9 @@ class ResumptionTest {
     disk(ONE, false, ALL, 1, 1);
     disk(TWO, true, ALL, 9, 1);
     disk(THREE, true, ALL, 1, 2);
-    assertThat(Resumption.decide(TWO, disks)).contains(new Resumption.Unsafe("node 3 has entries of group 2 that the nodes [1, 2] lack"));
+    assertThat(Resumption.decide(TWO, disks))
+        .contains(
+            new Resumption.Unsafe("node 3 has entries of group 2 that the nodes [1, 2] lack"));
   }
 
   @Test
@@ -58,14 +61,20 @@ class ResumptionTest {
   @Test
   void a_later_ballot_does_not_make_up_for_missing_slots() {
     LogEnd gapped = new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(2), 0, 3, 9, ALL);
-    assertThat(gapped.covers(new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(1), 0, 4, 4, ALL))).isFalse();
+    assertThat(gapped.covers(new LogEnd(EngineName.MULTI_PAXOS, new Engine.Epoch(1), 0, 4, 4, ALL)))
+        .isFalse();
   }
 
   private void disk(NodeId node, boolean isCopy, Configuration members, long... lastIndexes) {
     SortedMap<Long, LogEnd> logs = new TreeMap<>();
     for (long last : lastIndexes) {
-      logs.put(logs.size() + 1L, new LogEnd(EngineName.RAFT, new Engine.Epoch(1), 0, last, last, members));
+      logs.put(
+          logs.size() + 1L,
+          new LogEnd(EngineName.RAFT, new Engine.Epoch(1), 0, last, last, members));
     }
-    disks.put(node, new Inventory(isCopy, node.value(), new TreeSet<>(List.of(1L, 2L, 3L)), logs, new TreeSet<>()));
+    disks.put(
+        node,
+        new Inventory(
+            isCopy, node.value(), new TreeSet<>(List.of(1L, 2L, 3L)), logs, new TreeSet<>()));
   }
 }

@@ -19,8 +19,8 @@ public final class Main {
     String[] members = Arrays.copyOfRange(arguments, 1, arguments.length);
     Path directory = Path.of("counters-" + self);
     boolean isNewCluster = Boolean.getBoolean("found");
-LiveNode.Settings settings = LiveNode.Settings.of(directory, self, members);
-try (LiveNode node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings)) {
+    LiveNode.Settings settings = LiveNode.Settings.of(directory, self, members);
+    try (LiveNode node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings)) {
       Group<Counters, Long> counters = node.host(1, new Counters());
       node.start();
       for (String name; (name = IO.readln()) != null; ) {

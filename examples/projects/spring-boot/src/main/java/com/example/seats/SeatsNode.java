@@ -11,12 +11,12 @@ import org.springframework.stereotype.Component;
 class SeatsNode implements SmartLifecycle {
   private final LiveNode.Settings settings;
   private volatile boolean isNewCluster;
-private volatile LiveNode node;
+  private volatile LiveNode node;
   private volatile Group<Seats, String> seats;
 
   SeatsNode(ClusterProperties cluster) {
     settings = LiveNode.Settings.of(cluster.directory(), cluster.self(), cluster.members());
-isNewCluster = cluster.found();
+    isNewCluster = cluster.found();
   }
 
   Group<Seats, String> seats() {
@@ -31,7 +31,7 @@ isNewCluster = cluster.found();
   @Override
   public void start() {
     node = isNewCluster ? LiveNode.found(settings) : LiveNode.reopen(settings);
-isNewCluster = false;
+    isNewCluster = false;
     seats = node.host(1, new Seats());
     node.start();
   }

@@ -24,7 +24,7 @@ class SeatsApplicationTest {
     String address = "127.0.0.1:" + freePort();
     properties.add("cluster.directory", () -> directory);
     properties.add("cluster.members", () -> address);
-properties.add("cluster.found", () -> true);
+    properties.add("cluster.found", () -> true);
   }
 
   @BeforeEach

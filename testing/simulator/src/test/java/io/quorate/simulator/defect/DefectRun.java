@@ -1,7 +1,5 @@
 package io.quorate.simulator.defect;
 
-import io.quorate.simulator.world.Violation;
-import io.quorate.simulator.world.RestoredVolumes;
 import io.quorate.protocol.zab.ZabProtocol;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.Simulation;
@@ -15,6 +13,8 @@ import io.quorate.simulator.commit.CommitSwarm;
 import io.quorate.simulator.commit.CommitVerdict;
 import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.world.LostValues;
+import io.quorate.simulator.world.RestoredVolumes;
+import io.quorate.simulator.world.Violation;
 import io.quorate.testsupport.defect.DefectSettings;
 import io.quorate.testsupport.defect.DefectSimulation;
 import io.quorate.testsupport.defect.PlantedDefect;
@@ -46,8 +46,8 @@ public final class DefectRun implements DefectSimulation {
       Focus focus = faults(defect, Focus.class).stream().findFirst().orElse(Focus.NONE);
       return seed -> broadcast(seed, focus);
     } else if (numbers.is("restored")) {
-return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterator().next());
-} else if (numbers.is("lost")) {
+      return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterator().next());
+    } else if (numbers.is("lost")) {
       return seed ->
           describe(LostValues.run(seed, faults(defect, LostValues.Trouble.class)).failure());
     }
@@ -93,12 +93,12 @@ return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterato
         .orElse("");
   }
 
-private static String restore(long seed, RestoredVolumes.Story story) {
-try {
-RestoredVolumes.run(seed, story);
-return "";
-} catch (Violation e) {
-return e.rule() + ": " + e.getMessage();
-}
-}
+  private static String restore(long seed, RestoredVolumes.Story story) {
+    try {
+      RestoredVolumes.run(seed, story);
+      return "";
+    } catch (Violation e) {
+      return e.rule() + ": " + e.getMessage();
+    }
+  }
 }

@@ -15,29 +15,30 @@ import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.SplittableRandom;
-import java.util.Objects;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.InputStream;
-import java.util.function.Consumer;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A machine of [RestoredVolumes]. It runs a node or a disk rebuild, with the handshakes of
 /// production, and a supervisor starts the next process when one ends.
 final class CopiedMachine {
   static final List<Long> GROUPS = List.of(1L, 2L);
-  private static final WalOptions LOG = new WalOptions(Runnable::run).withBatchBytesMax(16 << 10).withSegmentBytes(64 << 10);
+  private static final WalOptions LOG =
+      new WalOptions(Runnable::run).withBatchBytesMax(16 << 10).withSegmentBytes(64 << 10);
 
   final NodeId id;
   final Map<Long, Group<Texts, Boolean>> groups = new TreeMap<>();
@@ -103,8 +104,20 @@ final class CopiedMachine {
         case Storage.Intact intact -> startNode(intact);
         case Storage.Damaged(var damage) -> {
           store.beginRebuild();
-          rebuild = new DiskRebuild(id, world.options, damage, new TreeSet<>(world.members.members()), disk, LOG, store,
-              _ -> Optional.empty(), this::send, this::background, this::wakeUp, world.random.nextLong());
+          rebuild =
+              new DiskRebuild(
+                  id,
+                  world.options,
+                  damage,
+                  new TreeSet<>(world.members.members()),
+                  disk,
+                  LOG,
+                  store,
+                  _ -> Optional.empty(),
+                  this::send,
+                  this::background,
+                  this::wakeUp,
+                  world.random.nextLong());
         }
       }
       wakeUp();
@@ -114,11 +127,20 @@ final class CopiedMachine {
   }
 
   private void startNode(Storage.Intact intact) {
-    Ports.Log log = (ticket, records) -> later(() -> {
-      intact.wal().append(records);
-      Objects.requireNonNull(node).durable(ticket);
-    });
-    Ports ports = new Ports(this::send, log, intact.snapshots(), this::background, new SplittableRandom(world.random.nextLong()), this::wakeUp);
+    Ports.Log log =
+        (ticket, records) ->
+            later(() -> {
+              intact.wal().append(records);
+              Objects.requireNonNull(node).durable(ticket);
+            });
+    Ports ports =
+        new Ports(
+            this::send,
+            log,
+            intact.snapshots(),
+            this::background,
+            new SplittableRandom(world.random.nextLong()),
+            this::wakeUp);
     node = new Node(id, world.options, ports, intact.recovery());
     node.introductions.begin(id.value(), 0);
     for (long group : GROUPS) {
@@ -164,16 +186,20 @@ final class CopiedMachine {
   }
 
   Introduction introduction(NodeId peer) {
-    return node != null ? node.introductions.to(peer) : Objects.requireNonNull(rebuild).introduction();
+    return node != null
+        ? node.introductions.to(peer)
+        : Objects.requireNonNull(rebuild).introduction();
   }
 
   /// Calls `admitted` later, unless the peer is refused.
   void admit(NodeId peer, Introduction said, Runnable admitted) {
-    Consumer<Optional<String>> verdict = refusal -> {
-      if (refusal.isEmpty() && (node == null || node.upgrade.follow(said.clusterVersion()).isEmpty())) {
-        later(admitted);
-      }
-    };
+    Consumer<Optional<String>> verdict =
+        refusal -> {
+          if (refusal.isEmpty()
+              && (node == null || node.upgrade.follow(said.clusterVersion()).isEmpty())) {
+            later(admitted);
+          }
+        };
     if (node != null && node.introductions.objection(peer, peer.value(), said, true).isEmpty()) {
       node.peers.meet(peer, peer.value(), verdict);
     } else if (rebuild != null && rebuild.objection(said).isEmpty()) {
@@ -190,7 +216,10 @@ final class CopiedMachine {
   }
 
   void receive(NodeId from, Parcel frame) {
-    later(() -> tell(running -> running.inbox.received(from, frame), waiting -> waiting.received(from, frame)));
+    later(() ->
+        tell(
+            running -> running.inbox.received(from, frame),
+            waiting -> waiting.received(from, frame)));
   }
 
   private void tell(Consumer<Node> running, Consumer<DiskRebuild> waiting) {

@@ -1,31 +1,32 @@
 package io.quorate.simulator.world;
 
-import java.util.Optional;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
-import io.quorate.protocol.NodeId;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.wal.memory.MemoryDisk;
-import java.util.HashSet;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.SplittableRandom;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.time.Duration;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
-/// Simulates a cluster whose disks are copied one after the other, and later replaced by the copies.
+/// Simulates a cluster whose disks are copied one after the other, and later replaced by the
+/// copies.
 ///
 /// It does not use [Machine], whose invariants require that a disk keeps what was durable. The rule
 /// here is weaker: a cluster that serves again has each command that a member had applied when its
@@ -45,7 +46,7 @@ public final class RestoredVolumes {
     ONE_COPY,
     /// The member that is copied last gets no entries of one group.
     LAGGING,
-    
+
     /// Copies of the same moment start first, and accept commands.
     FORK
   }
@@ -60,7 +61,7 @@ public final class RestoredVolumes {
   private final Set<String> required = new TreeSet<>();
 
   /// The node that neither sends nor receives messages of group 1.
-private Optional<NodeId> lagging = Optional.empty();
+  private Optional<NodeId> lagging = Optional.empty();
 
   private List<Runnable> pending = new ArrayList<>();
   private long now;
@@ -69,9 +70,13 @@ private Optional<NodeId> lagging = Optional.empty();
   private RestoredVolumes(long seed, Story story) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.story = story;
-    this.options = NodeOptions.DEFAULT.withEngine(random.nextBoolean() ? new EngineKind.Raft() : new EngineKind.MultiPaxos())
-        .withEngineOptions(EngineOptions.DEFAULT.withTimeouts(Duration.ofNanos(ELECTION_TICKS * TICK_NANOS), Duration.ofMillis(30)));
-    int size =  random.nextBoolean() ? 3 : 5;
+    this.options =
+        NodeOptions.DEFAULT
+            .withEngine(random.nextBoolean() ? new EngineKind.Raft() : new EngineKind.MultiPaxos())
+            .withEngineOptions(
+                EngineOptions.DEFAULT.withTimeouts(
+                    Duration.ofNanos(ELECTION_TICKS * TICK_NANOS), Duration.ofMillis(30)));
+    int size = random.nextBoolean() ? 3 : 5;
     this.members = Configuration.of(LongStream.rangeClosed(1, size).mapToObj(NodeId::new).toList());
     members.members().forEach(id -> machines.add(new CopiedMachine(id, this)));
     Collections.shuffle(machines, random);
@@ -103,14 +108,15 @@ private Optional<NodeId> lagging = Optional.empty();
     lagging = Optional.empty();
   }
 
-  
-
   private void restore() {
-    List<CopiedMachine> restored = machines.subList(0, switch (story) {
-      case ONE_COPY -> 1;
-      case MAJORITY -> machines.size() - 1;
-      case ALL_COPIES, LAGGING, FORK -> machines.size();
-    });
+    List<CopiedMachine> restored =
+        machines.subList(
+            0,
+            switch (story) {
+              case ONE_COPY -> 1;
+              case MAJORITY -> machines.size() - 1;
+              case ALL_COPIES, LAGGING, FORK -> machines.size();
+            });
     machines.stream().skip(restored.size()).forEach(this::requireStateOf);
     restored.forEach(CopiedMachine::kill);
     for (CopiedMachine machine : restored) {
@@ -145,7 +151,8 @@ private Optional<NodeId> lagging = Optional.empty();
       Set<String> missing = new TreeSet<>(required);
       machine.states.values().forEach(state -> state.all.forEach(missing::remove));
       KEPT.require(missing.isEmpty(), "node %s lacks the commands %s", machine.id, missing);
-      KEPT.require(story != Story.ONE_COPY || !machine.hasResumed(), "a single copy has kept its log");
+      KEPT.require(
+          story != Story.ONE_COPY || !machine.hasResumed(), "a single copy has kept its log");
     }
   }
 
@@ -160,7 +167,12 @@ private Optional<NodeId> lagging = Optional.empty();
     for (int attempt = 0; attempt < 60; attempt++) {
       String text = submit();
       pass(ELECTION_TICKS);
-      if (machines.stream().allMatch(each -> CopiedMachine.GROUPS.stream().allMatch(group -> each.states.containsKey(group) && each.states.get(group).all.contains(group + text)))) {
+      if (machines.stream()
+          .allMatch(each ->
+              CopiedMachine.GROUPS.stream()
+                  .allMatch(group ->
+                      each.states.containsKey(group)
+                          && each.states.get(group).all.contains(group + text)))) {
         return true;
       }
     }
@@ -176,7 +188,10 @@ private Optional<NodeId> lagging = Optional.empty();
 
   private String submit() {
     String text = "/" + ++commands;
-    machines.getFirst().groups.forEach((number, group) -> group.submit(Bytes.utf8(number + text), _ -> {}));
+    machines
+        .getFirst()
+        .groups
+        .forEach((number, group) -> group.submit(Bytes.utf8(number + text), _ -> {}));
     return text;
   }
 
@@ -201,12 +216,15 @@ private Optional<NodeId> lagging = Optional.empty();
     }
     int lives = from.life + to.life;
     AtomicInteger verdicts = new AtomicInteger();
-    Runnable admitted = () -> {
-      if (verdicts.incrementAndGet() == 2 && lives == from.life + to.life && connections.add(Set.of(from.id, to.id))) {
-        from.connected(to.id);
-        to.connected(from.id);
-      }
-    };
+    Runnable admitted =
+        () -> {
+          if (verdicts.incrementAndGet() == 2
+              && lives == from.life + to.life
+              && connections.add(Set.of(from.id, to.id))) {
+            from.connected(to.id);
+            to.connected(from.id);
+          }
+        };
     to.admit(from.id, from.introduction(to.id), admitted);
     from.admit(to.id, to.introduction(from.id), admitted);
   }
@@ -224,11 +242,19 @@ private Optional<NodeId> lagging = Optional.empty();
       return false;
     }
     boolean isCut = lagging.filter(node -> node.equals(from) || node.equals(to)).isPresent();
-    List<PeerMessage> messages = PeerCodec.decode(frame).stream().filter(each -> !(isCut && each instanceof PeerMessage.OfGroup lost && lost.group() == 1)).toList();
+    List<PeerMessage> messages =
+        PeerCodec.decode(frame).stream()
+            .filter(
+                each -> !(isCut && each instanceof PeerMessage.OfGroup lost && lost.group() == 1))
+            .toList();
     if (!messages.isEmpty()) {
       PeerCodec codec = new PeerCodec();
       messages.forEach(codec::add);
-      machines.stream().filter(each -> each.id.equals(to)).findFirst().orElseThrow().receive(from, codec.finish());
+      machines.stream()
+          .filter(each -> each.id.equals(to))
+          .findFirst()
+          .orElseThrow()
+          .receive(from, codec.finish());
     }
     return true;
   }

@@ -80,10 +80,12 @@ final class StatusText {
         .forEach(out::println);
     Versions.lines(reports).forEach(out::println);
     ClusterProblems.of(reports).lines().forEach(out::println);
-List<Member> answering = reports.stream().map(MemberReport::member).filter(Objects::nonNull).toList();
-if (!answering.isEmpty() && answering.stream().allMatch(member -> member.leader() == null)) {
-out.println("Start all members. If a majority is lost, or keeps logging 'older copy', stop all and run 'quorate recover-quorum --data-dir DIR --compare OTHERS'.");
-}
+    List<Member> answering =
+        reports.stream().map(MemberReport::member).filter(Objects::nonNull).toList();
+    if (!answering.isEmpty() && answering.stream().allMatch(member -> member.leader() == null)) {
+      out.println(
+          "Start all members. If a majority is lost, or keeps logging 'older copy', stop all and run 'quorate recover-quorum --data-dir DIR --compare OTHERS'.");
+    }
   }
 
   /// How full each account is. Members of one release have the same accounts.
