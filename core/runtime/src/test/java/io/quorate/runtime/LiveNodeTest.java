@@ -69,7 +69,7 @@ class LiveNodeTest {
 
   @Test
   void a_node_recovers_its_state_when_it_is_opened_again() {
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> group = node.host(GROUP, new Notes());
       node.start();
       assertThat(group.submit(Bytes.utf8("foo")).join()).isEqualTo(new Done<>(1, 2L));
@@ -175,7 +175,7 @@ class LiveNodeTest {
   @Test
   void a_node_can_host_a_group_of_which_it_has_only_a_snapshot() throws IOException {
     Configuration alone = Configuration.of(List.of(SELF));
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> first = node.host(GROUP, new Notes());
       node.start();
       assertThat(first.submit(Bytes.utf8("foo")).join()).isEqualTo(new Done<>(1, 2L));
@@ -195,7 +195,7 @@ class LiveNodeTest {
   @Test
   void groups_can_be_hosted_and_dropped_while_the_node_runs() {
     Configuration alone = Configuration.of(List.of(SELF));
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> first = node.host(GROUP, new Notes());
       node.start();
       Group<Notes, Integer> second = node.host(7, alone, new Notes());
@@ -240,7 +240,7 @@ class LiveNodeTest {
   @Test
   @SuppressWarnings("deprecation") // as in existing programs
   void a_program_can_read_the_events_of_a_node_under_their_former_names() {
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> group = node.host(GROUP, new Notes());
       node.start();
       assertThat(group.submit(Bytes.utf8("foo")).join()).isEqualTo(new Done<>(1, 2L));
@@ -293,7 +293,7 @@ class LiveNodeTest {
       }
     }
 
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> group = node.host(GROUP, new Failing());
       node.start();
       var _ = group.submit(Bytes.utf8("note"));
