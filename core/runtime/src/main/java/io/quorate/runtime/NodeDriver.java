@@ -264,6 +264,17 @@ final class NodeDriver {
     }
   }
 
+  private void haltOrderly() {
+    try {
+      if (!stopped) {
+        node.writeCommitIndexes();
+      }
+    } catch (IllegalStateException e) {
+      fail(e); // the log has just failed
+    }
+    halt();
+  }
+
   private void halt() {
     if (!stopped) {
       stopped = true;
@@ -307,7 +318,7 @@ final class NodeDriver {
   }
 
   private void stop() {
-    onLoop(this::halt);
+    onLoop(this::haltOrderly);
     works.shutdownNow(); // a snapshot that is half written is of no use
     works.close();
     log.close();

@@ -176,12 +176,16 @@ final class TestNode {
 
   /// Loses everything but what is durable, and starts again.
   TestNode crash() {
+    crashWithoutRunning().run();
+    return this;
+  }
+
+  TestNode crashWithoutRunning() {
     writing.clear();
     works.clear();
     sent.clear();
     node = newNode();
     group = host(node);
-    run();
     return this;
   }
 

@@ -9,6 +9,8 @@ import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Group;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.auth.Logins;
@@ -168,6 +170,7 @@ public final class EtcdServer implements AutoCloseable {
             logins,
             workers);
     try {
+      awaitReplay();
       openPorts(bounds);
     } catch (IOException | RuntimeException e) {
       ports.close();
@@ -196,6 +199,23 @@ public final class EtcdServer implements AutoCloseable {
             }
           });
     }
+  }
+
+  /// Lets the first client find the users, keyspaces and revisions from before the restart.
+  private void awaitReplay() {
+    awaitReplay(List.of(core.cluster()));
+    if (node.handle().loop().call(() -> runOrFail(core.keyspaces()::reconcile))) {
+      awaitReplay(core.groups());
+    }
+  }
+
+  /// A query waits for the replay, but no longer than the request timeout.
+  private static void awaitReplay(List<Group<?, ?>> groups) {
+    CompletableFuture.allOf(
+            groups.stream()
+                .map(group -> group.query(Consistency.SERIALIZABLE, _ -> true))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
   }
 
   private void openPorts(ServerLimits bounds) throws IOException {
@@ -501,15 +521,21 @@ public final class EtcdServer implements AutoCloseable {
         .schedule(
             interval,
             () -> {
-              if (!closing) {
-                try {
-                  task.run();
-                  repeat(interval, task);
-                } catch (RuntimeException | Error e) {
-                  LOG.error("stopping the server: {}", e.getMessage(), e);
-                  failure.complete(e);
-                }
+              if (!closing && runOrFail(task)) {
+                repeat(interval, task);
               }
             });
+  }
+
+  /// Returns whether the task has succeeded; otherwise the server stops.
+  private boolean runOrFail(Runnable task) {
+    try {
+      task.run();
+      return true;
+    } catch (RuntimeException | Error e) {
+      LOG.error("stopping the server: {}", e.getMessage(), e);
+      failure.complete(e);
+      return false;
+    }
   }
 }

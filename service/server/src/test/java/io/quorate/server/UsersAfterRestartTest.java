@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A member that restarts while the other one is down knows only what its snapshots cover.
+/// A member restarts while the other one is down.
 @Timeout(60)
 class UsersAfterRestartTest {
   @TempDir private Path folder;

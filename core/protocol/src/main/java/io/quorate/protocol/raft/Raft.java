@@ -58,10 +58,19 @@ public final class Raft implements Engine {
 
   /// @param state what the server's disk holds
   public Raft(NodeId self, EngineOptions options, RaftState state) {
+    this(self, options, state, 0);
+  }
+
+  /// The paper keeps the commit index in memory only (figure 2). A server that has stored it
+  /// reports the entries up to it in its first step, without a leader.
+  ///
+  /// @param commitIndex one that this server had before its restart
+  public Raft(NodeId self, EngineOptions options, RaftState state, long commitIndex) {
     this.self = self;
     this.options = options;
     this.timeouts = new Timeouts(options.electionTimeout(), options.heartbeatInterval());
     this.log = new RaftLog(state.base(), state.snapshot(), state.entries());
+    log.commitTo(commitIndex);
     this.effects = new RaftEffects(log, state.hardState());
     this.context =
         new NodeContext(self, options, timeouts, this::now, this::configuration, effects);

@@ -23,6 +23,9 @@ public sealed interface NodeRecord {
   /// These entries replace all entries of the group from the first index on.
   record RaftEntries(long group, List<Entry> entries) implements NodeRecord {}
 
+  /// The entries of earlier records are committed up to this index.
+  record RaftCommit(long group, long index) implements NodeRecord {}
+
   record MultiPaxos(long group, MultiPaxosRecord record) implements NodeRecord {}
 
   /// This node has dropped the group; all earlier records of it are void.

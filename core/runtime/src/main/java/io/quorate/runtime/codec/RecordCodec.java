@@ -25,7 +25,8 @@ import java.util.function.Function;
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
   /// The version of the set of record types: 1 are those of release 0.4, and 2 adds
-  /// [#CLUSTER_VERSION]. It is not stored. See [io.quorate.runtime.version.Format#LOG_RECORDS].
+  /// [#CLUSTER_VERSION] and [#RAFT_COMMIT]. It is not stored. See
+  /// [io.quorate.runtime.version.Format#LOG_RECORDS].
   static final int VERSION = 2;
 
   /// The group's log begins after this snapshot: the empty one of a new group, or one installed
@@ -52,6 +53,9 @@ public final class RecordCodec {
 
   /// The cluster version. Its encoding stays the same in every release.
   static final int CLUSTER_VERSION = 9;
+
+  /// A group's commit index.
+  static final int RAFT_COMMIT = 10;
 
   /// A group of registers was created with these acceptors.
   static final int REGISTERS_CREATED = 16;
@@ -148,6 +152,10 @@ public final class RecordCodec {
   public LogRecord encodeBase(long group, SnapshotHead head) {
     RaftCodec.encode(encoder, head);
     return new LogRecord(RAFT_BASE, group, encoder.toParcel());
+  }
+
+  public LogRecord encodeRaftCommit(long group, long index) {
+    return new LogRecord(RAFT_COMMIT, group, encoder.u64(index).toParcel());
   }
 
   public LogRecord encodeRegistersCreated(long group, Configuration acceptors) {
@@ -273,6 +281,7 @@ public final class RecordCodec {
       case RAFT_BASE -> new NodeRecord.RaftBase(group, RaftCodec.decodeHead(in));
       case RAFT_HARD_STATE -> new NodeRecord.RaftHardState(group, RaftCodec.decodeHardState(in));
       case RAFT_ENTRIES -> new NodeRecord.RaftEntries(group, decodeEntries(in));
+      case RAFT_COMMIT -> new NodeRecord.RaftCommit(group, in.u64());
       case REGISTERS_CREATED ->
           new NodeRecord.RegistersCreated(group, ContentCodec.decodeConfiguration(in));
       case REGISTER -> new NodeRecord.Register(group, in.payload(), PaxosCodec.decodeWrite(in));

@@ -84,6 +84,7 @@ public final class Node {
   public final Replicas replicas = new Replicas();
   public final RecordCodec codec = new RecordCodec();
   public final Writes writes;
+  public final CommitIndexes commitIndexes = new CommitIndexes(this);
   public final DiskState disk;
   public final LogCompaction compaction;
   public final LogMemory logMemory;
@@ -307,6 +308,7 @@ public final class Node {
     recovery.drop(group);
     writes.add(codec.encodeDropped(group));
     writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
+    replica.ifPresent(commitIndexes::dropped);
     replica.ifPresent(dropped -> dropped.leave(now));
     events.accept(new NodeEvent.GroupDropped(group));
     peers.membersChanged();
@@ -419,15 +421,20 @@ public final class Node {
       ports.wakeUp().run();
     }
     outbox.flush(now);
-    if (writes.hasBatch()) {
-      marks.addToBatch();
-    }
-    writes.submit(now);
+    deadline = Math.min(deadline, commitIndexes.run(now));
+    submitBatch();
     if (runsAgain) {
       deadline = Math.min(deadline, now + MAINTENANCE_PAUSE_NANOS);
     }
     requests.throwWhatCallbacksHaveThrown();
     return deadline;
+  }
+
+  private void submitBatch() {
+    if (writes.hasBatch()) {
+      marks.addToBatch();
+    }
+    writes.submit(now);
   }
 
   private void stepAll() {
@@ -442,6 +449,14 @@ public final class Node {
   public void durable(long upTo) {
     writes.durable(upTo);
     ports.wakeUp().run();
+  }
+
+  /// Gives the log the commit indexes that it lacks. To be called before an orderly [#stop].
+  public void writeCommitIndexes() {
+    if (commitIndexes.hasUnwritten()) {
+      commitIndexes.addToBatch();
+      submitBatch();
+    }
   }
 
   /// Ends every open request. Nothing is taken any more.

@@ -36,6 +36,7 @@ final class RaftGroupLog implements GroupLog {
   private boolean baseIsRecorded;
 
   private HardState hardState = HardState.INITIAL;
+  private long recordedCommit;
   private final List<Entry> entries = new ArrayList<>();
 
   /// The index of an entry that does not follow the ones before it. That is sound as long as a
@@ -88,12 +89,22 @@ final class RaftGroupLog implements GroupLog {
     }
     base = Optional.of(EntryId.endOf(after));
     baseIsRecorded = true;
+    recordedCommit = after.index();
     entries.clear();
     gapBefore = Optional.empty();
   }
 
   void hardState(HardState state) {
     hardState = state;
+  }
+
+  void committed(long index) {
+    recordedCommit = index;
+  }
+
+  /// A snapshot may be ahead of the last record of the commit index.
+  private long commitIndex() {
+    return leadsToSnapshot() ? Math.max(head.index(), recordedCommit) : head.index();
   }
 
   void add(List<Entry> added) {
@@ -206,10 +217,10 @@ final class RaftGroupLog implements GroupLog {
     return all;
   }
 
-  /// Raft's log does not tell what is committed; the entries that a snapshot covers are.
   @Override
   public GroupExtent extent() {
-    return new GroupExtent(last().term(), last().index(), head.index(), configurations().getLast());
+    return new GroupExtent(
+        last().term(), last().index(), commitIndex(), configurations().getLast());
   }
 
   private EntryId last() {
@@ -247,7 +258,7 @@ final class RaftGroupLog implements GroupLog {
   @Override
   public Engine start(NodeId self, EngineKind wanted, EngineOptions options) {
     if (wanted instanceof EngineKind.Raft) {
-      return new Raft(self, options, state());
+      return new Raft(self, options, state(), commitIndex());
     }
     throw GroupLog.foreign(group, kind(), wanted);
   }

@@ -175,6 +175,8 @@ public final class RecoveredState {
           known(group).ifPresent(found -> found.raft().hardState(state));
       case NodeRecord.RaftEntries(var group, var entries) ->
           known(group).ifPresent(found -> found.raft().add(entries));
+      case NodeRecord.RaftCommit(var group, var index) ->
+          known(group).ifPresent(found -> found.raft().committed(index));
       case NodeRecord.MultiPaxos(var group, MultiPaxosRecord.LogStarted started) ->
           foundOrKnown(group, started.after(), segment)
               .goesOnFrom(started.after())

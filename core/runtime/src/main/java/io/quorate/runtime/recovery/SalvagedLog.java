@@ -136,6 +136,7 @@ final class SalvagedLog {
         }
         Optional.ofNullable(groups.get(group)).ifPresent(found -> found.add(entries));
       }
+      case NodeRecord.RaftCommit _ -> {} // it may refer to lost entries
       case NodeRecord.GroupDropped(var group) -> groups.remove(group);
       case NodeRecord.MultiPaxos _, NodeRecord.RegistersCreated _, NodeRecord.Register _ ->
           needsAll = true;

@@ -85,6 +85,7 @@ public final class SalvagedMetadata {
       case NodeRecord.RaftBase(var group, _) -> groups.add(group);
       case NodeRecord.RaftHardState(var group, _) -> groups.add(group);
       case NodeRecord.RaftEntries(var group, _) -> groups.add(group);
+      case NodeRecord.RaftCommit(var group, _) -> groups.add(group);
       case NodeRecord.MultiPaxos(var group, _) -> groups.add(group);
       case NodeRecord.TransactionCommitted(var transaction, var participants) ->
           coordinator.committed(transaction, participants);

@@ -59,6 +59,9 @@ public final class AppliedState<S extends StateMachine<R>, R> {
   private final GroupClock clock = new GroupClock();
   private long appliedIndex;
 
+  /// The state before the restart may have had the commands up to here.
+  private final long replayEnd;
+
   /// Whether a command is being executed on another thread.
   private boolean busy;
 
@@ -99,7 +102,20 @@ public final class AppliedState<S extends StateMachine<R>, R> {
     this.requests = replica.requests;
     this.snapshots = replica.snapshots;
     this.consistency = replica.consistency;
+    this.replayEnd = replayEnd(engine.status());
     snapshot.ifPresent(this::restored);
+  }
+
+  /// Leaves out a configuration at the end, which Multi-Paxos reports only with the next entry.
+  private static long replayEnd(Engine.Status atStart) {
+    long commit = atStart.commitIndex();
+    return atStart.configurationIndex() == commit ? commit - 1 : commit;
+  }
+
+  /// Whether the replica is still applying what its log had as committed at the start. A postponed
+  /// command interrupts that: it may wait for an operator, who needs the state for a backup.
+  public boolean isReplaying() {
+    return appliedIndex < replayEnd && postponed.isEmpty();
   }
 
   private void restored(SnapshotMetadata metadata) {

@@ -85,7 +85,7 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   public final Notices notices;
   final Quiescence quiescence;
-  private final EngineKind kind;
+  public final EngineKind kind;
   private final Timers timers;
   private final ReplicaMonitor monitor;
   private final List<Input> inputs = new ArrayList<>();
@@ -279,6 +279,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     monitor.stepBegins(now);
 
     long appliedBefore = state.appliedIndex();
+    boolean wasReplaying = state.isReplaying();
     if (state.complete()) {
       useStateBetweenCommands(now);
     }
@@ -295,14 +296,15 @@ public final class Replica<S extends StateMachine<R>, R> {
     requests.leaderRequests.stepped(stepped.epoch());
     fetched.ifPresent(state::passPostponed);
     fetched = Optional.empty(); // installed, or not needed
-    requests.queries.answer(now, state.appliedIndex() > appliedBefore);
+    requests.queries.answer(now, wasReplaying || state.appliedIndex() > appliedBefore);
     state.takeSnapshotIfDue();
     consistency.compareReceived(now);
     consistency.sendAlong();
     consistency.report(now);
-    long baseBefore = status().engine().baseIndex();
+    Engine.Status before = status().engine();
     monitor.stepEnds(stepped, now);
-    if (stepped.baseIndex() > baseBefore) {
+    node.commitIndexes.stepped(this, before, stepped);
+    if (stepped.baseIndex() > before.baseIndex()) {
       node.compaction.needsLess();
     }
     held.release(Math.min(stepped.baseIndex(), state.appliedIndex()));

@@ -76,7 +76,7 @@ public final class Queries<S extends StateMachine<?>> {
   }
 
   private void answer(PendingQuery<S, ?> query, Staleness staleness) {
-    if (replica.state.isBusy() || query.waits(stateMachine)) {
+    if (!isStateReadable() || query.waits(stateMachine)) {
       awaiting.add(query);
       node.replicas.activate(replica);
     } else {
@@ -89,12 +89,16 @@ public final class Queries<S extends StateMachine<?>> {
     }
   }
 
+  private boolean isStateReadable() {
+    return !replica.state.isBusy() && !replica.state.isReplaying();
+  }
+
   /// Answers the queries that the state can answer by now.
   ///
   /// @param stateIsNew whether the state has changed since the last time
   public void answer(long now, boolean stateIsNew) {
     boolean isIdle = awaiting.isEmpty() && !reads.isReady(replica.state.appliedIndex());
-    if (isIdle || replica.state.isBusy()) {
+    if (isIdle || !isStateReadable()) {
       return;
     }
     List<PendingQuery<S, ?>> ready = new ArrayList<>();

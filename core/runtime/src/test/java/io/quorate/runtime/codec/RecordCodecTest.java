@@ -165,6 +165,13 @@ class RecordCodecTest {
     assertThat(RecordCodec.decode(record)).isEqualTo(new NodeRecord.Version(version));
   }
 
+  @Test
+  void the_encoding_of_the_commit_index_does_not_change() {
+    Bytes index = Bytes.wrap(new byte[] {0, 0, 0, 0, 0, 0, 1, 2});
+    assertThat(RecordCodec.decode(new LogRecord(10, GROUP, new Parcel(index))))
+        .isEqualTo(new NodeRecord.RaftCommit(GROUP, 258));
+  }
+
   /// A new protocol's writes fail here until they have records of their own. No node runs Zab.
   @Test
   void there_is_a_sample_of_every_kind() {
@@ -304,6 +311,7 @@ class RecordCodecTest {
           case NodeRecord.RaftEntries(_, var entries) ->
               codec.encode(GROUP, new RaftWrite(Optional.empty(), Optional.empty(), entries));
           case NodeRecord.MultiPaxos(_, var paxos) -> List.of(codec.encode(GROUP, paxos));
+          case NodeRecord.RaftCommit(_, var index) -> List.of(codec.encodeRaftCommit(GROUP, index));
           case NodeRecord.OwnLineage(var lineage) -> List.of(codec.encode(lineage));
           case NodeRecord.Version(var version) -> codec.encode(version);
           case NodeRecord.Marks(var byNode) -> List.of(codec.encodeMarks(byNode));

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 /// Without a leader, a server still begins calls that only show what it has. Those that go on for
 /// long end when it turns out that the cluster had other users ([#endUnlessConfirmed]).
 ///
-/// What such a server knows after a restart is what its last snapshot covers, because only a leader
-/// knows which of the later entries are committed. So a snapshot follows soon after each change
+/// At cluster version 0.4, such a server may know after a restart only what its last snapshot
+/// covers, because its log has no commit index. So a snapshot follows soon after each change
 /// ([UserSnapshots]).
 ///
 /// For example, member 1 reads at 0 ms, and Ann loses a role by a command that is committed at 1

@@ -19,6 +19,7 @@ public final class Invariants {
         List.of(
             new MonotonicTermsAndCommit(),
             new DurableWritesSurvive(),
+            new RestartsDoNotGoBack(),
             new LeadersHearAQuorum(settings),
             new StateMachineSafety(),
             new AppliedAtMostOnce(),

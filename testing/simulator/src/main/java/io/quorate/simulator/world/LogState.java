@@ -70,6 +70,7 @@ public final class LogState {
       case NodeRecord.RaftEntries(_, var written) -> add(written);
       case NodeRecord.MultiPaxos(_, var paxos) -> acceptances.add(paxos);
       case NodeRecord.GroupDropped _,
+          NodeRecord.RaftCommit _,
           NodeRecord.OwnLineage _,
           NodeRecord.Version _,
           NodeRecord.Marks _,

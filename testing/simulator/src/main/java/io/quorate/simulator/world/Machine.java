@@ -310,6 +310,7 @@ public final class Machine {
     cancelRebuild("is stopped");
     node.ifPresent(ending -> {
       trace.add(Kind.NODE, id.value(), "is stopped");
+      ending.writeCommitIndexes();
       end(true);
       network.disconnect(this);
       work.interrupt();

@@ -433,6 +433,11 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     return isPinned;
   }
 
+  /// See [Node#writeCommitIndexes].
+  void writeCommitIndexes() {
+    node.writeCommitIndexes();
+  }
+
   /// Ends the process. In an orderly exit the node answers open requests; otherwise they get no
   /// answer.
   void exit(boolean orderly) {
