@@ -22,10 +22,8 @@ final class Leaf extends Node {
   private static final int VERSION = 3;
   private static final int NUMBERS = 4;
 
-  /// The memory of a leaf without keys and older versions, and that of an older version.
+  /// The memory of a leaf without keys and older versions.
   static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128 + Delta.MEMORY;
-
-  private static final int OLDER_VERSION_MEMORY = 28;
 
   private PackedKeys keys;
   private final long[] numbers;
@@ -405,9 +403,6 @@ final class Leaf extends Node {
   @Override
   long memory() {
     int perKey = (leases == null ? 0 : Long.BYTES) + (older == null ? 0 : Integer.BYTES);
-    return MEMORY
-        + keys.bytes()
-        + (long) CAPACITY * perKey
-        + (older == null ? 0 : (long) OLDER_VERSION_MEMORY * older.total() + older.runMemory());
+    return MEMORY + keys.bytes() + (long) CAPACITY * perKey + (older == null ? 0 : older.memory());
   }
 }

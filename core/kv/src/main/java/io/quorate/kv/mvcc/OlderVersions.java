@@ -68,7 +68,17 @@ final class OlderVersions {
     return runMemory() > 0;
   }
 
-  long runMemory() {
+  long memory() {
+    int unpacked = 0;
+    for (int count : counts) {
+      unpacked += count;
+    }
+    return (long) PackedVersions.VERSION_MEMORY * (total - unpacked)
+        + (long) KeyTree.OLDER_VERSION_MEMORY * unpacked
+        + runMemory();
+  }
+
+  private long runMemory() {
     long bytes = 0;
     for (int key = 0; runs != null && key < runs.length; key++) {
       bytes += runs[key].memory();

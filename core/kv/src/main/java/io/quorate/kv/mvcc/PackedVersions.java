@@ -19,6 +19,9 @@ final class PackedVersions {
   /// Bounds the walk to an old version, and leaves a quarter of the largest array free.
   static final int LIST_LENGTH_MAX = 24;
 
+  /// About how much memory a version takes, with its share of the free places.
+  static final int VERSION_MEMORY = 12;
+
   private static final int LINK_BITS = 10;
   private static final int LENGTH_BITS = 14;
   private static final int SUB_BITS = 7;
