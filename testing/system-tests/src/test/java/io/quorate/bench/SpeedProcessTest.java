@@ -41,10 +41,11 @@ class SpeedProcessTest {
       Map.of(
           "0.4",
           Map.of(
-              "put: CPU", 1.05,
+              "watch: CPU", 0.75,
+              "put: CPU", 0.95,
               "put: bytes written", 1.0,
-              "range: CPU", 0.85,
-              "txn: CPU", 0.6,
+              "range: CPU", 0.75,
+              "txn: CPU", 0.55,
               "txn: bytes written", 0.7));
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
