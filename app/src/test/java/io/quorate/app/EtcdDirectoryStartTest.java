@@ -127,6 +127,29 @@ class EtcdDirectoryStartTest {
   }
 
   @Test
+  void a_member_that_missed_the_restore_does_not_stop_a_restored_one() throws Exception {
+    restoreMember("new", 0);
+    restoreMember("new", 1);
+    try (EtcdServer missed = start(1)) {
+      try (EtcdServer first = start(0)) {
+        assertThat(read(first, 0)).isEqualTo(read(missed, 1));
+      }
+      LocalCluster.delete(folder.resolve("m0"));
+      restoreMember("old", 0);
+      try (EtcdServer restored = start(0)) {
+        assertThatThrownBy(() -> restored.failure().get(2, TimeUnit.SECONDS))
+            .isInstanceOf(TimeoutException.class);
+      }
+    }
+    LocalCluster.delete(folder.resolve("m1"));
+    restoreMember("old", 1);
+    try (EtcdServer first = start(0);
+        EtcdServer _ = start(1)) {
+      assertThat(read(first, 0).value().toUtf8()).isEqualTo("old");
+    }
+  }
+
+  @Test
   void members_with_different_snapshots_elect_no_leader() throws Exception {
     restoreMember("old", 0);
     restoreMember("new", 1);

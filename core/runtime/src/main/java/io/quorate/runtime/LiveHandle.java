@@ -36,6 +36,11 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   }
 
   @Override
+  public void markRestored() {
+    driver.onLoop(driver.node.introductions::markRestored);
+  }
+
+  @Override
   public void answerPageRequests(Function<String, Bytes> pages) {
     driver.onLoop(() -> driver.peers.network().answerPageRequests(pages));
   }

@@ -131,6 +131,7 @@ public final class EtcdServer implements AutoCloseable {
       Map<String, Long> founders =
           RestoredFrom.founders(options.dataFolder()).orElse(options.ids().memberIds());
       handle.checkNewPeers(new RestoredPeers(restored.get(), founders, inquiry));
+      handle.markRestored();
     }
     handle.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
     var _ = live.failure().thenAccept(failure::complete);

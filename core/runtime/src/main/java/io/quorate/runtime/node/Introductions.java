@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 ///
 /// | the peer | this node |
 /// | --- | --- |
-/// | knows this founder with another disk, and is of an earlier cluster | stops for good |
+/// | knows this founder with another disk, and is of an earlier cluster | stops for good, unless it was restored |
 /// | is of an earlier or unrelated generation | refuses it |
 /// | is a known member at its address, and of a later generation | stops for good |
 /// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader first |
@@ -40,6 +40,7 @@ public final class Introductions {
   private boolean isDeferred;
 
   private long startMillis;
+  private boolean isRestored;
 
   Introductions(Node node) {
     this.node = node;
@@ -61,6 +62,11 @@ public final class Introductions {
     if (!isDeferred) {
       recordStart();
     }
+  }
+
+  /// See [NodeHandle#markRestored].
+  public void markRestored() {
+    isRestored = true;
   }
 
   /// To be called whenever the node runs.
@@ -168,6 +174,7 @@ public final class Introductions {
             && incarnation.filter(own -> said.markOf(own).isEmpty()).isPresent();
     long peerSince = said.founders().map(Founders::sinceMillis).orElse(0L);
     return knowsOtherDisk
+        && !isRestored
         && lineage.generation().equals(Generation.FIRST)
         && lineage.founders().filter(own -> own.sinceMillis() > peerSince).isPresent()
         && node.recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;

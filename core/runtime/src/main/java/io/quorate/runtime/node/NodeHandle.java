@@ -48,6 +48,10 @@ public interface NodeHandle {
   /// exchange anything. To be called before the node starts.
   void checkNewPeers(PeerCheck check);
 
+  /// Says that an operator has created this disk from a backup. So a peer that knows its former
+  /// disk has missed the restore, and does not stop the node. To be called before the node starts.
+  void markRestored();
+
   /// See [io.quorate.runtime.node.LeaderPlacement#spread]. To be called on the node's loop.
   void spreadLeaders(long fixed, List<Long> movable);
 
