@@ -93,6 +93,15 @@ class EtcdDirectoryStartTest {
   }
 
   @Test
+  void the_fence_does_not_move_the_log_of_the_server() throws Exception {
+    Path log = restore("old", 0, List.of()).resolve("member/quorate");
+    start(0, "--wal-dir=" + log).close();
+    try (EtcdServer server = start(0, "--wal-dir=" + log)) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("old");
+    }
+  }
+
+  @Test
   void another_restore_beside_the_data_is_not_ignored() throws Exception {
     Path data = restore("old", 0, List.of());
     start(0).close();

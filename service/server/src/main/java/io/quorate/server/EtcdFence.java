@@ -30,9 +30,17 @@ final class EtcdFence {
   /// the server: `member` may be a mount point, or the disk may be full.
   ///
   /// @param member missing, the fence, or a directory that was imported
-  static void ensure(Path member) {
+  /// @param log the server's own
+  static void ensure(Path member, Path log) {
     try {
       if (Files.isDirectory(member)) {
+        if (log.toRealPath().startsWith(member.toRealPath())) {
+          LOG.warn(
+              "etcd could start here without this server's writes: stop the server, move {} out of {}, and change --wal-dir",
+              log,
+              member);
+          return;
+        }
         Path kept = Files.move(member, freeName(member));
         LOG.info("moved etcd's data to {}; they get no later writes", kept);
       }

@@ -56,7 +56,7 @@ final class EtcdImport {
       new EtcdImport(options).runIfDue();
     }
     if (Files.exists(options.dataFolder().resolve(RestoredFrom.FILE))) {
-      EtcdFence.ensure(new EtcdImport(options).member);
+      EtcdFence.ensure(new EtcdImport(options).member, options.logFolder());
     }
   }
 
