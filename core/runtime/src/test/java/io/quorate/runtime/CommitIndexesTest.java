@@ -3,6 +3,8 @@ package io.quorate.runtime;
 import static io.quorate.runtime.TestNode.GROUP;
 import static io.quorate.runtime.TestNode.THREE;
 import static io.quorate.runtime.TestNode.TWO;
+import static io.quorate.runtime.TestNode.entry;
+import static io.quorate.runtime.TestNode.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
@@ -10,6 +12,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.RequestId;
+import io.quorate.protocol.raft.RaftMessage.AppendEntries;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.version.ClusterVersion;
@@ -137,6 +140,19 @@ class CommitIndexesTest {
     node.replicate(TWO, 1, note("a"));
     isDamaged.set(true);
     assertThat(served(node.crashWithoutRunning())).isEmpty();
+  }
+
+  /// The group may need its vote to commit that change.
+  @Test
+  void a_node_that_restarts_while_it_is_added_again_waits_for_the_rest() {
+    TestNode node = raised(TestNode.of(3));
+    Content all = new Content.Membership(RequestId.NONE, node.status().configuration());
+    node.replicate(
+        TWO, 1, new Content.Membership(RequestId.NONE, Configuration.of(List.of(TWO, THREE))));
+    node.receive(TWO, new AppendEntries(1, id(1, 1), List.of(entry(1, 2, all)), 1));
+    node.crash().pass(IDLE.multipliedBy(20));
+    assertThat(node.node().peers.haveRemovedThisNode()).isTrue();
+    assertThat(node.node().expectsEntries(node.now().toNanos())).isTrue();
   }
 
   @Test

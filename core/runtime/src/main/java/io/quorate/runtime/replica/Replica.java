@@ -161,8 +161,11 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   /// Whether the leader may still send entries that have been committed. It sends a removed member
   /// nothing after that knows of its removal, so the replica may never get all that it has heard
-  /// of.
+  /// of. If a later entry adds this node again, the group may need it to elect that leader.
   public boolean expectsEntries(long now) {
+    if (members.isRemoved() && engine.status().configuration().isMember(node.self)) {
+      return true;
+    }
     Duration silence = node.options.engineOptions().electionTimeout();
     boolean isBehind = engine.announcedCommitIndex() > state.appliedIndex();
     return leader.hasSentSince(
