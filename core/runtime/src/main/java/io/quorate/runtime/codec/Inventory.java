@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /// continue.
 ///
 /// @param isCopy whether the disk is known to be an older copy
-/// @param run the last [run][Mark#run] in which the member may have voted or accepted entries
+/// @param run the last [run][Mark#run] in which the member may have accepted entries
 /// @param knownRuns the runs of other members that it remembers
 /// @param logs by group
 /// @param dropped the groups that it has dropped

@@ -62,7 +62,7 @@ public final class RecoveredState {
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private final Map<NodeId, Mark> marks = new TreeMap<>();
 
-  /// The first run of each node that the log names after its last vote or entry.
+  /// The first run of each node that the log names after its last entry.
   private final Map<NodeId, Long> lastActiveRuns = new TreeMap<>();
 
   private final SortedSet<Long> runs = new TreeSet<>();
@@ -165,7 +165,7 @@ public final class RecoveredState {
   public void replay(long segment, LogRecord record) {
     Optional.ofNullable(groups.get(record.group())).ifPresent(log -> log.begins(segment));
     NodeRecord decoded = RecordCodec.decode(record);
-    if (isVoteOrEntry(decoded)) {
+    if (hasEntries(decoded)) {
       lastActiveRuns.clear();
     }
     switch (decoded) {
@@ -201,12 +201,10 @@ public final class RecoveredState {
     }
   }
 
-  private static boolean isVoteOrEntry(NodeRecord record) {
-    return record instanceof NodeRecord.RaftHardState
-        || record instanceof NodeRecord.RaftEntries
-        || (record instanceof NodeRecord.MultiPaxos(_, var fact)
-            && (fact instanceof MultiPaxosRecord.Promised
-                || fact instanceof MultiPaxosRecord.AcceptedValues));
+  /// Votes do not count: they make no logs differ, and are repeated before segments are deleted.
+  private static boolean hasEntries(NodeRecord record) {
+    return record instanceof NodeRecord.RaftEntries
+        || record instanceof NodeRecord.MultiPaxos(_, MultiPaxosRecord.AcceptedValues _);
   }
 
   private void mark(NodeId node, Mark mark) {

@@ -24,6 +24,7 @@ import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.codec.MalformedException;
+import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.wal.LogRecord;
@@ -31,6 +32,7 @@ import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,22 @@ class RecoveredStateTest {
             RaftState.initial(MEMBERS)
                 .withHardState(new HardState(2, Optional.of(new NodeId(3))))
                 .withEntries(List.of(entry(1, 1), entry(1, 2), entry(2, 3))));
+  }
+
+  /// A copy that runs alone applies its log, and may take a snapshot. That repeats its last vote.
+  @Test
+  void only_entries_make_a_run_count_for_an_older_copy() {
+    NodeId self = new NodeId(1);
+    found(1);
+    write(1, hardState(1, 2), entry(1, 1));
+    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(1, 10, 1))));
+    write(1, hardState(1, 2));
+    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(2, 20, 1))));
+    assertThat(recovery.asOlderCopy(self).inventory().run()).isEqualTo(10);
+
+    write(1, hardState(2, 2), entry(2, 2));
+    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(2, 20, 2))));
+    assertThat(recovery.asOlderCopy(self).inventory().run()).isEqualTo(20);
   }
 
   @Test
