@@ -19,6 +19,12 @@ interface Branches {
   /// Identifies a new connection for the other methods.
   String describe(Connection connection) throws SQLException;
 
+  /// Whether a pooler may lend the session to other programs, so that [#endSession] leaves it
+  /// alone.
+  default boolean isBehindPooler(Session session) {
+    return false;
+  }
+
   /// See [BranchId#qualifier].
   String qualifier(Session session, String resource);
 

@@ -138,10 +138,16 @@ final class ConnectionPool implements AutoCloseable {
   }
 
   /// For a connection that may be broken, or that has a branch nobody waits for. The database is
-  /// told to end the session, because a statement that waits for a lock would keep it alive.
+  /// told to end the session, because a statement that waits for a lock would keep it alive. Behind
+  /// a pooler that statement is cancelled, and the pooler ends the session.
   void discard(Session session) {
     abandoned.add(session);
-    connector.abort(session);
+    connector.inBackground(() -> {
+      if (branches.isBehindPooler(session)) {
+        session.cancelStatements();
+      }
+      session.abort();
+    });
     free.release();
     connector.inBackground(() -> {
       try {

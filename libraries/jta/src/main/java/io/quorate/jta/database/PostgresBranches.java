@@ -20,10 +20,8 @@ final class PostgresBranches implements Branches {
   /// for each transaction, and operators would take most of that time.
   private static final String POSITION = ", pg_current_wal_insert_lsn()";
 
-  /// Numbers of processes are used again, so the time belongs to them.
-  private static final String PROCESS =
-      "select pid || ' ' || extract(epoch from backend_start) from pg_stat_activity"
-          + " where pid = pg_backend_pid()";
+  /// The description of a session that has no backend of its own; see [PostgresBackend].
+  private static final String BEHIND_POOLER = "pooler";
 
   /// `synchronous_commit` does not matter: `PREPARE TRANSACTION` and `COMMIT PREPARED` always wait
   /// for the disk.
@@ -50,9 +48,13 @@ final class PostgresBranches implements Branches {
 
   @Override
   public String describe(Connection connection) throws SQLException {
-    return PostgresEvidence.Server.of(connection)
-        + " "
-        + Sql.value(connection, PROCESS).orElseThrow();
+    Optional<String> key = PostgresBackend.claim(connection);
+    return key.isEmpty() ? BEHIND_POOLER : PostgresEvidence.Server.of(connection) + " " + key.get();
+  }
+
+  @Override
+  public boolean isBehindPooler(Session session) {
+    return session.description().equals(BEHIND_POOLER);
   }
 
   @Override
@@ -74,19 +76,34 @@ final class PostgresBranches implements Branches {
   @Override
   public Optional<String> end(Session session, BranchId branch, boolean hasOnlyRead)
       throws SQLException {
-    return evidence(session, "select txid_current_if_assigned()" + POSITION);
+    return evidence(session, "txid_current_if_assigned()", "");
   }
 
-  /// @param query for the id and the position; further statements may follow it
-  private static Optional<String> evidence(Session session, String query) throws SQLException {
+  /// A connection to a pooler outlives a crash or a failover, so the query identifies the server.
+  ///
+  /// @param function returns the transaction id
+  /// @param then statements that are sent with the query
+  private Optional<String> evidence(Session session, String function, String then)
+      throws SQLException {
+    boolean asksServer = isBehindPooler(session);
+    String query =
+        "select "
+            + function
+            + POSITION
+            + (asksServer ? ", (" + PostgresEvidence.Server.QUERY + ")" : "")
+            + then;
     try (Statement execution = session.connection().createStatement()) {
       var unused = execution.execute(query);
       ResultSet row = execution.getResultSet();
       String id = row.next() ? row.getString(1) : null;
-      String server = session.description().split(" ", 2)[0];
-      return id == null
-          ? Optional.empty()
-          : Optional.of(PostgresEvidence.text(id, server, row.getString(2)));
+      if (id == null) {
+        return Optional.empty();
+      }
+      String server =
+          asksServer
+              ? PostgresEvidence.Server.of(session.connection(), row.getString(3)).toString()
+              : session.description().split(" ", 2)[0];
+      return Optional.of(PostgresEvidence.text(id, server, row.getString(2)));
     }
   }
 
@@ -105,9 +122,7 @@ final class PostgresBranches implements Branches {
   /// which the second would only roll back.
   @Override
   public Optional<String> endAndPrepare(Session session, BranchId branch) throws SQLException {
-    String evidence =
-        evidence(session, "select txid_current()" + POSITION + "; " + preparation(branch))
-            .orElseThrow();
+    String evidence = evidence(session, "txid_current()", "; " + preparation(branch)).orElseThrow();
     session.connection().setAutoCommit(true);
     return Optional.of(evidence);
   }
@@ -187,12 +202,8 @@ final class PostgresBranches implements Branches {
 
   @Override
   public boolean endSession(Connection connection, String description) throws SQLException {
-    String[] parts = description.split(" ", 3);
-    return Sql.value(
-            connection,
-            "select pg_terminate_backend(pid) from pg_stat_activity where pid = %s and extract(epoch from backend_start) = %s"
-                .formatted(parts[1], parts[2]))
-        .isPresent();
+    return !description.equals(BEHIND_POOLER)
+        && PostgresBackend.end(connection, description.split(" ", 2)[1]);
   }
 
   /// Ends the session whose client has lost its connection. The branch is then committed or rolled

@@ -27,16 +27,18 @@ record PostgresEvidence(long id, Server server, long position) {
   /// @param start when the server was started; empty in the evidence of earlier releases
   /// @param address a hash of the URL by which it was reached
   record Server(String system, long timeline, String crash, String start, String address) {
-    private static final String QUERY =
+    static final String QUERY =
         "select system_identifier || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8)"
             + " || '/' || extract(epoch from stats_reset) || ':' || extract(epoch from pg_postmaster_start_time())"
             + " from pg_control_system(), pg_stat_bgwriter";
 
     static Server of(Connection connection) throws SQLException {
-      return parse(
-          Sql.value(connection, QUERY).orElseThrow()
-              + ":"
-              + Integer.toHexString(Sql.address(connection).hashCode()));
+      return of(connection, Sql.value(connection, QUERY).orElseThrow());
+    }
+
+    /// @param result of [#QUERY] on this connection
+    static Server of(Connection connection, String result) throws SQLException {
+      return parse(result + ":" + Integer.toHexString(Sql.address(connection).hashCode()));
     }
 
     static Server parse(String text) {

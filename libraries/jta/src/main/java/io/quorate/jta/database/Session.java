@@ -99,6 +99,17 @@ final class Session {
     }
   }
 
+  /// Cancels what the application is executing. Any thread may call this.
+  void cancelStatements() {
+    for (Map.Entry<Statement, ConnectionHandle> each : snapshotOfStatements()) {
+      try {
+        each.getKey().cancel();
+      } catch (SQLException | RuntimeException e) {
+        // The statement or its connection is closed.
+      }
+    }
+  }
+
   private List<Map.Entry<Statement, ConnectionHandle>> snapshotOfStatements() {
     List<Map.Entry<Statement, ConnectionHandle>> all = new ArrayList<>();
     statements.forEach((statement, by) -> all.add(Map.entry(statement, by)));

@@ -25,7 +25,7 @@ import org.postgresql.xa.PGXADataSource;
 /// A database server on a free port of this machine, with its data in a temporary directory. Syncs
 /// are on, so what it has acknowledged survives [#kill].
 public abstract sealed class DatabaseServer implements AutoCloseable
-    permits MariaDbServer, PostgresServer {
+    permits MariaDbServer, PgBouncer, PostgresServer {
   private static final int LAST_LINES = 15;
   private static final int MILLIS_PER_TICK = 10;
 
