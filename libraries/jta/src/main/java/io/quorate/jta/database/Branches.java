@@ -4,6 +4,7 @@ import io.quorate.jta.commit.BranchId;
 import io.quorate.jta.commit.BranchState;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,7 @@ import java.util.Optional;
 /// used gets `begin`, `end`, and then either `commitOnePhase` or `prepare`. Any session that
 /// commits automatically can list and finish prepared branches.
 interface Branches {
-  /// Verifies that the database allows what branches need, and creates it if necessary.
+  /// Verifies that the database allows what branches need. Creates nothing.
   ///
   /// @throws IllegalStateException naming the statement that corrects the database
   void verify(Connection connection) throws SQLException;
@@ -27,6 +28,13 @@ interface Branches {
 
   /// See [BranchId#qualifier].
   String qualifier(Session session, String resource);
+
+  /// Creates what a session needs for branches, if it lacks that. Called before each branch, while
+  /// the connection has none of the application's settings.
+  default void setUp(Session session, Duration answerTimeout) throws SQLException {}
+
+  /// The application may have dropped what [#setUp] has created.
+  default void distrustSetUp() {}
 
   void begin(Session session, BranchId branch) throws SQLException;
 

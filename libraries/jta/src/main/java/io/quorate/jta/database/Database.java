@@ -69,6 +69,12 @@ public final class Database implements Resource, AutoCloseable {
   /// Begins a branch on a connection of its own.
   DatabaseBranch begin(TransactionId transaction) throws SQLException {
     Session session = pool.take();
+    try {
+      branches.setUp(session, pool.options().answerTimeout());
+    } catch (SQLException | RuntimeException e) {
+      pool.discard(session);
+      throw e;
+    }
     return new DatabaseBranch(
         this,
         session,

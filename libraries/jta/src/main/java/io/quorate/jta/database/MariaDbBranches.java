@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,15 +34,6 @@ final class MariaDbBranches implements Branches {
 
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
-  private static final String TABLE =
-      "create table if not exists quorate_sessions (name char(16) primary key, branch bigint not"
-          + " null, opened timestamp not null default current_timestamp) engine=InnoDB";
-
-  /// By then nobody asks for the outcome of their last branches any more. This reads without locks.
-  private static final String OLD =
-      "select name from quorate_sessions where opened < now() - interval 90 day"
-          + " and is_used_lock(concat('quorate-', name)) is null";
-
   /// The statements that correct settings with which the server can lose what it has acknowledged.
   /// With a binary log, that decides after a crash which transactions are committed.
   private static final String CORRECTIONS =
@@ -54,12 +46,11 @@ final class MariaDbBranches implements Branches {
 
   private static final int NO_SUCH_SESSION = 1094;
 
-  /// With its database, because the application may select another one.
-  private final String table;
+  private final MariaDbSessionTable table;
 
   /// @param database that of new connections
   MariaDbBranches(String database) {
-    this.table = "`%s`.quorate_sessions".formatted(database.replace("`", "``"));
+    this.table = new MariaDbSessionTable(database);
   }
 
   static boolean keepsPreparedBranches(String version) {
@@ -85,38 +76,24 @@ final class MariaDbBranches implements Branches {
           "MariaDB at %s can lose prepared transactions when its machine fails. Execute this, and change its configuration file, too: %s"
               .formatted(Sql.address(connection), correction.get()));
     }
-    try {
-      Sql.execute(connection, TABLE);
-    } catch (SQLException e) {
-      throw new IllegalStateException(
-          "%s needs the table quorate_sessions. Execute this as a user who may, and grant SELECT, INSERT, UPDATE and DELETE on it to %s: %s"
-              .formatted(Sql.address(connection), connection.getMetaData().getUserName(), TABLE),
-          e);
-    }
-    deleteOld(connection);
-  }
-
-  /// A row may be locked by a branch that is in doubt.
-  private static void deleteOld(Connection connection) throws SQLException {
-    for (String name : Sql.column(connection, OLD, "name")) {
-      try {
-        Sql.execute(
-            connection,
-            "set statement innodb_lock_wait_timeout=0 for delete from quorate_sessions where name = '%s'"
-                .formatted(name));
-      } catch (SQLException e) {
-        // A later start deletes it.
-      }
-    }
+    table.verify(connection);
   }
 
   @Override
   public String describe(Connection connection) throws SQLException {
     String name = "%016x".formatted(RANDOM.nextLong());
     Sql.execute(connection, "do get_lock('quorate-%s', 0)".formatted(name));
-    Sql.execute(
-        connection, "insert into %s (name, branch) values ('%s', 0)".formatted(table, name));
     return name;
+  }
+
+  @Override
+  public void setUp(Session session, Duration answerTimeout) throws SQLException {
+    table.add(session, answerTimeout);
+  }
+
+  @Override
+  public void distrustSetUp() {
+    table.distrust();
   }
 
   @Override
@@ -173,7 +150,7 @@ final class MariaDbBranches implements Branches {
     try (Statement batch = session.connection().createStatement()) {
       batch.addBatch(
           "update "
-              + table
+              + table.name()
               + " set branch = "
               + session.branch()
               + " where name = '"
@@ -188,6 +165,9 @@ final class MariaDbBranches implements Branches {
         throw new SQLException(
             "the driver has replaced the connection, or its row in quorate_sessions is gone");
       }
+    } catch (SQLException e) {
+      table.distrust();
+      throw e;
     }
     return Optional.of(String.valueOf(session.branch()));
   }
@@ -248,13 +228,10 @@ final class MariaDbBranches implements Branches {
 
   private BranchState stateInTable(Connection connection, BranchId branch, String evidence)
       throws SQLException {
-    return Sql.value(
-            connection,
-            "select branch from %s where name = '%s'".formatted(table, sessionOf(branch)))
+    return table
+        .lastBranch(connection, sessionOf(branch))
         .map(committed ->
-            Long.parseLong(committed) >= Long.parseLong(evidence)
-                ? BranchState.COMMITTED
-                : BranchState.ROLLED_BACK)
+            committed >= Long.parseLong(evidence) ? BranchState.COMMITTED : BranchState.ROLLED_BACK)
         .orElse(BranchState.UNKNOWN);
   }
 

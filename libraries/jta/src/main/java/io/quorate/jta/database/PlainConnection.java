@@ -5,17 +5,18 @@ import java.sql.SQLException;
 
 /// A connection outside of transactions. Closing it gives it back to the pool.
 final class PlainConnection extends ConnectionHandle {
-  private final ConnectionPool pool;
+  private final Database database;
   private final CurrentTransaction current;
+  private boolean hasDropped;
 
-  private PlainConnection(ConnectionPool pool, Session session, CurrentTransaction current) {
+  private PlainConnection(Database database, Session session, CurrentTransaction current) {
     super(session);
-    this.pool = pool;
+    this.database = database;
     this.current = current;
   }
 
-  static Connection of(ConnectionPool pool, CurrentTransaction current) throws SQLException {
-    return new PlainConnection(pool, pool.take(), current).proxy();
+  static Connection of(Database database, CurrentTransaction current) throws SQLException {
+    return new PlainConnection(database, database.pool().take(), current).proxy();
   }
 
   @Override
@@ -25,6 +26,10 @@ final class PlainConnection extends ConnectionHandle {
 
   @Override
   void closed() {
+    if (hasDropped) {
+      database.branches().distrustSetUp();
+    }
+    ConnectionPool pool = database.pool();
     Session session = session();
     try {
       Connection connection = session.connection();
@@ -46,5 +51,6 @@ final class PlainConnection extends ConnectionHandle {
           "this connection was taken before the transaction began, and is not part of it: get another one from the data source",
           "25000");
     }
+    hasDropped = hasDropped || Sql.drops(statement);
   }
 }

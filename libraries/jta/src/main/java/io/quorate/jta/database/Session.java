@@ -150,6 +150,11 @@ final class Session {
     idleSinceNanos = System.nanoTime();
     closeStatements(any -> true);
     settings.restore();
+    restoreTimeout();
+  }
+
+  /// Undoes [#limitAnswers].
+  void restoreTimeout() throws SQLException {
     setTimeout(usualTimeoutMillis);
   }
 

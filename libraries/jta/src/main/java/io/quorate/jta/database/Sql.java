@@ -16,6 +16,9 @@ final class Sql {
   private static final Pattern WRITING =
       Pattern.compile("\\s*(insert|update|delete|merge)\\s", Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern DROPPING =
+      Pattern.compile("\\s*(drop|truncate)\\s", Pattern.CASE_INSENSITIVE);
+
   private static final Pattern READING =
       Pattern.compile("\\s*(select|show)\\s[^;]*;?\\s*", Pattern.CASE_INSENSITIVE);
   private static final Pattern CALL =
@@ -48,6 +51,11 @@ final class Sql {
   /// Whether a statement certainly changes rows that it finds.
   static boolean writes(String statement) {
     return WRITING.matcher(statement).lookingAt();
+  }
+
+  /// Whether a statement drops or truncates something, as tools do that clean a schema.
+  static boolean drops(String statement) {
+    return DROPPING.matcher(statement).lookingAt();
   }
 
   /// Whether a statement is a query that calls no function which could write.

@@ -27,7 +27,7 @@ public final class TransactionalDataSource implements DataSource {
     Optional<Branch> branch = current.branch(database, database::begin);
     return branch.isPresent()
         ? TransactionalConnection.of((DatabaseBranch) branch.get())
-        : PlainConnection.of(database.pool(), current);
+        : PlainConnection.of(database, current);
   }
 
   /// @throws SQLFeatureNotSupportedException always: the user is one of the XA data source
