@@ -275,6 +275,7 @@ final class JtaTransaction implements Transaction {
     if (!isOpen()) {
       throw new IllegalStateException("the transaction has ended");
     }
+    coordinator.completions().begin();
     endedBy = Thread.currentThread();
     status = status == Status.STATUS_MARKED_ROLLBACK ? Status.STATUS_ROLLING_BACK : next;
     List<Branch> all = new ArrayList<>(branches.values());
@@ -286,6 +287,7 @@ final class JtaTransaction implements Transaction {
     synchronized (this) {
       status = end;
     }
+    coordinator.completions().end();
     outcomes.add(end);
     synchronizations.afterCompletion(end);
   }

@@ -65,11 +65,13 @@ public final class QuorateTransactions implements AutoCloseable {
   private final Timeouts timeouts;
   private final Recovery recovery;
   private final RecoveryThread recoveryThread;
+  private final Coordinator coordinator;
   private final Manager manager;
   private final List<Database> databases = new CopyOnWriteArrayList<>();
   private final RegisteredResources registered = new RegisteredResources();
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Application application;
+  private boolean isClosed;
 
   private QuorateTransactions(TransactionSettings settings) {
     this.settings = settings;
@@ -96,17 +98,14 @@ public final class QuorateTransactions implements AutoCloseable {
     ActiveTransactions active = new ActiveTransactions();
     this.recovery = new Recovery(log, active, application);
     this.recoveryThread = new RecoveryThread(recovery, () -> databases.forEach(Database::maintain));
-    this.manager =
-        new Manager(
-            new Coordinator(
-                log,
-                recovery,
-                active,
-                new Parallel(threads),
-                new Coordinator.Options(settings.commitTimeout(), settings.awaitsDatabases())),
-            registered,
-            timeouts,
-            settings.timeout());
+    this.coordinator =
+        new Coordinator(
+            log,
+            recovery,
+            active,
+            new Parallel(threads),
+            new Coordinator.Options(settings.commitTimeout(), settings.awaitsDatabases()));
+    this.manager = new Manager(coordinator, registered, timeouts, settings.timeout());
     recoveryThread.start();
   }
 
@@ -304,11 +303,43 @@ public final class QuorateTransactions implements AutoCloseable {
         .toList();
   }
 
-  /// Closes all data sources. Transactions that are not committed are rolled back.
+  /// Refuses new transactions, rolls back those that are still working, waits for the commits that
+  /// are under way, and closes all data sources.
+  ///
+  /// The wait ends after three times [TransactionSettings#commitTimeout], or with an interrupt
+  /// during this call. Another instance finishes what is left then.
   @Override
-  public void close() {
-    recoveryThread.close();
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    boolean wasInterrupted = Thread.interrupted(); // often the reason for the stop
+    try {
+      drain();
+      disconnect();
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Recovery goes on during the wait, because a commit may need the locks of an abandoned branch.
+  private void drain() {
     timeouts.close();
+    try {
+      coordinator.drain();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    recoveryThread.close();
+    if (coordinator.hasNeededRecovery() && !Thread.currentThread().isInterrupted()) {
+      recoveryThread.runRound();
+    }
+  }
+
+  private void disconnect() {
     databases.forEach(Database::close);
     registered.close();
     threads.shutdown();

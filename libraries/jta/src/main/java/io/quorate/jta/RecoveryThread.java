@@ -30,18 +30,27 @@ final class RecoveryThread implements AutoCloseable {
     try {
       while (true) {
         recovery.awaitWork(INTERVAL);
-        try {
-          recovery.run();
-        } catch (EtcdException e) {
-          LOG.log(Level.WARNING, "cannot read the decision log; trying again: {0}", e.getMessage());
-        } catch (RuntimeException | Error e) {
-          LOG.log(Level.WARNING, "cannot finish transactions now; trying again", e);
-        }
+        runRound();
         maintenance.run();
       }
     } catch (InterruptedException e) {
       // It is closed.
     }
+  }
+
+  /// Runs one round on the calling thread. Others may call this only after [#close].
+  void runRound() {
+    try {
+      recovery.run();
+    } catch (EtcdException e) {
+      LOG.log(Level.WARNING, "cannot read the decision log; {0}: {1}", next(), e.getMessage());
+    } catch (RuntimeException | Error e) {
+      LOG.log(Level.WARNING, "cannot finish transactions now; " + next(), e);
+    }
+  }
+
+  private String next() {
+    return thread.isAlive() ? "trying again" : "another instance must finish what is prepared";
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -301,5 +302,64 @@ class FaultsTest {
 
     crash.join();
     assertEquals(List.of("100"), postgres.execute("select amount from accounts where id = 1"));
+  }
+
+  @Test
+  void close_waits_for_a_commit_that_is_under_way() throws SQLException {
+    CompletableFuture<List<String>> left = closeBefore("PREPARE TRANSACTION", () -> {});
+
+    transactions.run(this::transfer);
+
+    assertEquals(List.of(), left.join());
+    assertFinished("99 and 101");
+  }
+
+  @Test
+  void close_waits_for_databases_that_the_commit_has_not_awaited() throws SQLException {
+    transactions.close();
+    transactions =
+        QuorateTransactions.connect(
+            TransactionSettings.of(CLUSTER.endpoints()).withoutAwaitingDatabases());
+    accounts = transactions.dataSource("accounts", postgres.dataSource(toPostgres.port()));
+    stock = transactions.dataSource("stock", mariaDb.dataSource());
+    CompletableFuture<List<String>> left = closeBefore("COMMIT PREPARED", () -> {});
+
+    transactions.run(this::transfer);
+
+    assertEquals(List.of(), left.join());
+    assertFinished("99 and 101");
+  }
+
+  @Test
+  void close_rolls_back_what_a_failed_commit_has_prepared() {
+    CompletableFuture<List<String>> left =
+        closeBefore("PREPARE TRANSACTION", toPostgres::loseAnswers);
+
+    assertThrows(TransactionFailedException.class, () -> transactions.run(this::transfer));
+
+    assertEquals(List.of(), left.join());
+    assertFinished("100 and 100");
+  }
+
+  /// Delays a request to PostgreSQL for a second, while an interrupted thread closes the manager.
+  ///
+  /// @return what is prepared there when `close` has returned
+  private CompletableFuture<List<String>> closeBefore(String request, Runnable fault) {
+    CompletableFuture<List<String>> left = new CompletableFuture<>();
+    toPostgres.beforeNext(
+        request,
+        () -> {
+          fault.run();
+          left.completeAsync(
+              () -> {
+                Thread.currentThread().interrupt();
+                transactions.close();
+                assertTrue(Thread.interrupted());
+                return postgres.prepared();
+              },
+              Thread.ofPlatform()::start);
+          left.copy().completeOnTimeout(List.of(), 1, TimeUnit.SECONDS).join();
+        });
+    return left;
   }
 }

@@ -26,11 +26,16 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator {
   private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
 
+  /// Prepare, decide and commit. Each may take [Options#atMost].
+  private static final int PHASES = 3;
+
   private final DecisionLog log;
   private final Recovery recovery;
   private final ActiveTransactions active;
   private final Parallel parallel;
   private final Options options;
+  private final Completions completions = new Completions();
+  private volatile boolean hasNeededRecovery;
 
   /// @param atMost how long a commit waits for the decision, and then for databases that fail
   /// @param awaitsDatabases whether a commit returns only when all databases show it, or else when
@@ -54,6 +59,28 @@ public final class Coordinator {
     TransactionId id = log.begin();
     active.add(id);
     return id;
+  }
+
+  /// The caller of [#commit] or [#rollback] counts it here, at the moment from which nothing else
+  /// can end the transaction.
+  public Completions completions() {
+    return completions;
+  }
+
+  /// Waits for the commits and rollbacks that are under way.
+  public void drain() throws InterruptedException {
+    int left = completions.await(options.atMost.multipliedBy(PHASES));
+    if (left > 0) {
+      LOG.log(
+          Level.WARNING,
+          "closing although {0} transactions have not ended: their prepared branches hold locks until another instance runs",
+          left);
+    }
+  }
+
+  /// Whether any transaction was left to [Recovery].
+  public boolean hasNeededRecovery() {
+    return hasNeededRecovery;
   }
 
   /// Rolls a transaction back that [#commit] was not called for.
@@ -238,11 +265,14 @@ public final class Coordinator {
     if (options.awaitsDatabases || branches.stream().anyMatch(Branch::isBorrowed)) {
       commitBranches(decision, branches, writers);
     } else {
+      completions.begin();
       parallel.start(() -> {
         try {
           commitBranches(decision, branches, writers);
         } catch (HeuristicMixedException | HeuristicRollbackException e) {
           // Recovery reports it.
+        } finally {
+          completions.end();
         }
       });
     }
@@ -326,6 +356,7 @@ public final class Coordinator {
 
   private void leaveToRecovery(TransactionId id, List<Branch> branches) {
     end(id, branches);
+    hasNeededRecovery = true;
     recovery.wake();
   }
 
