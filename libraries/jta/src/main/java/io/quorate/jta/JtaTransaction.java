@@ -42,6 +42,7 @@ final class JtaTransaction implements Transaction {
   private int status = Status.STATUS_ACTIVE;
   private @Nullable Throwable rollbackCause;
   private @Nullable Thread endedBy;
+  private boolean hasNotified;
 
   JtaTransaction(
       Coordinator coordinator,
@@ -87,6 +88,16 @@ final class JtaTransaction implements Transaction {
   /// Whether another thread has ended it, so that this one may believe that it still works in it.
   synchronized boolean hasEndedElsewhere() {
     return endedBy != null && !endedBy.equals(Thread.currentThread());
+  }
+
+  boolean isOf(Coordinator other) {
+    return coordinator.equals(other);
+  }
+
+  /// Work after the end would commit automatically. But `afterCompletion` knows of the end, and may
+  /// suspend this transaction to run another one.
+  synchronized boolean canResume() {
+    return isOpen() || (!hasEndedElsewhere() && !hasNotified);
   }
 
   /// Does not keep [#expire] waiting while it waits for a connection.
@@ -290,6 +301,9 @@ final class JtaTransaction implements Transaction {
     coordinator.completions().end();
     outcomes.add(end);
     synchronizations.afterCompletion(end);
+    synchronized (this) {
+      hasNotified = true;
+    }
   }
 
   @Override

@@ -160,8 +160,12 @@ final class Manager implements TransactionManager, UserTransaction, CurrentTrans
       current.remove();
       return;
     }
-    if (!(transaction instanceof JtaTransaction ours)) {
+    if (!(transaction instanceof JtaTransaction ours) || !ours.isOf(coordinator)) {
       throw new InvalidTransactionException("it is of another transaction manager: " + transaction);
+    }
+    if (!ours.canResume()) {
+      throw new InvalidTransactionException(
+          "transaction %s has ended: begin a new one".formatted(ours));
     }
     current.set(ours);
   }

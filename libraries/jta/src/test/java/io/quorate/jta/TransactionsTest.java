@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,14 +16,18 @@ import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.SystemTest;
+import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.io.ByteArrayInputStream;
+import java.sql.Array;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -439,5 +444,104 @@ class TransactionsTest {
 
     assertThrows(SQLException.class, TransactionsTest::transfer);
     var _ = manager.suspend();
+  }
+
+  @Test
+  void no_jdbc_object_leads_to_the_connection_of_the_driver() throws SQLException {
+    for (DataSource source : List.of(accounts, stock)) {
+      transactions.run(() -> {
+        transfer();
+        Connection connection = source.getConnection();
+        PreparedStatement statement = connection.prepareStatement("select 1");
+        ResultSet rows = statement.executeQuery();
+        DatabaseMetaData metaData = connection.getMetaData();
+        Statement ofDriver = metaData.getTables(null, null, "none", null).getStatement();
+
+        assertSame(connection, connection.unwrap(Connection.class));
+        assertSame(connection, metaData.unwrap(DatabaseMetaData.class).getConnection());
+        assertTrue(ofDriver == null || connection.equals(ofDriver.getConnection()));
+        assertSame(statement, statement.unwrap(Statement.class));
+        assertSame(statement, rows.unwrap(ResultSet.class).getStatement());
+        assertThrows(SQLException.class, rows.getStatement().getConnection()::rollback);
+        connection.close();
+        assertThrows(SQLException.class, metaData::getCatalogs);
+      });
+    }
+    assertEquals("98 and 102", amounts());
+  }
+
+  @Test
+  void arrays_and_cursors_work_and_do_not_lead_to_the_connection_of_the_driver()
+      throws SQLException {
+    transactions.run(() -> {
+      execute(accounts, "declare numbers cursor for select 1");
+      Connection connection = accounts.getConnection();
+      Array array = connection.createArrayOf("int4", new Integer[] {1, 2});
+      PreparedStatement query = connection.prepareStatement("select ?, 'numbers'::refcursor");
+      query.setArray(1, array);
+      ResultSet row = query.executeQuery();
+      assertTrue(row.next());
+
+      assertEquals(List.of(1, 2), List.of((Integer[]) row.getArray(1).getArray()));
+      for (ResultSet each :
+          List.of(
+              array.getResultSet(),
+              row.getObject(1, Array.class).getResultSet(),
+              (ResultSet) row.getObject(2))) {
+        assertSame(connection, each.getStatement().getConnection());
+      }
+      assertNotEquals(0, connection.unwrap(PGConnection.class).getBackendPID());
+    });
+  }
+
+  @Test
+  void a_result_set_from_before_a_transaction_changes_no_row_in_it() throws SQLException {
+    try (Connection early = accounts.getConnection()) {
+      ResultSet row =
+          early
+              .createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)
+              .executeQuery("select * from accounts");
+      assertTrue(row.next());
+      row.updateInt("amount", 1);
+
+      assertThrows(SQLException.class, () -> transactions.run(row::updateRow));
+    }
+    assertEquals("100 and 100", amounts());
+  }
+
+  @Test
+  void a_transaction_that_has_ended_is_resumed_only_by_its_synchronizations() throws Exception {
+    TransactionManager manager = transactions.transactionManager();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    manager.begin();
+    Transaction transaction = manager.getTransaction();
+    transaction.registerSynchronization(
+        new Synchronization() {
+          @Override
+          public void beforeCompletion() {}
+
+          @Override
+          public void afterCompletion(int status) {
+            assertDoesNotThrow(() -> manager.resume(manager.suspend()));
+            resumed.complete(null);
+          }
+        });
+
+    manager.rollback();
+
+    assertTrue(resumed.isDone());
+    assertThrows(InvalidTransactionException.class, () -> manager.resume(transaction));
+  }
+
+  @Test
+  void a_transaction_of_another_manager_is_not_resumed() throws Exception {
+    try (QuorateTransactions other = QuorateTransactions.connect(CLUSTER.endpoint().toString())) {
+      other.transactionManager().begin();
+      Transaction foreign = other.transactionManager().suspend();
+
+      assertThrows(
+          InvalidTransactionException.class,
+          () -> transactions.transactionManager().resume(foreign));
+    }
   }
 }

@@ -5,7 +5,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +37,12 @@ abstract class ConnectionHandle implements InvocationHandler {
     return !isClosed && isUsable();
   }
 
+  final void requireOpen() throws SQLException {
+    if (!isOpen()) {
+      throw new SQLException("the connection is closed", "08003");
+    }
+  }
+
   /// Called before the application executes a statement, or gets an object of the driver with which
   /// it could.
   ///
@@ -57,31 +62,13 @@ abstract class ConnectionHandle implements InvocationHandler {
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     session.settings().note(method);
     String name = method.getName();
-    if (name.equals("unwrap")) {
-      beforeWork(ANY_WORK);
-    } else if (name.startsWith("create")
-        || name.startsWith("prepare")
-        || name.equals("setSavepoint")) {
+    if (name.startsWith("create") || name.startsWith("prepare") || name.equals("setSavepoint")) {
       beforeObjects();
     }
-    Object result = forward(session.connection(), method, arguments);
-    if (result instanceof DatabaseMetaData metaData) {
-      return view(metaData);
-    }
+    Object result = ResultHandle.call(this, proxy, session.connection(), method, arguments);
     return result instanceof Statement statement
-        ? StatementHandle.of(this, statement, method, arguments)
+        ? StatementHandle.of(this, statement, method.getReturnType(), arguments)
         : result;
-  }
-
-  /// Does not give the driver's connection away.
-  private Object view(DatabaseMetaData metaData) {
-    InvocationHandler calls =
-        (view, method, arguments) ->
-            method.getName().equals("getConnection")
-                ? proxy
-                : forward(metaData, method, arguments == null ? new Object[0] : arguments);
-    return Proxy.newProxyInstance(
-        ConnectionHandle.class.getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, calls);
   }
 
   static @Nullable Object forward(Object target, Method method, @Nullable Object[] arguments)
@@ -125,9 +112,7 @@ abstract class ConnectionHandle implements InvocationHandler {
         return "view of " + session.connection();
       }
       default -> {
-        if (!isOpen()) {
-          throw new SQLException("the connection is closed", "08003");
-        }
+        requireOpen();
         return call(method, given);
       }
     }

@@ -70,7 +70,7 @@ final class ConnectionPool implements AutoCloseable {
         return;
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      throw connector.interrupted(e);
     }
     throw new SQLTransientConnectionException(
         isClosed

@@ -44,11 +44,8 @@ final class Connector {
           ? cause
           : new SQLException("the driver has failed", e.getCause());
     } catch (TimeoutException | InterruptedException e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
       var unused = opened.thenAccept(Session::close);
-      throw noAnswer();
+      throw e instanceof InterruptedException interrupt ? interrupted(interrupt) : noAnswer();
     }
   }
 
@@ -91,5 +88,12 @@ final class Connector {
 
   SQLException noAnswer() {
     return new SQLTimeoutException("database %s does not answer".formatted(name));
+  }
+
+  /// Keeps the thread interrupted.
+  SQLException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new SQLException(
+        "interrupted while waiting for a connection of data source " + name, cause);
   }
 }

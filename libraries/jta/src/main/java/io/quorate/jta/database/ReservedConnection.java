@@ -55,7 +55,7 @@ final class ReservedConnection implements AutoCloseable {
         return;
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      throw connector.interrupted(e);
     }
     throw connector.noAnswer();
   }

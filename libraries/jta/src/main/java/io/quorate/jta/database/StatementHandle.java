@@ -29,16 +29,16 @@ final class StatementHandle implements InvocationHandler {
     this.isUpdatable = Arrays.asList(arguments).contains(ResultSet.CONCUR_UPDATABLE);
   }
 
-  /// @param maker the method of the connection that has made the statement, with these arguments
+  /// @param arguments with which the connection has made the statement
   static Object of(
       ConnectionHandle connection,
       Statement statement,
-      Method maker,
+      Class<?> type,
       @Nullable Object[] arguments) {
     connection.session().opened(statement, connection);
     return Proxy.newProxyInstance(
         StatementHandle.class.getClassLoader(),
-        new Class<?>[] {maker.getReturnType()},
+        new Class<?>[] {type},
         new StatementHandle(connection, statement, arguments));
   }
 
@@ -63,20 +63,21 @@ final class StatementHandle implements InvocationHandler {
       case "equals" -> view == given[0];
       case "hashCode" -> System.identityHashCode(view);
       case "toString" -> statement.toString();
-      default -> call(method, given);
+      default -> call(view, method, given);
     };
   }
 
-  private @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
+  private @Nullable Object call(Object view, Method method, @Nullable Object[] arguments)
+      throws Throwable {
     if (!connection.isOpen()) {
       throw new SQLException("the connection of this statement is closed", "08003");
     }
     String name = method.getName();
-    if (name.equals("unwrap") || (isUpdatable && name.startsWith("execute"))) {
+    if (isUpdatable && name.startsWith("execute")) {
       connection.beforeWork(ConnectionHandle.ANY_WORK);
     } else if (name.startsWith("execute") || name.equals("addBatch")) {
       connection.beforeWork(text(arguments, prepared));
     }
-    return ConnectionHandle.forward(statement, method, arguments);
+    return ResultHandle.call(connection, view, statement, method, arguments);
   }
 }

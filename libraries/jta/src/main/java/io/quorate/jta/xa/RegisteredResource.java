@@ -134,7 +134,7 @@ public final class RegisteredResource implements Resource, AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw noAnswer();
+      throw new SQLException("interrupted while waiting for resource " + name, e);
     }
   }
 

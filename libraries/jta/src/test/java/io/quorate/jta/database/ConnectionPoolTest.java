@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 @Timeout(20)
 class ConnectionPoolTest {
@@ -119,6 +121,24 @@ class ConnectionPoolTest {
       assertFalse(sessions.contains(pool.take()));
       assertFalse(sessions.contains(pool.take()));
       assertEquals(1, tests.get());
+    }
+  }
+
+  @Test
+  void an_interrupt_is_reported_as_one() {
+    try (ConnectionPool pool = pool(1, SHORT)) {
+      Connector connector = new Connector("stock", source, pool.options());
+      for (Executable wait :
+          List.<Executable>of(
+              pool::take,
+              () -> pool.call(_ -> true),
+              () -> connector.connect(_ -> "", Duration.ofHours(1)))) {
+        Thread.currentThread().interrupt();
+        SQLException failure = assertThrows(SQLException.class, wait);
+
+        assertTrue(Thread.interrupted());
+        assertTrue(failure.getMessage().startsWith("interrupted"), failure::toString);
+      }
     }
   }
 }
