@@ -10,7 +10,7 @@ import io.quorate.client.EtcdClient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -38,10 +38,16 @@ public final class QuorateAutoConfiguration {
   @Bean
   Nodes quorateNodes(
       QuorateConnectionDetails details,
+      QuorateProperties properties,
       ObjectProvider<ClientInterceptor> beans,
+      @QuorateInterceptor ObjectProvider<ClientInterceptor> marked,
       ObjectProvider<Metrics> metrics) {
-    List<ClientInterceptor> interceptors = new ArrayList<>(beans.orderedStream().toList());
-    metrics.ifAvailable(each -> each.interceptor().ifPresent(interceptors::add));
+    Stream<ClientInterceptor> chosen =
+        (properties.allInterceptors() ? beans : marked).orderedStream();
+    Stream<ClientInterceptor> meters =
+        metrics.stream().flatMap(each -> each.interceptors().stream());
+    List<ClientInterceptor> interceptors =
+        new ArrayList<>(Stream.concat(chosen, meters).distinct().toList());
     Collections.reverse(interceptors); // gRPC runs the last one first
     ClientInterceptor[] all = interceptors.toArray(ClientInterceptor[]::new);
     return new Nodes(details.endpoints().stream().map(node -> node.withInterceptors(all)).toList());
@@ -58,15 +64,20 @@ public final class QuorateAutoConfiguration {
   record Nodes(List<Endpoint> endpoints) {}
 
   /// Is no interceptor itself, or other gRPC clients of the application might pick it up.
-  record Metrics(Optional<ClientInterceptor> interceptor) {}
+  record Metrics(List<ClientInterceptor> interceptors) {}
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static final class Micrometer {
+    /// A [ClientMetrics] bean needs no mark, because it serves no other client.
     @Bean
-    @ConditionalOnMissingBean(ClientMetrics.class)
-    Metrics quorateMetrics(ObjectProvider<MeterRegistry> registry) {
-      return new Metrics(Optional.ofNullable(registry.getIfUnique()).map(ClientMetrics::new));
+    Metrics quorateMetrics(
+        ObjectProvider<ClientMetrics> beans, ObjectProvider<MeterRegistry> registry) {
+      List<ClientInterceptor> interceptors = new ArrayList<>(beans.orderedStream().toList());
+      if (interceptors.isEmpty()) {
+        registry.ifUnique(meters -> interceptors.add(new ClientMetrics(meters)));
+      }
+      return new Metrics(interceptors);
     }
   }
 

@@ -24,6 +24,7 @@ record QuorateProperties(
     @Nullable String keyspace,
     @Nullable String user,
     @Nullable String password,
+    @DefaultValue("false") boolean allInterceptors,
     @DefaultValue TlsFiles tls,
     @DefaultValue Locks locks,
     @DefaultValue Leader leader,

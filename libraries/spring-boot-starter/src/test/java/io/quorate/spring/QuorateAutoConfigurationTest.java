@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.ClientMetrics;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -32,6 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -160,6 +163,40 @@ class QuorateAutoConfigurationTest {
         });
   }
 
+  static final class Interceptors {
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    @Bean
+    @Order(1)
+    ClientInterceptor payments() {
+      return new Tracer(1, calls)::interceptCall;
+    }
+
+    @Bean
+    @Order(2)
+    @QuorateInterceptor
+    ClientInterceptor tracing() {
+      return new Tracer(2, calls)::interceptCall;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 2 Range", "quorate.all-interceptors=true, 1 Range;2 Range"})
+  void the_interceptor_of_another_service_sees_calls_only_on_request(
+      String property, String calls) {
+    MeterRegistry meters = new SimpleMeterRegistry();
+    runner
+        .withPropertyValues(property)
+        .withUserConfiguration(Interceptors.class)
+        .withBean(ClientMetrics.class, () -> new ClientMetrics(meters))
+        .run(context -> {
+          var _ = context.getBean(EtcdClient.class).get(KEY, ReadLevel.LINEARIZABLE);
+          assertThat(context.getBean(Interceptors.class).calls).containsExactly(calls.split(";"));
+          assertThat(meters.get("quorate.client.requests").timer().count()).isOne();
+        });
+  }
+
+  @QuorateInterceptor
   private record Tracer(int getOrder, List<String> calls)
       implements ClientInterceptor, org.springframework.core.Ordered {
     @Override
