@@ -21,6 +21,7 @@
     <!-- The versions that Spring Boot 4 manages. -->
     <spring.version>7.1.0</spring.version>
     <spring-integration.version>7.2.0</spring-integration.version>
+    <activemq.version>6.3.3</activemq.version>
     <h2.version>2.5.252</h2.version>
   </properties>
   <dependencies>
@@ -134,6 +135,18 @@
     <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-activemq</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-broker</artifactId>
+      <version>${activemq.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -55,6 +55,12 @@
     </dependency>
     <!-- SurfaceTest loads the classes of the starter, whose supertypes are in these. Any version will do. -->
     <dependency>
+      <groupId>jakarta.jms</groupId>
+      <artifactId>jakarta.jms-api</artifactId>
+      <version>3.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
       <version>4.2.0</version>

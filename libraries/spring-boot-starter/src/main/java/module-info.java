@@ -20,6 +20,8 @@ module io.quorate.springbootstarter {
   requires static spring.boot.jdbc;
   requires static spring.boot.jms;
   requires static spring.integration.core;
+  requires static spring.jdbc;
+  requires static spring.jms;
   requires static spring.test;
   requires static spring.tx;
   // Only the compiler reads it, on the health classes.

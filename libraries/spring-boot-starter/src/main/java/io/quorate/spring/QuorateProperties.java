@@ -78,7 +78,8 @@ record QuorateProperties(
       @DefaultValue("10s") Duration takeover,
       @DefaultValue("1h") Duration retention,
       @DefaultValue("32") int connections,
-      @DefaultValue("true") boolean awaitDatabases) {
+      @DefaultValue("true") boolean awaitDatabases,
+      @DefaultValue("true") boolean checkResources) {
     Jta {
       requireSecond("transactions.timeout", timeout);
       requireSecond("transactions.commit-timeout", commitTimeout);

@@ -152,6 +152,20 @@ public final class QuorateTransactionsAutoConfiguration {
     return manager;
   }
 
+  @Bean
+  @ConditionalOnClass(name = "org.springframework.jdbc.core.JdbcTemplate")
+  @ConditionalOnProperty(name = ResourceCheck.PROPERTY, matchIfMissing = true)
+  ResourceCheck quorateDataSourceCheck(ListableBeanFactory beans) {
+    return new ResourceCheck(() -> DataSourceCheck.problem(beans));
+  }
+
+  @Bean
+  @ConditionalOnClass(name = {"jakarta.jms.Message", "org.springframework.jms.core.JmsTemplate"})
+  @ConditionalOnProperty(name = ResourceCheck.PROPERTY, matchIfMissing = true)
+  ResourceCheck quorateListenerCheck(ListableBeanFactory beans) {
+    return new ResourceCheck(() -> ListenerCheck.problem(beans));
+  }
+
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.jdbc.XADataSourceWrapper")
   static final class Jdbc {
