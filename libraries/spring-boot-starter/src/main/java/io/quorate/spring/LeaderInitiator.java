@@ -15,57 +15,59 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /// Publishes what a [LeaderLatch] tells as events, from the latch's thread. It starts after all
 /// other beans and stops before them, so they run whenever the application leads.
+///
+/// A stop ends the term at once, so that jobs can end early. The leader keeps its key until the
+/// [Resignation], so that no successor begins while they run.
 final class LeaderInitiator implements SmartLifecycle {
   private final EtcdClient client;
   private final QuorateProperties.Leader settings;
   private final String role;
   private final Bytes id;
   private final ApplicationEventPublisher events;
-  private volatile @Nullable LeaderLatch running;
-  private volatile @Nullable Thread publishing;
+  private final Resignation resignation;
+  private volatile @Nullable Candidacy running;
 
   LeaderInitiator(
-      EtcdClient client, QuorateProperties.Leader settings, ApplicationEventPublisher events) {
+      EtcdClient client,
+      QuorateProperties.Leader settings,
+      ApplicationEventPublisher events,
+      Resignation resignation) {
     this.client = client;
     this.settings = settings;
     this.role = Objects.requireNonNull(settings.role());
     this.id = Bytes.utf8(Objects.requireNonNullElse(settings.id(), UUID.randomUUID().toString()));
     this.events = events;
+    this.resignation = resignation;
   }
 
   @Override
   public void start() {
-    Publisher publisher = new Publisher();
+    Candidacy candidacy = new Candidacy();
     String name = settings.prefix() + QuorateLockRegistry.escape(role);
-    LeaderLatch latch = client.leaderLatch(name, id, settings.ttl(), publisher);
-    running = latch;
-    publisher.latch.complete(latch);
+    LeaderLatch latch = client.leaderLatch(name, id, settings.ttl(), candidacy);
+    running = candidacy;
+    candidacy.latch.complete(latch);
   }
 
+  /// Stops only this bean, so there are no jobs to wait for. The context calls the other method.
   @Override
   public void stop() {
-    LeaderLatch latch = running;
+    Candidacy candidacy = running;
     running = null;
-    if (latch != null) {
-      latch.close();
+    if (candidacy != null) {
+      candidacy.latch.join().close();
     }
   }
 
-  /// Stops on another thread, so that Spring's timeout of the shutdown applies. A listener that has
-  /// called `System.exit` never returns, and the shutdown hook would wait for it for ever.
   @Override
   public void stop(Runnable stopped) {
-    Runnable stop =
-        () -> {
-          stop();
-          stopped.run();
-        };
-    if (Thread.currentThread().equals(publishing)) {
-      stop.run(); // the latch does not wait for a listener that closes it
+    Candidacy candidacy = running;
+    running = null;
+    if (candidacy == null) {
+      stopped.run();
     } else {
-      Thread thread = new Thread(stop, "quorate-leader-stop-" + role);
-      thread.setDaemon(true);
-      thread.start();
+      resignation.defer(candidacy::resign);
+      candidacy.revoke(stopped);
     }
   }
 
@@ -74,11 +76,44 @@ final class LeaderInitiator implements SmartLifecycle {
     return running != null;
   }
 
-  private final class Publisher implements LeaderLatch.Listener {
+  /// The time from one start until the resignation.
+  private final class Candidacy implements LeaderLatch.Listener {
     /// The latch may win before [#start] has got it.
     private final CompletableFuture<LeaderLatch> latch = new CompletableFuture<>();
 
+    private final CompletableFuture<Void> revoked = new CompletableFuture<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private volatile boolean isStopping;
+    private volatile @Nullable Thread publishing;
     private long token;
+
+    /// Closes the latch on another thread, so that Spring's timeout of the shutdown applies. A
+    /// listener that has called `System.exit` never returns.
+    void revoke(Runnable then) {
+      isStopping = true;
+      if (Thread.currentThread().equals(publishing)) {
+        latch.join().close(); // the latch does not wait for a listener that closes it
+        then.run();
+        return;
+      }
+      var unused = revoked.thenRun(then);
+      Runnable close =
+          () -> {
+            latch.join().close();
+            revoked.complete(null); // a candidate that does not lead gets no event
+          };
+      Thread thread = new Thread(close, "quorate-leader-stop-" + role);
+      thread.setDaemon(true);
+      thread.start();
+    }
+
+    /// Waits until the latch has left the election, unless a listener still holds its thread.
+    void resign() {
+      drained.complete(null);
+      if (revoked.isDone()) {
+        latch.join().close();
+      }
+    }
 
     @Override
     public void gained(long fencingToken) {
@@ -89,7 +124,14 @@ final class LeaderInitiator implements SmartLifecycle {
 
     @Override
     public void lost() {
-      events.publishEvent(new OnRevokedEvent(LeaderInitiator.this, term(), role));
+      try {
+        events.publishEvent(new OnRevokedEvent(LeaderInitiator.this, term(), role));
+      } finally {
+        if (isStopping) {
+          revoked.complete(null);
+          drained.join(); // the latch resigns when this method returns
+        }
+      }
     }
 
     private Term term() {

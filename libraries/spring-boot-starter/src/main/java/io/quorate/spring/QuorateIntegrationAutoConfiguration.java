@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -29,12 +30,22 @@ public final class QuorateIntegrationAutoConfiguration {
     return new QuorateLockRegistry(client, properties.locks().prefix(), properties.locks().ttl());
   }
 
+  /// @param client makes Spring close the client after the resignation
+  @Bean(Resignation.BEAN)
+  @ConditionalOnProperty("quorate.leader.role")
+  Resignation quorateResignation(EtcdClient client, ConfigurableApplicationContext context) {
+    return new Resignation(context);
+  }
+
   @Bean
   @ConditionalOnProperty("quorate.leader.role")
   @ConditionalOnMissingBean(
       type = "org.springframework.integration.support.leader.LockRegistryLeaderInitiator")
   LeaderInitiator quorateLeaderInitiator(
-      EtcdClient client, QuorateProperties properties, ApplicationEventPublisher events) {
-    return new LeaderInitiator(client, properties.leader(), events);
+      EtcdClient client,
+      QuorateProperties properties,
+      ApplicationEventPublisher events,
+      Resignation resignation) {
+    return new LeaderInitiator(client, properties.leader(), events, resignation);
   }
 }

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -18,6 +20,7 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 class LeaderInitiatorTest {
   static final class Events {
@@ -64,6 +67,54 @@ class LeaderInitiatorTest {
         });
     assertThat(events.next(OnRevokedEvent.class).isLeader()).isFalse();
     assertThat(Contexts.SERVER.client().leader(Bytes.utf8("leaders/reports"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_stopping_leader_keeps_its_key_until_its_job_has_ended(boolean awaitsTermination) {
+    Events events = new Events();
+    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+    scheduler.setWaitForTasksToCompleteOnShutdown(awaitsTermination);
+    scheduler.setAwaitTerminationSeconds(awaitsTermination ? 30 : 0);
+    CompletableFuture<Boolean> hadKey = new CompletableFuture<>();
+    Contexts.starter()
+        .withPropertyValues("quorate.leader.role=reports")
+        .withBean(Events.class, () -> events)
+        .withBean(ThreadPoolTaskScheduler.class, () -> scheduler)
+        .run(_ -> {
+          events.next(OnGrantedEvent.class);
+          CompletableFuture<Void> begun = new CompletableFuture<>();
+          var _ =
+              scheduler.submit(() -> {
+                begun.complete(null);
+                events.next(OnRevokedEvent.class);
+                Thread.sleep(500); // the rest of the job
+                return hadKey.complete(hasLeader());
+              });
+          begun.get(30, TimeUnit.SECONDS);
+        });
+    assertThat(hadKey).isCompletedWithValue(true);
+    assertThat(hasLeader()).isFalse();
+  }
+
+  @Test
+  void a_stopped_context_resigns_and_campaigns_again_after_a_start() {
+    Events events = new Events();
+    Contexts.starter()
+        .withPropertyValues("quorate.leader.role=reports")
+        .withBean(Events.class, () -> events)
+        .run(context -> {
+          events.next(OnGrantedEvent.class);
+          context.stop();
+          events.next(OnRevokedEvent.class);
+          assertThat(hasLeader()).isFalse();
+          context.start();
+          events.next(OnGrantedEvent.class);
+        });
+  }
+
+  private static boolean hasLeader() {
+    return Contexts.SERVER.client().leader(Bytes.utf8("leaders/reports")).isPresent();
   }
 
   /// A listener that calls `System.exit` waits for the shutdown hook, which closes the context.
