@@ -41,7 +41,7 @@
 # Largest number of operations in a txn.
 #max-txn-ops: 128
 
-# Largest size of a client request in bytes, up to 32 MiB.
+# Largest size of a client request in bytes. More than 32 MiB counts as 32 MiB.
 #max-request-bytes: 1572864
 
 # Largest number of concurrent calls on a client connection.
@@ -150,6 +150,12 @@
 
 # Format of the log.
 #log-format: json
+
+# Starts a new log file when the current one is full.
+#enable-log-rotation: false
+
+# Size of a log file in MiB, and the age in days and the number of old files to keep; 0 keeps all.
+#log-rotation-config-json: '{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}'
 
 # ---- Checks, compaction and other tuning
 

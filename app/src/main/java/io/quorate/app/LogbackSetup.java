@@ -24,10 +24,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,16 +51,25 @@ final class LogbackSetup {
     context.reset();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level(options.level()));
+    Function<Path, FileAppender<ILoggingEvent>> files =
+        file ->
+            options
+                .rotation()
+                .<FileAppender<ILoggingEvent>>map(rotation -> new RotatingAppender(file, rotation))
+                .orElseGet(FileAppender::new);
     options
         .outputs()
-        .forEach(output -> root.addAppender(started(output, options.format(), "--log-outputs")));
+        .forEach(
+            output -> root.addAppender(started(output, files, options.format(), "--log-outputs")));
     options
         .audit()
         .ifPresent(output -> {
           Logger audit = context.getLogger(LogOptions.AUDIT);
           audit.setAdditive(false);
           audit.setLevel(Level.INFO);
-          audit.addAppender(started(output, options.format(), "--zookeeper-audit-log"));
+          audit.addAppender(
+              started(
+                  output, _ -> new FileAppender<>(), options.format(), "--zookeeper-audit-log"));
         });
     // gRPC logs each broken connection, by the JDK's logging.
     GRPC.setLevel(java.util.logging.Level.SEVERE);
@@ -138,7 +149,10 @@ final class LogbackSetup {
   }
 
   private static OutputStreamAppender<ILoggingEvent> started(
-      LogOutput output, LogOptions.Format format, String flag) {
+      LogOutput output,
+      Function<Path, FileAppender<ILoggingEvent>> files,
+      LogOptions.Format format,
+      String flag) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     LayoutBase<ILoggingEvent> layout =
         format == LogOptions.Format.JSON ? new Json() : new Console();
@@ -148,7 +162,7 @@ final class LogbackSetup {
     encoder.setContext(context);
     encoder.setLayout(layout);
     encoder.start();
-    OutputStreamAppender<ILoggingEvent> appender = appender(output);
+    OutputStreamAppender<ILoggingEvent> appender = appender(output, files);
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.start();
@@ -169,12 +183,13 @@ final class LogbackSetup {
 
   /// Stopping an appender closes its stream, but never that of the console: the log may be
   /// configured again, and commands print there, too.
-  private static OutputStreamAppender<ILoggingEvent> appender(LogOutput output) {
+  private static OutputStreamAppender<ILoggingEvent> appender(
+      LogOutput output, Function<Path, FileAppender<ILoggingEvent>> files) {
     return switch (output) {
       case LogOutput.StandardError _ -> console(ConsoleTarget.SystemErr);
       case LogOutput.StandardOutput _ -> console(ConsoleTarget.SystemOut);
       case LogOutput.AppendTo(var file) -> {
-        FileAppender<ILoggingEvent> appender = new FileAppender<>();
+        FileAppender<ILoggingEvent> appender = files.apply(file);
         appender.setFile(file.toString());
         yield appender;
       }

@@ -10,16 +10,21 @@ import ch.qos.logback.core.joran.spi.JoranException;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
+import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.logging.Level;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -107,6 +112,41 @@ class LogbackSetupTest {
     assertThat(renamed)
         .content()
         .contains("cannot open the log file again: " + file + " (Is a directory)", "next");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,0,3", "0,2,2", "30,0,1"})
+  void a_full_file_is_rotated_and_old_ones_are_deleted(int days, int backups, int kept)
+      throws Exception {
+    Path file = Files.write(folder.resolve("n1.log"), new byte[1 << 20]);
+    Path foreign = Files.createFile(folder.resolve("n1-notes.log"));
+    Files.createFile(folder.resolve("n1-2001-01-01T00-00-00.000.log.gz"));
+    Files.createFile(folder.resolve("n1-2002-01-01T00-00-00.000.log"));
+    String json =
+        "{\"maxsize\":1,\"maxage\":%d,\"maxbackups\":%d,\"compress\":true}"
+            .formatted(days, backups);
+    LogbackSetup.configure(
+        ServerOptions.parse(
+                List.of(
+                    "--log-outputs=" + file,
+                    "--enable-log-rotation",
+                    "--log-rotation-config-json=" + json))
+            .log());
+
+    LoggerFactory.getLogger(LogbackSetupTest.class).info("first");
+    LoggerFactory.getLogger(LogbackSetupTest.class).info("second");
+    restore(); // waits for the compression
+
+    assertThat(file).content().startsWith("{").contains("first", "second");
+    assertThat(foreign).exists();
+    try (Stream<Path> all = Files.list(folder)) {
+      List<Path> rotated =
+          all.filter(each -> !each.equals(file) && !each.equals(foreign)).sorted().toList();
+      assertThat(rotated).hasSize(kept).allMatch(each -> each.toString().endsWith(".log.gz"));
+      try (var newest = new GZIPInputStream(Files.newInputStream(rotated.getLast()))) {
+        assertThat(newest.readAllBytes().length).isEqualTo(1 << 20);
+      }
+    }
   }
 
   @Test

@@ -42,7 +42,9 @@ public record Addresses(
   /// @param defaultHost the address that other machines use for this one
   /// @throws FlagException if an address cannot be used, or the flags contradict each other
   static Addresses from(ServerFlags flags, Supplier<Optional<String>> defaultHost) {
-    if (flags.isGiven(EtcdFlag.LISTEN_CLIENT_URLS)
+    // etcd demands this only on the command line.
+    if (flags.file().isEmpty()
+        && flags.isGiven(EtcdFlag.LISTEN_CLIENT_URLS)
         && !flags.isGiven(EtcdFlag.ADVERTISE_CLIENT_URLS)) {
       throw new FlagException(
           "--listen-client-urls requires --advertise-client-urls, which is published to clients");

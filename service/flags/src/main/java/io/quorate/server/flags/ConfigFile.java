@@ -6,12 +6,14 @@ import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -28,15 +30,20 @@ import org.yaml.snakeyaml.nodes.Tag;
 /// Reads etcd's configuration file: YAML, and therefore also JSON. [ConfigKeys] lists its keys.
 ///
 /// Values are converted to those of the flags. Keys without a value, or with an empty text, are
-/// treated as if they were absent.
+/// treated as if they were absent. As in etcd, the case of keys does not matter, the last of
+/// repeated keys counts, and unknown keys are ignored, unless that could weaken security or
+/// durability.
 final class ConfigFile {
   private static final int BYTES_MAX = 1 << 20;
   private static final int DEPTH_MAX = 20;
 
-  /// Shorter durations are refused if they have no unit: nobody means 5 nanoseconds.
+  /// Shorter durations are ignored if they have no unit: nobody means 5 nanoseconds.
   private static final int PLAUSIBLE_NANOS_MIN = 1_000_000;
 
   private final Path file;
+  private final Consumer<String> warnings;
+  private final Map<String, Integer> keyLines = new HashMap<>();
+  private final List<UnknownKey> unknownKeys = new ArrayList<>();
   private final Map<EtcdFlag, Setting> settings = new EnumMap<>(EtcdFlag.class);
 
   /// A value as on the command line.
@@ -44,14 +51,18 @@ final class ConfigFile {
   /// @param source file, line and key, for messages
   record Setting(String value, String source) {}
 
-  private ConfigFile(Path file) {
+  private record UnknownKey(String key, Mark mark, Node value) {}
+
+  private ConfigFile(Path file, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.file = file;
   }
 
   /// @throws FlagException with the file, the line and the reason
-  static Map<EtcdFlag, Setting> read(Path file) {
-    ConfigFile config = new ConfigFile(file);
+  static Map<EtcdFlag, Setting> read(Path file, Consumer<String> warnings) {
+    ConfigFile config = new ConfigFile(file, warnings);
     config.compose(config.text()).ifPresent(config::readDocument);
+    config.unknownKeys.forEach(config::ignoreOrRefuse);
     return config.settings;
   }
 
@@ -75,8 +86,17 @@ final class ConfigFile {
     LoaderOptions limits = new LoaderOptions();
     limits.setNestingDepthLimit(DEPTH_MAX);
     limits.setCodePointLimit(BYTES_MAX);
+    limits.setMergeOnCompose(true);
     try {
-      return Optional.ofNullable(new Yaml(limits).compose(new StringReader(text)));
+      List<Node> documents = new ArrayList<>();
+      new Yaml(limits).composeAll(new StringReader(text)).forEach(documents::add);
+      documents.removeIf(ConfigFile::isNull);
+      if (documents.size() > 1) {
+        throw complaint(
+            documents.get(1).getStartMark(),
+            "a second document would be ignored: remove it, or the --- before it");
+      }
+      return documents.stream().findFirst();
     } catch (MarkedYAMLException e) {
       throw syntaxError(text.lines().toList(), line(e.getProblemMark()), e.getProblem());
     } catch (YAMLException e) {
@@ -99,31 +119,43 @@ final class ConfigFile {
   private void readDocument(Node document) {
     if (document instanceof MappingNode keys) {
       readSection(keys, "");
-    } else if (!isNull(document)) {
+    } else {
       throw complaint(document.getStartMark(), "expected a key and a value, such as name: n1");
     }
   }
 
   /// @param prefix name of the section followed by a dot, or empty
   private void readSection(MappingNode section, String prefix) {
-    Map<String, Integer> lines = new HashMap<>();
     for (NodeTuple entry : section.getValue()) {
       Mark mark = entry.getKeyNode().getStartMark();
-      String key = prefix + scalar(entry.getKeyNode(), "a key");
-      Integer before = lines.put(key, line(mark));
-      if (before != null) {
-        throw complaint(mark, "%s is already in line %d".formatted(key, before));
-      }
+      String key = prefix + scalar(entry.getKeyNode(), "a key").toLowerCase(Locale.ROOT);
+      Node value = entry.getValueNode();
       if (ConfigKeys.isSection(key)) {
-        readNested(entry.getValueNode(), key);
+        readNested(value, key);
       } else {
-        EtcdFlag flag = ConfigKeys.flag(key).orElseThrow(() -> unknown(key, mark));
-        String value = value(flag, key, entry.getValueNode());
-        if (!value.isEmpty()) {
-          settings.put(
-              flag, new Setting(value, "%s, line %d: %s".formatted(file, line(mark), key)));
-        }
+        ConfigKeys.flag(key)
+            .ifPresentOrElse(
+                flag -> readSetting(flag, key, mark, value),
+                () -> unknownKeys.add(new UnknownKey(key, mark, value)));
       }
+    }
+  }
+
+  private void readSetting(EtcdFlag flag, String key, Mark mark, Node node) {
+    String value = value(flag, key, node);
+    Integer before = keyLines.put(key, line(mark));
+    if (before != null) {
+      String problem = "%s is already in line %d".formatted(key, before);
+      Setting replaced = settings.remove(flag);
+      if (flag.group() == FlagGroup.SECURITY
+          && replaced != null
+          && !replaced.value().equals(value)) {
+        throw complaint(mark, problem + " with another value: remove one of them");
+      }
+      warnings.accept(located(line(mark), problem + "; using the last value"));
+    }
+    if (!value.isEmpty()) {
+      settings.put(flag, new Setting(value, located(line(mark), key)));
     }
   }
 
@@ -136,21 +168,41 @@ final class ConfigFile {
     }
   }
 
-  private FlagException unknown(String key, Mark mark) {
-    String message = "unknown key " + FlagParser.quote(key);
-    return complaint(
-        mark,
-        ConfigKeys.nearest(key)
-            .map(nearest -> message + "; did you mean " + nearest + "?")
-            .orElse(message));
+  private void ignoreOrRefuse(UnknownKey unknown) {
+    String key = unknown.key();
+    String problem = "unknown key " + FlagParser.quote(key);
+    Optional<String> hint =
+        ConfigKeys.nearest(key).map(nearest -> "; did you mean " + nearest + "?");
+    if (ConfigKeys.looksProtective(key)
+        && !asksForNothing(unknown)
+        && ConfigKeys.substitute(key).filter(settings::containsKey).isEmpty()) {
+      throw complaint(unknown.mark(), problem + hint.orElse(": correct or remove it"));
+    }
+    warnings.accept(located(line(unknown.mark()), "ignored " + problem + hint.orElse("")));
+  }
+
+  private static boolean asksForNothing(UnknownKey unknown) {
+    return switch (unknown.value()) {
+      case ScalarNode scalar ->
+          isNull(scalar)
+              || scalar.getValue().isEmpty()
+              || (scalar.getValue().equals("false") && !unknown.key().contains("insecure"));
+      case SequenceNode list -> list.getValue().isEmpty();
+      case MappingNode section -> section.getValue().isEmpty();
+      default -> false;
+    };
   }
 
   private String value(EtcdFlag flag, String key, Node node) {
-    String value =
+    String text =
         node instanceof SequenceNode list && flag.type() instanceof FlagType.ListValue
             ? joined(list.getValue(), key)
             : isNull(node) ? "" : converted(flag.type(), key, node);
-    if (!value.isEmpty() && flag.type().read(value).isEmpty()) {
+    if (text.isEmpty()) {
+      return text;
+    }
+    String value = EtcdValues.adapt(flag, text, located(line(node.getStartMark()), key), warnings);
+    if (!EtcdValues.isValid(flag, value)) {
       throw complaint(
           node.getStartMark(),
           "invalid value %s for %s: use %s"
@@ -182,15 +234,17 @@ final class ConfigFile {
             case "no", "off", "n" -> "false";
             default -> text;
           };
-      case FlagType.DurationValue _ when text.matches("[0-9]+") -> {
-        String nanos = text + "ns";
+      case FlagType.DurationValue _ when EtcdValues.plainNumber(text).matches("-?[0-9]+") -> {
+        String nanos = EtcdValues.plainNumber(text) + "ns";
         if (GoDuration.parse(nanos)
             .filter(it -> it.isPositive() && it.toNanos() < PLAUSIBLE_NANOS_MIN)
             .isPresent()) {
-          throw complaint(
-              node.getStartMark(),
-              "%s is %s nanoseconds, because it has no unit; write %ss for seconds"
-                  .formatted(key, text, text));
+          warnings.accept(
+              located(
+                  line(node.getStartMark()),
+                  "ignored %s, which is %s nanoseconds, because it has no unit; write %ss for seconds"
+                      .formatted(key, text, text)));
+          yield "";
         }
         yield nanos;
       }
@@ -214,7 +268,11 @@ final class ConfigFile {
   }
 
   private FlagException complaint(int line, String problem) {
-    return new FlagException("%s, line %d: %s".formatted(file, line, problem));
+    return new FlagException(located(line, problem));
+  }
+
+  private String located(int line, String text) {
+    return "%s, line %d: %s".formatted(file, line, text);
   }
 
   private static int line(Mark mark) {

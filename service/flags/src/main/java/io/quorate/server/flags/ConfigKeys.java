@@ -6,12 +6,19 @@ import java.util.Map.Entry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// The keys of etcd's configuration file and their flags. Most keys have the name of their flag.
 /// Others are in sections, such as `client-transport-security.cert-file` for `--cert-file`.
 final class ConfigKeys {
   private static final Map<String, EtcdFlag> FLAGS = new TreeMap<>();
   private static final Set<String> SECTIONS = new HashSet<>();
+
+  /// Parts of the keys that decide who has access, where the data are, and who replicates them.
+  private static final Pattern PROTECTIVE =
+      Pattern.compile(
+          "secur|cert|tls|auth|crl|cipher|ca-file|whitelist|listen|sasl|kerberos|audit|(data|wal).?dir"
+              + "|initial.cluster|cluster.version|discovery.(srv|token|endpoints)");
 
   static {
     for (EtcdFlag flag : EtcdFlag.values()) {
@@ -94,6 +101,17 @@ final class ConfigKeys {
   /// @param key with its sections, separated by dots
   static Optional<EtcdFlag> flag(String key) {
     return Optional.ofNullable(FLAGS.get(key));
+  }
+
+  /// Whether ignoring an unknown key could weaken security or durability.
+  static boolean looksProtective(String unknown) {
+    return !unknown.endsWith("skip-client-san-verification")
+        && PROTECTIVE.matcher(unknown + " " + nearest(unknown).orElse("")).find();
+  }
+
+  /// The flag that gives all the protection that an unknown key of widespread files asks for.
+  static Optional<EtcdFlag> substitute(String unknown) {
+    return flag(unknown.replaceFirst("\\.(ca-file|peer-client-cert-auth)$", ".trusted-ca-file"));
   }
 
   /// The key that a user probably means by an unknown one: that of the flag with this name, the

@@ -96,7 +96,7 @@ public enum EtcdFlag {
       MEMBER,
       integer(1, 32 << 20),
       "1572864",
-      "Largest size of a client request in bytes, up to 32 MiB."),
+      "Largest size of a client request in bytes. More than 32 MiB counts as 32 MiB."),
   MAX_CONCURRENT_STREAMS(
       MEMBER,
       integer(1, 0xFFFF_FFFFL),
@@ -117,7 +117,7 @@ public enum EtcdFlag {
       bool(),
       "false",
       "Allows other processes to listen on the same port.",
-      refused("clients would connect to either of the servers on the port at random")),
+      noEffect("the server does not share its ports, and can reuse them at once after a restart")),
   SOCKET_REUSE_ADDRESS(
       MEMBER,
       bool(),
@@ -234,7 +234,7 @@ public enum EtcdFlag {
       bool(),
       "true",
       "Before an election, a server asks the others whether it could win.",
-      refused("Pre-Vote is always on")),
+      noEffect("Pre-Vote is always on")),
   AUTO_COMPACTION_RETENTION(
       CLUSTERING,
       text(),
@@ -385,18 +385,13 @@ public enum EtcdFlag {
       "Lowest level of logged messages."),
   LOG_FORMAT(LOGGING, choice("json", "console"), "json", "Format of the log."),
   ENABLE_LOG_ROTATION(
-      LOGGING,
-      bool(),
-      "false",
-      "Starts a new log file when the current one is full.",
-      refused("use a tool such as logrotate: SIGHUP opens the log files again")),
+      LOGGING, bool(), "false", "Starts a new log file when the current one is full."),
   LOG_ROTATION_CONFIG_JSON(
       LOGGING,
       text(),
       "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\":"
           + " false}",
-      "When to start a new log file.",
-      noEffect("log files are not rotated by the server")),
+      "Size of a log file in MiB, and the age in days and the number of old files to keep; 0 keeps all."),
   ENABLE_DISTRIBUTED_TRACING(
       TRACING, bool(), "false", "Exports traces with OpenTelemetry.", noTracing()),
   EXPERIMENTAL_ENABLE_DISTRIBUTED_TRACING(ENABLE_DISTRIBUTED_TRACING),
@@ -481,7 +476,7 @@ public enum EtcdFlag {
       bool(),
       "false",
       "Does not wait until writes are on disk; a crash loses data.",
-      refused("the server never acknowledges writes before they are on disk")),
+      noEffect("the server never acknowledges writes before they are on disk")),
   ENABLE_V2(
       OBSOLETE, bool(), "false", "Provides etcd's v2 API.", noEffect("it was removed in etcd 3.6")),
   EXPERIMENTAL_ENABLE_V2V3(
@@ -489,12 +484,12 @@ public enum EtcdFlag {
       text(),
       "",
       "Prefix for data of the v2 API.",
-      refused("the v2 API was removed in etcd 3.6")),
+      noEffect("the v2 API was removed in etcd 3.6")),
   EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE(BACKEND_BBOLT_FREELIST_TYPE),
   DEBUG(OBSOLETE, bool(), "false", "Logs more messages.", noEffect("use --log-level=debug")),
   LOG_PACKAGE_LEVELS(
       OBSOLETE, text(), "", "Log levels of single packages.", noEffect("use --log-level")),
-  LOG_OUTPUT(OBSOLETE, text(), "default", "Destination of the log.", refused("use --log-outputs")),
+  LOG_OUTPUT(OBSOLETE, text(), "default", "Destination of the log.", noEffect("use --log-outputs")),
   PROXY(
       OBSOLETE,
       choice("off", "readonly", "on"),

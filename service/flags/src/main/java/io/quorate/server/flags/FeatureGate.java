@@ -12,8 +12,7 @@ public enum FeatureGate {
       "AllAlpha",
       false,
       "Sets the default of all alpha gates.",
-      new Support.Refused(
-          "some alpha features are not supported; enable the required gates individually")),
+      new Support.NoEffect("none of the alpha gates has an effect")),
   ALL_BETA(
       "AllBeta",
       false,
@@ -43,7 +42,7 @@ public enum FeatureGate {
       "LeaseCheckpointPersist",
       false,
       "Stores the replicated remaining times on disk.",
-      new Support.Refused(
+      new Support.NoEffect(
           "after a restart of most members, each lease lasts for its full time again")),
   PRIORITY_REQUEST(
       "PriorityRequest",
@@ -54,7 +53,7 @@ public enum FeatureGate {
       "SetMemberLocalAddr",
       false,
       "Connects to peers from the address of the first advertised peer URL.",
-      new Support.Refused("the operating system chooses the local address of connections")),
+      new Support.NoEffect("the operating system chooses the local address of connections")),
   STOP_GRPC_SERVICE_ON_DEFRAG(
       "StopGRPCServiceOnDefrag",
       false,

@@ -53,6 +53,7 @@ public final class FlagParser {
     parser.refuseOldWithNewName();
     parser.checkSupport();
     parser.replaceFormerNames();
+    parser.ignorePeriodAsRevisions();
     return new Invocation.Serve(new ServerFlags(parser.given, file), parser.warnings);
   }
 
@@ -126,8 +127,9 @@ public final class FlagParser {
             .orElse(message));
   }
 
-  private void accept(EtcdFlag flag, String value, String source) {
-    if (flag.type().read(value).isEmpty()) {
+  private void accept(EtcdFlag flag, String text, String source) {
+    String value = EtcdValues.adapt(flag, text, source, warnings::add);
+    if (!EtcdValues.isValid(flag, value)) {
       throw new FlagException(
           "invalid value %s for %s: use %s".formatted(quote(value), source, flag.type().allowed()));
     }
@@ -170,7 +172,7 @@ public final class FlagParser {
     boolean isPinIgnored = given.containsKey(pin) || ignored.contains(pin.variable());
     given.clear();
     sources.clear();
-    ConfigFile.read(file)
+    ConfigFile.read(file, warnings::add)
         .forEach((flag, setting) -> {
           given.put(flag, setting.value());
           sources.put(flag, setting.source());
@@ -263,6 +265,19 @@ public final class FlagParser {
   private void replaceFormerNames() {
     for (EtcdFlag flag : List.copyOf(given.keySet())) {
       flag.successor().ifPresent(successor -> given.put(successor, text(flag)));
+    }
+  }
+
+  /// etcd keeps as many revisions as the period has nanoseconds, so in effect it never compacts.
+  private void ignorePeriodAsRevisions() {
+    EtcdFlag retention = EtcdFlag.AUTO_COMPACTION_RETENTION;
+    if (text(EtcdFlag.AUTO_COMPACTION_MODE).equals("revision")
+        && !text(retention).equals("0")
+        && GoDuration.parse(text(retention)).isPresent()) {
+      warnings.add(
+          "%s is a period, but the mode is revision, so all history is kept: use a number of revisions, or the mode periodic"
+              .formatted(sources.get(retention)));
+      given.remove(retention);
     }
   }
 

@@ -10,8 +10,13 @@ import java.util.Optional;
 ///
 /// @param outputs one or more destinations without duplicates
 /// @param audit where the logger [#AUDIT] writes to, whatever the level is
+/// @param rotation applies to the files among the outputs, not to the audit log
 public record LogOptions(
-    Level level, Format format, List<LogOutput> outputs, Optional<LogOutput> audit) {
+    Level level,
+    Format format,
+    List<LogOutput> outputs,
+    Optional<LogOutput> audit,
+    Optional<LogRotation> rotation) {
   /// The name of the logger for the audit log.
   public static final String AUDIT = "audit";
 
@@ -34,9 +39,9 @@ public record LogOptions(
     outputs = List.copyOf(outputs);
   }
 
-  /// Without an audit log.
+  /// Without an audit log and rotation.
   public LogOptions(Level level, Format format, List<LogOutput> outputs) {
-    this(level, format, outputs, Optional.empty());
+    this(level, format, outputs, Optional.empty(), Optional.empty());
   }
 
   static LogOptions from(ServerFlags flags) {
@@ -51,19 +56,20 @@ public record LogOptions(
     return new LogOptions(
         Level.valueOf(flags.text(EtcdFlag.LOG_LEVEL).toUpperCase(Locale.ROOT)),
         Format.valueOf(flags.text(EtcdFlag.LOG_FORMAT).toUpperCase(Locale.ROOT)),
-        targets.stream().map(LogOptions::output).toList(),
+        targets.stream().map(LogOptions::output).distinct().toList(),
         Optional.of(flags.text(EtcdFlag.ZOOKEEPER_AUDIT_LOG))
             .filter(target -> !target.isEmpty())
-            .map(LogOptions::output));
+            .map(LogOptions::output),
+        flags.bool(EtcdFlag.ENABLE_LOG_ROTATION)
+            ? Optional.of(LogRotation.parse(flags.text(EtcdFlag.LOG_ROTATION_CONFIG_JSON)))
+            : Optional.empty());
   }
 
   private static LogOutput output(String target) {
     return switch (target) {
-      case "default", "stderr" -> new LogOutput.StandardError();
+      // systemd writes the standard error of a service to its journal.
+      case "default", "stderr", "systemd/journal" -> new LogOutput.StandardError();
       case "stdout" -> new LogOutput.StandardOutput();
-      case "systemd/journal" ->
-          throw new FlagException(
-              "--log-outputs=systemd/journal is not supported: use stderr, which systemd writes to its journal");
       default -> new LogOutput.AppendTo(path(target, "--log-outputs"));
     };
   }

@@ -89,7 +89,7 @@ final class SecurityFlags {
             flags.keyPair(EtcdFlag.PEER_CLIENT_CERT_FILE, EtcdFlag.PEER_CLIENT_KEY_FILE),
             allowed(EtcdFlag.PEER_CERT_ALLOWED_CN, EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME),
             peerOrigin());
-    return new Security(clients, peers, warnings);
+    return new Security(clients, peers, warnings.stream().distinct().toList());
   }
 
   private List<HttpUrl> listenZooKeeper() {
@@ -243,13 +243,19 @@ final class SecurityFlags {
         : Origin.CERTIFIED;
   }
 
+  /// Fewer suites are as secure, but an empty list would mean all of them.
   private List<String> cipherSuites() {
-    List<String> names = flags.list(EtcdFlag.CIPHER_SUITES);
-    for (String name : names) {
-      if (!CipherSuites.isKnown(name)) {
+    List<String> given = flags.list(EtcdFlag.CIPHER_SUITES);
+    List<String> names = given.stream().filter(CipherSuites::isKnown).toList();
+    for (String name : given) {
+      if (names.isEmpty()) {
         throw new FlagException(
             "unknown cipher suite %s in --cipher-suites: supported are %s"
                 .formatted(FlagParser.quote(name), String.join(", ", CipherSuites.names())));
+      } else if (!names.contains(name)) {
+        warnings.add(
+            "ignored unsupported cipher suite %s in --cipher-suites"
+                .formatted(FlagParser.quote(name)));
       }
     }
     if (!names.isEmpty() && oldest() == TlsVersion.TLS_1_3) {

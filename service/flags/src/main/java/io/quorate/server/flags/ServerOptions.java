@@ -153,8 +153,9 @@ public record ServerOptions(
     String name = name(flags);
     Addresses addresses = Addresses.from(flags, DefaultRoute::host);
     String token = flags.text(EtcdFlag.INITIAL_CLUSTER_TOKEN);
+    Optional<Discovery> discovery = Discovery.from(flags);
     InitialCluster cluster =
-        flags.isGiven(EtcdFlag.INITIAL_CLUSTER)
+        flags.isGiven(EtcdFlag.INITIAL_CLUSTER) && discovery.isEmpty()
             ? InitialCluster.parse(token, flags.text(EtcdFlag.INITIAL_CLUSTER))
             : InitialCluster.alone(token, name, addresses.advertisePeers());
     Path dataFolder = dataFolder(flags, name);
@@ -164,7 +165,7 @@ public record ServerOptions(
         flags.file(EtcdFlag.WAL_DIR),
         addresses,
         cluster,
-        Discovery.from(flags),
+        discovery,
         flags.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("new")
             ? InitialClusterState.NEW
             : InitialClusterState.EXISTING,

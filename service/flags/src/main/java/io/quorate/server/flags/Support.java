@@ -12,7 +12,8 @@ public sealed interface Support {
   /// contains the reason.
   record NoEffect(String reason) implements Support {}
 
-  /// Only the default value is accepted. Other values prevent the server from starting.
+  /// Only the default value is accepted. Other values prevent the server from starting. Only for
+  /// flags without which the server would be less secure or durable than the user has asked for.
   record Refused(String reason) implements Support {}
 
   static Support works() {

@@ -164,7 +164,9 @@ class ConfigFileTest {
                   trusted-ca-file: /var/lib/rancher/k3s/server/tls/etcd/peer-ca.crt
                 quota-backend-bytes: 8589934592
                 snapshot-count: 10000
-                socket-options: {}
+                socket-options:
+                  reuse-address: true
+                  reuse-port: true
                 tls-max-version: ""
                 """)
             .options();
@@ -279,15 +281,10 @@ class ConfigFileTest {
       quoteCharacter = '`',
       textBlock =
           """
-          nmae: n1                         | , line 1: unknown key "nmae"; did you mean name?
-          a: 1                             | , line 1: unknown key "a"
           cert-file: a                     | , line 1: unknown key "cert-file"; did you mean client-transport-security.cert-file?
           peer-cert-file: a                | , line 1: unknown key "peer-cert-file"; did you mean peer-transport-security.cert-file?
-          peer-transport-securty: {}       | , line 1: unknown key "peer-transport-securty"; did you mean peer-transport-security?
-          peer-transport-security: {ca: a} | , line 1: unknown key "peer-transport-security.ca"
-          config-file: a                   | , line 1: unknown key "config-file"
-          name: a\\nname: b                 | , line 2: name is already in line 1
-          name: a\\nname:                   | , line 2: name is already in line 1
+          peer-transport-securty: {a: b}   | , line 1: unknown key "peer-transport-securty"; did you mean peer-transport-security?
+          peer-transport-security: {ca: a} | , line 1: unknown key "peer-transport-security.ca": correct or remove it
           \\nsnapshot-count: many           | , line 2: invalid value "many" for snapshot-count: use a whole number from 0 to 18446744073709551615
           strict-reconfig-check: maybe     | , line 1: invalid value "maybe" for strict-reconfig-check: use true or false (also t, f, 1, 0)
           name: [a, b]                     | , line 1: name must be a single value
@@ -295,12 +292,14 @@ class ConfigFileTest {
           log-outputs: [[a]]               | , line 1: log-outputs must be a single value
           log-outputs: ['a,b']             | , line 1: an item of log-outputs must not contain a comma
           peer-transport-security: on      | , line 1: peer-transport-security is a section: write its keys into indented lines below
-          grpc-keepalive-timeout: 20       | , line 1: grpc-keepalive-timeout is 20 nanoseconds, because it has no unit; write 20s for seconds
           socket-options:\\n\\treuse-port: no | , line 2: indent with spaces instead of tabs
           name:\u00a0n1\\nwal-dir: w        | , line 1: replace the no-break space by a normal one
           ETCD_NAME=n1                     | , line 1: expected a key and a value, such as name: n1
           - name                           | , line 1: expected a key and a value, such as name: n1
-          unsafe-no-fsync: yes             | , line 1: unsafe-no-fsync=true is not supported: the server never acknowledges writes before they are on disk
+          host-whitelist: a                | , line 1: host-whitelist is not supported: host names of HTTP requests are not checked
+          dta-dir: /data                   | , line 1: unknown key "dta-dir"; did you mean data-dir?
+          cors: a\\ncors: b                 | , line 2: cors is already in line 1 with another value: remove one of them
+          name: a\\n---\\nname: b            | , line 3: a second document would be ignored: remove it, or the --- before it
           peer-transport-security: {cert-file: a} | : --peer-cert-file requires --peer-key-file
           """)
   void errors_name_the_file_the_line_and_the_reason(String content, String complaint)
@@ -308,12 +307,48 @@ class ConfigFileTest {
     assertThat(complaint(content.replace("\\n", "\n").replace("\\t", "\t"))).isEqualTo(complaint);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          quota-backend-bytes: 8.589934592e+09    | --quota-backend-bytes=8589934592 |
+          grpc-keepalive-timeout: 5e+09           | --grpc-keepalive-timeout=5s      |
+          Name: a                                 | --name=a                         |
+          name: a\\n---                            | --name=a                         |
+          <<: {name: a}                           | --name=a                         |
+          listen-client-urls: http://localhost:2379 | --name=default                 |
+          name: b\\nname: a                        | --name=a                         | line 2: name is already in line 1
+          name: b\\nname:                          | --name=default                   | using the last value
+          nmae: a                                 | --name=default                   | ignored unknown key "nmae"; did you mean name?
+          experimental-max-learners: 1            | --name=default                   | ignored unknown key
+          client-transport-security:\\n  ca-file:  | --name=default                   | ignored unknown key
+          peer-client-cert-auth: false            | --name=default                   | ignored unknown key
+          grpc-keepalive-timeout: 20              | --name=default                   | write 20s for seconds
+          max-request-bytes: 5.24288e+07          | --max-request-bytes=33554432     | largest supported value
+          """)
+  void a_file_with_which_etcd_starts_is_accepted(String content, String flag, String warning)
+      throws IOException {
+    CommandLine line = started(content.replace("\\n", "\n"));
+    assertThat(line.options()).isEqualTo(CommandLine.of(flag).options());
+    assertThat(line.warnings())
+        .hasSize(warning == null ? 0 : 1)
+        .allMatch(each -> each.contains(warning));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ca-file: /ca", "peer-client-cert-auth: true"})
+  void an_old_demand_for_certificates_is_ignored_only_if_another_key_makes_it(String old)
+      throws IOException {
+    String section = "peer-transport-security:\n  " + old;
+    assertThat(complaint(section)).contains("line 2: unknown key");
+    assertThat(started(section + "\n  trusted-ca-file: /ca").warnings()).hasSize(1);
+  }
+
   @Test
   void feature_gates_and_former_names_are_checked_as_on_the_command_line() throws IOException {
     assertThat(started("feature-gates: Wings=true").complaint())
         .startsWith("unknown feature gate \"Wings\" in " + file + ", line 1: feature-gates");
-    assertThat(complaint("experimental-max-learners: 1"))
-        .isEqualTo(", line 1: unknown key \"experimental-max-learners\"");
     assertThat(complaint("memory-mlock: true\nexperimental-memory-mlock: true"))
         .startsWith(", line 2: experimental-memory-mlock is the former name of ");
   }

@@ -16,7 +16,7 @@ class FlagHelpTest {
   void unsupported_flags_are_marked_with_the_reason() {
     assertThat(FlagHelp.text().replaceAll("\\s+", " "))
         .contains("(no effect: peer connections have their own timeouts)")
-        .contains("(refused: Pre-Vote is always on)");
+        .contains("(refused: host names of HTTP requests are not checked)");
   }
 
   @Test

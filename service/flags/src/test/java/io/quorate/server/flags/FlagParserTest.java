@@ -44,8 +44,8 @@ class FlagParserTest {
   @ParameterizedTest
   @ValueSource(strings = {"--pre-vote=f", "--pre-vote=False", "--pre-vote=0"})
   void a_boolean_flag_is_false_with_gos_words_for_false(String argument) {
-    assertThat(CommandLine.of(argument).complaint())
-        .isEqualTo("--pre-vote=false is not supported: Pre-Vote is always on");
+    assertThat(CommandLine.of(argument).warnings())
+        .containsExactly("--pre-vote=false has no effect: Pre-Vote is always on");
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ class FlagParserTest {
     assertThat(CommandLine.of("-h").invocation()).isEqualTo(new Invocation.Help());
     assertThat(CommandLine.of("--help", "--nonsense").invocation())
         .isEqualTo(new Invocation.Help());
-    assertThat(CommandLine.of("--version", "--unsafe-no-fsync").invocation())
+    assertThat(CommandLine.of("--version", "--proxy=on").invocation())
         .isEqualTo(new Invocation.Version());
     assertThat(CommandLine.of("--version=false").invocation()).isInstanceOf(Invocation.Serve.class);
   }
@@ -88,9 +88,7 @@ class FlagParserTest {
           --heartbeat-interval=fast    | invalid value "fast" for --heartbeat-interval: use a whole number from 1 to 10000
           --heartbeat-interval=0       | invalid value "0" for --heartbeat-interval: use a whole number from 1 to 10000
           --election-timeout=50001     | invalid value "50001" for --election-timeout: use a whole number from 10 to 50000
-          --max-request-bytes=33554433 | invalid value "33554433" for --max-request-bytes: use a whole number from 1 to 33554432
           --grpc-keepalive-timeout=20  | invalid value "20" for --grpc-keepalive-timeout: use a duration such as 300ms, 10s or 1h30m
-          --grpc-keepalive-timeout=-1s | invalid value "-1s" for --grpc-keepalive-timeout: use a duration such as 300ms, 10s or 1h30m
           --logger=capnslog            | invalid value "capnslog" for --logger: use one of zap
           --snapshot-count=-1          | invalid value "-1" for --snapshot-count: use a whole number from 0 to 18446744073709551615
           """)
@@ -116,9 +114,8 @@ class FlagParserTest {
       delimiter = '|',
       textBlock =
           """
-          --unsafe-no-fsync                | --unsafe-no-fsync=true is not supported: the server never acknowledges writes before they are on disk
+          --host-whitelist=a               | --host-whitelist is not supported: host names of HTTP requests are not checked
           --discovery=http://x             | --discovery is not supported: etcd 2's discovery service no longer exists; use --discovery-endpoints with --discovery-token, or --discovery-srv
-          --experimental-enable-lease-checkpoint-persist | --experimental-enable-lease-checkpoint-persist=true is not supported: after a restart of most members, each lease lasts for its full time again
           """)
   void unsupported_flags_for_security_and_durability_are_refused(
       String argument, String complaint) {
@@ -192,8 +189,8 @@ class FlagParserTest {
   void errors_in_a_variable_contain_its_name() {
     assertThat(CommandLine.in(Map.of("ETCD_LOG_LEVEL", "loud")).complaint())
         .startsWith("invalid value \"loud\" for ETCD_LOG_LEVEL: use one of debug, info");
-    assertThat(CommandLine.in(Map.of("ETCD_UNSAFE_NO_FSYNC", "true")).complaint())
-        .startsWith("ETCD_UNSAFE_NO_FSYNC=true is not supported");
+    assertThat(CommandLine.in(Map.of("ETCD_PROXY", "on")).complaint())
+        .startsWith("ETCD_PROXY is not supported");
   }
 
   @Test
@@ -232,9 +229,6 @@ class FlagParserTest {
     assertThat(CommandLine.of("--feature-gates=LeaseCheckpoint=true").warnings())
         .containsExactly(
             "feature gate LeaseCheckpoint=true in --feature-gates has no effect: a new leader always asks the other members for the remaining times");
-    assertThat(CommandLine.of("--feature-gates", "LeaseCheckpointPersist=true").complaint())
-        .isEqualTo(
-            "feature gate LeaseCheckpointPersist=true in --feature-gates is not supported: after a restart of most members, each lease lasts for its full time again");
     assertThat(CommandLine.in(Map.of("ETCD_FEATURE_GATES", "Wings=true")).complaint())
         .startsWith("unknown feature gate \"Wings\" in ETCD_FEATURE_GATES: use one of AllAlpha,");
     assertThat(CommandLine.of("--feature-gates=LeaseCheckpoint").complaint())

@@ -36,7 +36,7 @@ class SampleConfigTest {
   void the_settings_are_valid_without_the_comment_signs() throws IOException {
     Path all = folder.resolve("quorate.yaml");
     Files.writeString(all, sample().replaceAll("(?m)^#(?=[ a-z0-9-]+:( |$))", ""));
-    Map<EtcdFlag, ConfigFile.Setting> read = ConfigFile.read(all);
+    Map<EtcdFlag, ConfigFile.Setting> read = ConfigFile.read(all, _ -> {});
     assertThat(settings())
         .allSatisfy(flag -> {
           if (!flag.defaultText().isEmpty() && !isDerived(flag)) {

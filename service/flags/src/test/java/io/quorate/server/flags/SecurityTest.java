@@ -143,7 +143,6 @@ class SecurityTest {
           --peer-crl-file=/r | --peer-crl-file requires --peer-trusted-ca-file, which contains the trusted certificate authorities
           --peer-cert-allowed-cn=a | --peer-cert-allowed-cn requires --peer-trusted-ca-file, which contains the trusted certificate authorities
           --cipher-suites=AES | unknown cipher suite "AES" in --cipher-suites: supported are TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384, TLS_CHACHA20_POLY1305_SHA256, TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256, TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA
-          --self-signed-cert-validity=0 | invalid value "0" for --self-signed-cert-validity: use a whole number from 1 to 1000
           --tls-min-version=TLS1.1 | invalid value "TLS1.1" for --tls-min-version: use one of , TLS1.2, TLS1.3
           """)
   void errors_contain_the_missing_flag(String argument, String complaint) {

@@ -219,7 +219,6 @@ class ServerOptionsTest {
           --election-timeout=499 | --election-timeout is 499 ms, but must be at least five times --heartbeat-interval, 100 ms
           --name=a,b | invalid value "a,b" for --name: use a text without commas, equals signs, and blanks at the ends
           --name=../a | --data-dir is required, because --name "../a" is not a valid directory name
-          --log-outputs=systemd/journal | --log-outputs=systemd/journal is not supported: use stderr, which systemd writes to its journal
           --log-outputs=default,stdout | --log-outputs: default cannot be combined with others; use stderr instead
           """)
   void errors_for_contradicting_flags_contain_both(String argument, String complaint) {
