@@ -11,8 +11,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Accepts what etcdctl accepts and the parser does not: options of a command before its name, and
-/// `--prefix=true`.
+/// Accepts what etcdctl accepts and the parser does not: options of a command before its name,
+/// `--prefix=true`, and several `--endpoints`.
 final class EtcdctlSyntax {
   /// Options without a value that scripts have before the name of the command.
   private static final Set<String> FLAGS =
@@ -24,6 +24,8 @@ final class EtcdctlSyntax {
           "--hex",
           "--debug",
           "--cluster");
+
+  private static final String ENDPOINTS = "--endpoints";
 
   private EtcdctlSyntax() {}
 
@@ -96,6 +98,7 @@ final class EtcdctlSyntax {
   /// after `--`.
   private static void addWithoutFlagValues(
       CommandSpec command, Iterator<String> words, List<String> adapted) {
+    int endpointsAt = -1;
     while (words.hasNext()) {
       String word = words.next();
       if (word.startsWith("-") && EtcdctlOptions.isIgnored(word.split("=", 2)[0], command)) {
@@ -103,6 +106,15 @@ final class EtcdctlSyntax {
           words.next();
         }
         continue;
+      }
+      if (word.startsWith(ENDPOINTS + "=") || (word.equals(ENDPOINTS) && words.hasNext())) {
+        if (endpointsAt >= 0) {
+          String more = word.equals(ENDPOINTS) ? words.next() : word.split("=", 2)[1];
+          adapted.set(endpointsAt, adapted.get(endpointsAt) + "," + more);
+          continue;
+        } else if (command.optionsMap().containsKey(ENDPOINTS)) {
+          endpointsAt = adapted.size() + (word.equals(ENDPOINTS) ? 1 : 0);
+        }
       }
       flag(command, word).forEach(adapted::add);
       OptionSpec option = command.optionsMap().get(word);
@@ -115,11 +127,11 @@ final class EtcdctlSyntax {
   }
 
   private static Stream<String> flag(CommandSpec command, String word) {
-    String name = word.replaceFirst("=(true|false)$", "");
+    String name = word.replaceFirst("(?i)=(true|t|1|false|f|0)$", "");
     OptionSpec option = command.optionsMap().get(name);
     if (name.equals(word) || option == null || option.arity().max() > 0) {
       return Stream.of(word);
     }
-    return word.endsWith("=true") ? Stream.of(name) : Stream.empty();
+    return word.matches("(?i).*=(true|t|1)") ? Stream.of(name) : Stream.empty();
   }
 }

@@ -236,6 +236,7 @@ final class QuorateCommand implements Runnable {
         .setOut(out)
         .setErr(err)
         .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(program.isOfEtcd())
         .setUsageHelpAutoWidth(true)
         .setParameterExceptionHandler((mistake, _) -> {
           new LineWriter(err).println(text(mistake));

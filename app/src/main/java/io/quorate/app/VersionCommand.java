@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.process.Quorate;
 import io.quorate.server.ServerCommandLine;
+import io.quorate.server.flags.EtcdVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +20,11 @@ final class VersionCommand extends Subcommand {
 
   @Override
   public Integer call() {
+    if (program().isOfEtcd() && !json) {
+      out().println(program().word() + " version: " + EtcdVersion.SERVER);
+      out().println("API version: " + EtcdVersion.MINOR);
+      return 0;
+    }
     String text =
         json
             ? text("{\"quorate\":\"%s\",\"commit\":\"%s\",\"etcd\":\"%s\",\"jdk\":\"%s\"}")

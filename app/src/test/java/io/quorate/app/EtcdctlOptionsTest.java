@@ -130,6 +130,28 @@ class EtcdctlOptionsTest {
   }
 
   @Test
+  void the_version_is_that_of_etcdctl_3_6() {
+    assertThat(etcdctl("version").result())
+        .matches("etcdctl version: 3\\.6\\.\\d+\nAPI version: 3\\.6\n");
+  }
+
+  @Test
+  void endpoints_keep_their_spelling_and_have_the_columns_of_etcdctl_3_6() {
+    String port = endpoint.substring(endpoint.indexOf(':'));
+    String status =
+        etcdctl("endpoint status --endpoints=http://%s, --endpoints %s".formatted(endpoint, port))
+            .result();
+
+    assertThat(status.lines().map(line -> List.of(line.split(", ", -1))))
+        .allSatisfy(cells -> assertThat(cells).hasSize(16).element(8).isEqualTo("true"))
+        .map(cells -> cells.getFirst())
+        .containsExactly(endpoint, "http://" + endpoint, port);
+    assertThat(etcdctl("endpoint hashkv").result()).matches(endpoint + ", \\d+, 6\n");
+    assertThat(etcdctl("defrag").result())
+        .startsWith("Finished defragmenting etcd member[" + endpoint + "]. took ");
+  }
+
+  @Test
   void insecure_transport_false_requires_tls() {
     assertThat(etcdctl("--insecure-transport get b").result()).isEqualTo("b\n2\n");
     assertThat(etcdctl("--insecure-transport=false get b").err()).contains("has no TLS");

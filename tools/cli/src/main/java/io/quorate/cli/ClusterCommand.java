@@ -133,6 +133,11 @@ public abstract class ClusterCommand extends Subcommand {
     return FAILED;
   }
 
+  /// The [#parsedEndpoints()] as the user has written them.
+  protected final List<String> endpointNames() {
+    return EndpointNames.split(endpoints);
+  }
+
   /// Also checks the other common options, so that a mistake is found before the first request.
   protected final List<Endpoint> parsedEndpoints() {
     var _ = form();

@@ -160,7 +160,7 @@ public abstract class Subcommand implements Callable<Integer> {
   /// @throws ParameterException with the invalid endpoint, the file that cannot be used, or what a
   ///   user lacks
   protected final List<Endpoint> endpoints(String text, ConnectionFlags connection) {
-    List<Endpoint> servers = parseOption("--endpoints", text, Endpoint::parseList);
+    List<Endpoint> servers = parseOption("--endpoints", text, EndpointNames::parse);
     try {
       return connection.apply(servers);
     } catch (TlsFileException | IllegalArgumentException e) {

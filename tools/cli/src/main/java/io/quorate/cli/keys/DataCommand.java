@@ -34,7 +34,9 @@ public abstract class DataCommand extends KeyspaceRequestCommand {
     return write(
         request,
         result -> {
-          if (json() || !form.isForPrograms()) {
+          if (result instanceof Compacted && program().isOfEtcd() && !json()) {
+            people.accept(result, out()); // etcdctl reports a compaction in no other form
+          } else if (json() || !form.isForPrograms()) {
             show(result, people);
           } else {
             print(Answer.of(response(result)));

@@ -53,7 +53,7 @@ public final class AlarmCommand extends CommandGroup {
                   .setAlarm(alarm.getAlarm())
                   .build());
         }
-        return answer(present);
+        return answer(program().isOfEtcd() ? present.toBuilder().clearHeader().build() : present);
       });
     }
   }

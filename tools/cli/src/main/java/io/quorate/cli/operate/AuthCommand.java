@@ -52,6 +52,11 @@ public final class AuthCommand extends CommandGroup {
       });
     }
 
+    @Override
+    boolean isAlwaysSimpleInEtcdctl() {
+      return true;
+    }
+
     private static Answer enable(EtcdClient client) {
       return Answer.of(
           client.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()),
@@ -61,6 +66,11 @@ public final class AuthCommand extends CommandGroup {
 
   @Command(name = "disable", header = "Opens the cluster to everybody.")
   static final class Disable extends RequestCommand {
+    @Override
+    boolean isAlwaysSimpleInEtcdctl() {
+      return true;
+    }
+
     @Override
     public Integer call() {
       return send(

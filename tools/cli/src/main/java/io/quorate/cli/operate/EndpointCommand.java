@@ -5,20 +5,17 @@ import static java.util.stream.Collectors.joining;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.etcd.HashKVRequest;
+import io.quorate.api.etcd.HashKVResponse;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.StatusResponse;
 import io.quorate.bytes.Bytes;
-import io.quorate.cli.Access;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Concurrently;
 import io.quorate.cli.OutputForm;
-import io.quorate.client.ClusterMember;
-import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.ReadLevel;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,48 +43,54 @@ import picocli.CommandLine.Option;
     })
 public final class EndpointCommand extends CommandGroup {
 
+  /// @param onlyEtcdctl whether only the link `etcdctl` has it. Scripts for `quorate` count on the
+  ///   columns of etcdctl 3.4
+  record Column<R>(String title, Function<R, Object> cell, boolean onlyEtcdctl) {
+    static <R> Column<R> of(String title, Function<R, Object> cell) {
+      return new Column<>(title, cell, false);
+    }
+
+    static <R> Column<R> ofEtcdctl(String title, Function<R, Object> cell) {
+      return new Column<>(title, cell, true);
+    }
+  }
+
   /// The base of commands that ask each endpoint.
   abstract static class EachEndpoint extends KeyspaceRequestCommand {
     @Option(names = "--cluster", description = "Ask all members of the cluster.")
     private boolean cluster;
 
     /// The given endpoints, or the addresses of all members.
-    final List<Endpoint> endpoints() {
-      List<Endpoint> given = parsedEndpoints();
-      if (!cluster) {
-        return given;
-      }
-      try (EtcdClient client = connect()) {
-        return client.members().stream()
-            .map(ClusterMember::clientUrls)
-            .flatMap(List::stream)
-            .map(url -> Access.advertised(url, given.getFirst()))
-            .toList();
-      }
+    final List<NamedEndpoint> endpoints() {
+      return namedEndpoints(cluster);
     }
 
     /// Prints the response of each endpoint, and an error for each that does not answer.
     ///
     /// @param name of the response in JSON
-    /// @param row the cells after the endpoint
+    /// @param all the columns after the endpoint
     final <Q, R extends Message> int askEach(
-        MethodDescriptor<Q, R> method,
-        Q request,
-        String name,
-        List<String> heading,
-        Function<R, List<String>> row) {
+        MethodDescriptor<Q, R> method, Q request, String name, List<Column<R>> all) {
+      List<Column<R>> columns =
+          all.stream().filter(column -> !column.onlyEtcdctl() || program().isOfEtcd()).toList();
+      List<String> heading =
+          Stream.concat(Stream.of("Endpoint"), columns.stream().map(Column::title)).toList();
       List<Map<String, Object>> responses = new ArrayList<>();
       List<List<String>> rows = new ArrayList<>();
       int code = DONE;
-      for (Endpoint endpoint : endpoints()) {
-        String address = endpoint.toString();
-        try (EtcdClient client = connect(List.of(endpoint))) {
+      for (NamedEndpoint each : endpoints()) {
+        String address = each.name();
+        try (EtcdClient client = connect(List.of(each.endpoint()))) {
           R response = client.call(method, request);
           Map<String, Object> fields = new LinkedHashMap<>();
           fields.put("Endpoint", address);
           fields.put(name, Messages.json(response));
           responses.add(fields);
-          rows.add(Stream.concat(Stream.of(address), row.apply(response).stream()).toList());
+          rows.add(
+              Stream.concat(
+                      Stream.of(address),
+                      columns.stream().map(column -> column.cell().apply(response).toString()))
+                  .toList());
         } catch (EtcdException e) {
           code = failed(String.valueOf(e.getMessage()));
         }
@@ -105,20 +108,20 @@ public final class EndpointCommand extends CommandGroup {
     private static final Bytes ANY_KEY = Bytes.utf8("health");
 
     /// @param error empty if the endpoint is healthy
-    private record Report(Endpoint endpoint, String took, String error) {
-      Map<String, Object> fields() {
+    private record Report(String endpoint, String took, String error) {
+      Map<String, Object> fields(OutputForm form) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("endpoint", endpoint.toString());
+        fields.put("endpoint", endpoint);
         fields.put("health", error.isEmpty());
         fields.put("took", took);
-        if (!error.isEmpty()) {
+        if (!error.isEmpty() || form == OutputForm.FIELDS) {
           fields.put("error", error);
         }
         return fields;
       }
 
       List<String> row() {
-        return List.of(endpoint.toString(), Boolean.toString(error.isEmpty()), took, error);
+        return List.of(endpoint, Boolean.toString(error.isEmpty()), took, error);
       }
     }
 
@@ -131,7 +134,7 @@ public final class EndpointCommand extends CommandGroup {
       } else {
         print(
             new Answer(
-                Answer.json(reports.stream().map(Report::fields).toList()),
+                Answer.json(reports.stream().map(report -> report.fields(form)).toList()),
                 HEADING,
                 reports.stream().map(Report::row).toList()));
       }
@@ -149,16 +152,15 @@ public final class EndpointCommand extends CommandGroup {
       }
     }
 
-    private Report check(Endpoint endpoint) {
+    private Report check(NamedEndpoint named) {
       long began = System.nanoTime();
       String error;
-      try (EtcdClient client = connect(List.of(endpoint))) {
+      try (EtcdClient client = connect(List.of(named.endpoint()))) {
         error = error(client);
       } catch (EtcdException e) {
         error = e.failure().toString();
       }
-      BigDecimal millis = BigDecimal.valueOf(System.nanoTime() - began, 6);
-      return new Report(endpoint, millis.toPlainString() + "ms", error);
+      return new Report(named.name(), timeSince(began), error);
     }
 
     /// A user without the permission for the key learns only that the cluster answers.
@@ -181,46 +183,47 @@ public final class EndpointCommand extends CommandGroup {
 
   @Command(name = "status", header = "Shows the status of each endpoint.")
   static final class Status extends EachEndpoint {
-    private static final List<String> HEADING =
+    private static final List<Column<StatusResponse>> COLUMNS =
         List.of(
-            "Endpoint",
-            "ID",
-            "Version",
-            "DB Size",
-            "Is Leader",
-            "Is Learner",
-            "Raft Term",
-            "Raft Index",
-            "Raft Applied Index",
-            "Errors");
+            Column.of("ID", status -> Long.toHexString(status.getHeader().getMemberId())),
+            Column.of("Version", StatusResponse::getVersion),
+            Column.ofEtcdctl("Storage Version", StatusResponse::getStorageVersion),
+            Column.of("DB Size", status -> GoSize.of(status.getDbSize())),
+            Column.ofEtcdctl("In Use", status -> GoSize.of(status.getDbSizeInUse())),
+            Column.ofEtcdctl("Percentage Not In Use", status -> unusedPercent(status) + "%"),
+            Column.ofEtcdctl("Quota", status -> GoSize.of(status.getDbSizeQuota())),
+            Column.of(
+                "Is Leader", status -> status.getLeader() == status.getHeader().getMemberId()),
+            Column.of("Is Learner", StatusResponse::getIsLearner),
+            Column.of("Raft Term", status -> Long.toUnsignedString(status.getRaftTerm())),
+            Column.of("Raft Index", status -> Long.toUnsignedString(status.getRaftIndex())),
+            Column.of(
+                "Raft Applied Index",
+                status -> Long.toUnsignedString(status.getRaftAppliedIndex())),
+            Column.of("Errors", status -> String.join(", ", status.getErrorsList())),
+            Column.ofEtcdctl(
+                "Downgrade Target Version", status -> status.getDowngradeInfo().getTargetVersion()),
+            Column.ofEtcdctl(
+                "Downgrade Enabled", status -> status.getDowngradeInfo().getEnabled()));
 
     @Override
     public Integer call() {
       return askEach(
-          MaintenanceGrpc.getStatusMethod(),
-          StatusRequest.getDefaultInstance(),
-          "Status",
-          HEADING,
-          Status::row);
+          MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), "Status", COLUMNS);
     }
 
-    private static List<String> row(StatusResponse status) {
-      long id = status.getHeader().getMemberId();
-      return List.of(
-          Long.toHexString(id),
-          status.getVersion(),
-          GoSize.of(status.getDbSize()),
-          Boolean.toString(status.getLeader() == id),
-          Boolean.toString(status.getIsLearner()),
-          Long.toUnsignedString(status.getRaftTerm()),
-          Long.toUnsignedString(status.getRaftIndex()),
-          Long.toUnsignedString(status.getRaftAppliedIndex()),
-          String.join(", ", status.getErrorsList()));
+    private static long unusedPercent(StatusResponse status) {
+      return status.getDbSize() == 0 ? 0 : 100 - 100 * status.getDbSizeInUse() / status.getDbSize();
     }
   }
 
   @Command(name = "hashkv", header = "Shows a hash of the keys at each endpoint.")
   static final class HashKv extends EachEndpoint {
+    private static final List<Column<HashKVResponse>> COLUMNS =
+        List.of(
+            Column.of("Hash", response -> Integer.toUnsignedString(response.getHash())),
+            Column.ofEtcdctl("Hash Revision", HashKVResponse::getHashRevision));
+
     @Option(
         names = "--rev",
         paramLabel = "REVISION",
@@ -234,8 +237,7 @@ public final class EndpointCommand extends CommandGroup {
           MaintenanceGrpc.getHashKVMethod(),
           HashKVRequest.newBuilder().setRevision(revision).build(),
           "HashKV",
-          List.of("Endpoint", "Hash"),
-          response -> List.of(Integer.toUnsignedString(response.getHash())));
+          COLUMNS);
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Prints a response as etcdctl does with `-w fields`: each field on a line of its own, and an
 /// empty line after each member, alarm or endpoint.
@@ -20,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 final class FieldLines {
   /// A field that is always printed.
   ///
+  /// @param name its path in the message
   /// @param shown etcdctl's name for it
   /// @param absent what is printed if the response lacks it
   private record Field(String name, String shown, String absent) {}
@@ -51,7 +53,25 @@ final class FieldLines {
                   new Field("raftIndex", "RaftIndex", "0"),
                   new Field("raftTerm", "RaftTerm", "0"),
                   new Field("raftAppliedIndex", "RaftAppliedIndex", "0"),
-                  new Field("errors", "Errors", "[]"))),
+                  new Field("errors", "Errors", "[]"),
+                  new Field("Endpoint", "Endpoint", ""),
+                  new Field("downgradeInfo/targetVersion", "DowngradeTargetVersion", "\"\""),
+                  new Field("downgradeInfo/enabled", "DowngradeEnabled", "false"))),
+          entry(
+              "HashKV",
+              List.of(
+                  new Field("header", "", ""),
+                  new Field("Endpoint", "Endpoint", ""),
+                  new Field("hash", "Hash", "0"),
+                  new Field("hash_revision", "HashRevision", "0"))),
+          entry(
+              "Events",
+              List.of(
+                  new Field("type", "Type", "PUT"),
+                  new Field("prev_kv", "", ""),
+                  new Field("kv", "", ""))),
+          entry("kv", keyFields("")),
+          entry("prev_kv", keyFields("Prev")),
           entry(
               "alarms",
               List.of(
@@ -82,6 +102,16 @@ final class FieldLines {
     this.hex = hex;
   }
 
+  private static List<Field> keyFields(String prefix) {
+    return List.of(
+        new Field("key", prefix + "Key", "\"\""),
+        new Field("create_revision", prefix + "CreateRevision", "0"),
+        new Field("mod_revision", prefix + "ModRevision", "0"),
+        new Field("version", prefix + "Version", "0"),
+        new Field("value", prefix + "Value", "\"\""),
+        new Field("lease", prefix + "Lease", "0"));
+  }
+
   /// @param response of one request, or the responses of several endpoints
   void print(JsonNode response) {
     if (response.isArray()) {
@@ -89,6 +119,11 @@ final class FieldLines {
         print(each);
         out.println();
       });
+    } else if (response.has("Endpoint")) { // etcdctl prints it among the fields of the response
+      String name = response.has("Status") ? "Status" : "HashKV";
+      print(
+          name,
+          ((ObjectNode) response.path(name)).deepCopy().set("Endpoint", response.path("Endpoint")));
     } else {
       response.properties().forEach(each -> print(each.getKey(), each.getValue()));
     }
@@ -104,12 +139,11 @@ final class FieldLines {
         }
       }
     } else if (name.equals("roles")) {
-      line(
-          "Roles",
+      out.println(
           value
               .valueStream()
-              .map(role -> GoText.quote(Bytes.utf8(role.asString())))
-              .collect(Collectors.joining(" ")));
+              .map(role -> " " + GoText.quote(Bytes.utf8(role.asString())))
+              .collect(Collectors.joining("", "\"Roles\" :", "")));
     } else if (value.isObject()) {
       print(value);
     } else {
@@ -118,9 +152,9 @@ final class FieldLines {
   }
 
   private void print(Field field, JsonNode message) {
-    JsonNode value = message.path(field.name);
+    JsonNode value = message.at("/" + field.name);
     if (value.isObject()) {
-      print(value);
+      print(field.name, value);
     } else if (field.name.equals("errors")) {
       line(
           field.shown,

@@ -14,6 +14,7 @@ import io.quorate.api.etcd.LeaseTimeToLiveRequest;
 import io.quorate.api.etcd.LeaseTimeToLiveResponse;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.OutputForm;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.util.LinkedHashMap;
@@ -75,9 +76,13 @@ public final class LeaseCommand extends CommandGroup {
           lease -> {
             long id = lease.getID();
             long granted = lease.getTTL();
+            Map<String, Object> fields = fields(id, granted);
+            if (form() == OutputForm.JSON) {
+              fields.put("Error", lease.getError());
+            }
             return answer(
                 lease.getHeader(),
-                fields(id, granted),
+                fields,
                 List.of("lease %016x granted with TTL(%ds)".formatted(id, granted)));
           });
     }

@@ -100,11 +100,11 @@ public final class MemberCommand extends CommandGroup {
           added ->
               Answer.of(
                   added,
-                  "Member %x added%sto cluster %x"
+                  "Member %s added%sto cluster %s"
                       .formatted(
-                          added.getMember().getID(),
+                          idInSentence(added.getMember().getID()),
                           learner ? " as learner " : " ",
-                          added.getHeader().getClusterId()),
+                          idInSentence(added.getHeader().getClusterId())),
                   "",
                   "ETCD_NAME=\"%s\"".formatted(name),
                   "ETCD_INITIAL_CLUSTER=\"%s\"".formatted(initialCluster(added)),
@@ -131,7 +131,8 @@ public final class MemberCommand extends CommandGroup {
     long id;
 
     final String sentence(String how, ResponseHeader header) {
-      return "Member %x %s cluster %x".formatted(id, how, header.getClusterId());
+      return "Member %s %s cluster %s"
+          .formatted(idInSentence(id), how, idInSentence(header.getClusterId()));
     }
   }
 

@@ -2,10 +2,16 @@ package io.quorate.cli.operate;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.Access;
 import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.OutputForm;
+import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
+import java.math.BigDecimal;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
 /// The base of commands that send requests of etcd's API. They have the names, options and output
@@ -19,6 +25,38 @@ public abstract class RequestCommand extends ClusterCommand {
   private boolean hex;
 
   RequestCommand() {}
+
+  /// An endpoint, and its name in the output.
+  record NamedEndpoint(String name, Endpoint endpoint) {}
+
+  /// The given endpoints, or the addresses of all members.
+  final List<NamedEndpoint> namedEndpoints(boolean ofCluster) {
+    List<Endpoint> given = parsedEndpoints();
+    if (!ofCluster) {
+      return IntStream.range(0, given.size())
+          .mapToObj(i -> named(endpointNames().get(i), given.get(i)))
+          .toList();
+    }
+    try (EtcdClient client = connect()) {
+      return client.members().stream()
+          .flatMap(member -> member.clientUrls().stream())
+          .map(url -> named(url, Access.advertised(url, given.getFirst())))
+          .toList();
+    }
+  }
+
+  private NamedEndpoint named(String written, Endpoint endpoint) {
+    return new NamedEndpoint(program().isOfEtcd() ? written : endpoint.toString(), endpoint);
+  }
+
+  static String timeSince(long beganNanos) {
+    return BigDecimal.valueOf(System.nanoTime() - beganNanos, 6).toPlainString() + "ms";
+  }
+
+  /// The ID of a member or a cluster in a sentence, where etcdctl pads it.
+  final String idInSentence(long id) {
+    return program().isOfEtcd() ? "%16x".formatted(id) : Long.toHexString(id);
+  }
 
   /// Whether IDs are printed as hexadecimal numbers.
   protected final boolean hasHexIds() {
@@ -42,7 +80,13 @@ public abstract class RequestCommand extends ClusterCommand {
 
   /// Prints an answer in the form that the command line names.
   protected final void print(Answer answer) {
-    AnswerPrinter.print(answer, form(), out(), hex);
+    boolean isSimple = program().isOfEtcd() && !json() && isAlwaysSimpleInEtcdctl();
+    AnswerPrinter.print(answer, isSimple ? OutputForm.SIMPLE : form(), out(), hex);
+  }
+
+  /// Whether etcdctl ignores `--write-out` for this command.
+  boolean isAlwaysSimpleInEtcdctl() {
+    return false;
   }
 
   /// Sends requests, and prints the answer.

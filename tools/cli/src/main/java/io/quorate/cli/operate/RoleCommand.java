@@ -12,10 +12,12 @@ import io.quorate.api.etcd.AuthRoleListRequest;
 import io.quorate.api.etcd.AuthRoleRevokePermissionRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.OutputForm;
 import io.quorate.client.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -124,7 +126,13 @@ public final class RoleCommand extends CommandGroup {
       return send(
           AuthGrpc.getRoleListMethod(),
           AuthRoleListRequest.getDefaultInstance(),
-          all -> Answer.of(all, all.getRolesList()));
+          all -> {
+            Map<String, Object> fields = Messages.fields(all);
+            if (form() == OutputForm.FIELDS) {
+              fields.put("roles", all.getRolesList()); // also if there are none
+            }
+            return Answer.of(fields, all.getRolesList());
+          });
     }
   }
 

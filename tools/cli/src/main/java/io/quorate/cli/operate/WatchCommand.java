@@ -2,6 +2,9 @@ package io.quorate.cli.operate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
 import io.quorate.cli.OutputForm;
@@ -22,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -148,10 +152,14 @@ public final class WatchCommand extends KeyspaceRequestCommand {
   private int watch(EtcdClient client, KeyRange keys, List<String> command, OutputForm form)
       throws IOException, InterruptedException {
     try (Watch watch = client.watch(keys, new WatchOptions(revision, previous))) {
+      ResponseHeader header =
+          program().isOfEtcd() && form.isForPrograms()
+              ? header(client, keys)
+              : ResponseHeader.getDefaultInstance();
       while (true) {
         switch (watch.next()) {
           case WatchResult.Changed changed -> {
-            show(changed, form);
+            show(changed, header, form);
             int code = command.isEmpty() ? DONE : run(command, changed.events());
             if (code != DONE) {
               return failed("the command has failed with exit code " + code);
@@ -180,11 +188,29 @@ public final class WatchCommand extends KeyspaceRequestCommand {
     return parseOption("range", arguments, words -> OpenRange.parse(open, words));
   }
 
-  private void show(WatchResult.Changed changed, OutputForm form) {
+  /// The IDs and the term, which a [Watch] does not report. The read needs no further permission.
+  private static ResponseHeader header(EtcdClient client, KeyRange keys) {
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(
+                Messages.string(keys.first().isEmpty() ? Bytes.wrap(new byte[1]) : keys.first()))
+            .setCountOnly(true)
+            .setSerializable(true)
+            .build();
+    return client.call(KVGrpc.getRangeMethod(), request).getHeader();
+  }
+
+  private void show(WatchResult.Changed changed, ResponseHeader header, OutputForm form) {
     if (form.isForPrograms()) {
       Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("Header", Map.of("revision", changed.revision()));
-      fields.put("Events", changed.events().stream().map(WatchCommand::fields).toList());
+      fields.put(
+          "Header", Messages.fields(header.toBuilder().setRevision(changed.revision()).build()));
+      fields.put("Events", changed.events().stream().map(this::fields).toList());
+      if (program().isOfEtcd() && form == OutputForm.JSON) {
+        fields.put("CompactRevision", 0);
+        fields.put("Canceled", false);
+        fields.put("Created", false);
+      }
       print(Answer.of(fields, List.of()));
       return;
     }
@@ -230,16 +256,28 @@ public final class WatchCommand extends KeyspaceRequestCommand {
     return event instanceof WatchEvent.Put(KeyValue now, _) ? now.value() : Bytes.EMPTY;
   }
 
-  private static Map<String, Object> fields(WatchEvent event) {
+  /// etcdctl omits what is zero or empty.
+  private Map<String, Object> fields(KeyValue key) {
+    Map<String, Object> fields = Answer.fields(key);
+    if (program().isOfEtcd()) {
+      fields
+          .values()
+          .removeIf(
+              value -> value.equals(0L) || (value instanceof byte[] bytes && bytes.length == 0));
+    }
+    return fields;
+  }
+
+  private Map<String, Object> fields(WatchEvent event) {
     Map<String, Object> fields = new LinkedHashMap<>();
     switch (event) {
-      case WatchEvent.Put(var now, _) -> fields.put("kv", Answer.fields(now));
+      case WatchEvent.Put(var now, _) -> fields.put("kv", fields(now));
       case WatchEvent.Delete(var key, var revision, _) -> {
         fields.put("type", 1);
-        fields.put("kv", Map.of("key", key.toArray(), "mod_revision", revision));
+        fields.put("kv", new TreeMap<>(Map.of("key", key.toArray(), "mod_revision", revision)));
       }
     }
-    event.previous().ifPresent(before -> fields.put("prev_kv", Answer.fields(before)));
+    event.previous().ifPresent(before -> fields.put("prev_kv", fields(before)));
     return fields;
   }
 }
