@@ -1,5 +1,6 @@
 package io.quorate.histories;
 
+import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import io.quorate.checker.specification.Registers;
 import io.quorate.checker.specification.Registers.Place;
@@ -13,19 +14,25 @@ import java.util.Set;
 /// Finds out what registers held at first. Systems begin with 0, with nothing, or with the data of
 /// an earlier test, and files do not say so.
 final class InitialValue {
-  private InitialValue() {}
+  /// Histories may write these again, to reset or to delete a register.
+  private static final Set<Object> USUAL = Set.of(0L, Nil.NIL);
 
-  /// The only value that was observed before anybody could have written it. Nothing if there is
-  /// none, or if there are several: then no initial value explains the history.
-  static Optional<Object> of(List<Operation> operations, Registers<?> registers) {
-    Map<Place, Integer> firstWrites = new HashMap<>();
-    for (Operation each : operations) {
-      registers
-          .access(each)
-          .writes()
-          .ifPresent(value ->
-              firstWrites.putIfAbsent(new Place(registers.part(each), value), each.call()));
-    }
+  /// The first call that tried to write each value, even if it failed.
+  private final Map<Place, Integer> firstWrites = new HashMap<>();
+
+  /// Notes a call, whatever its outcome will be. Calls come in their order.
+  void called(Operation call, Registers<?> registers) {
+    registers
+        .access(call)
+        .writes()
+        .ifPresent(
+            value -> firstWrites.putIfAbsent(new Place(registers.part(call), value), call.call()));
+  }
+
+  /// The only value that was observed and that no operation tried to write: any other would excuse
+  /// a dirty read, or a read from the future. A usual value also counts if it was observed before
+  /// the first attempt to write it. Nothing if there is no such value, or if there are several.
+  Optional<Object> of(List<Operation> operations, Registers<?> registers) {
     Set<Object> unwritten = new HashSet<>();
     for (Operation each : operations) {
       registers
@@ -36,6 +43,10 @@ final class InitialValue {
                   >= each.answer())
           .ifPresent(unwritten::add);
     }
+    firstWrites.keySet().stream()
+        .map(Place::value)
+        .filter(value -> !USUAL.contains(value))
+        .forEach(unwritten::remove);
     return unwritten.size() == 1 ? Optional.of(unwritten.iterator().next()) : Optional.empty();
   }
 }

@@ -21,6 +21,7 @@ final class OperationBuilder extends HistoryBuilder {
   private final Optional<Object> initial;
   private final NilResult nil;
   private final History.Builder builder;
+  private final InitialValue inferred = new InitialValue();
 
   /// Whether an operation appends to a list, also if it failed.
   private boolean appends;
@@ -41,6 +42,11 @@ final class OperationBuilder extends HistoryBuilder {
                 .ifPresent(reason -> {
                   throw new MalformedHistoryException(reason);
                 });
+            if (initial.isEmpty()
+                && operation.pending()
+                && specification instanceof Registers<?> registers) {
+              inferred.called(operation, registers);
+            }
           }
         });
   }
@@ -79,7 +85,7 @@ final class OperationBuilder extends HistoryBuilder {
     return switch (specification) {
       case KeyValue map when appends -> map.withLists();
       case Registers<?> registers when initial.isEmpty() ->
-          object.specification(InitialValue.of(operations, registers).orElse(0L), nil);
+          object.specification(inferred.of(operations, registers).orElse(0L), nil);
       case Registers<?> registers -> registers;
       case VersionedRegister register ->
           operations.stream().anyMatch(VersionedRegister::isVersioned)

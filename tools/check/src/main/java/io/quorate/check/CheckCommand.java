@@ -92,7 +92,7 @@ public final class CheckCommand extends Subcommand {
       paramLabel = "VALUE",
       description =
           "Initial value of the register, or of each key of kv, in EDN (default: what was read"
-              + " before anybody wrote it, else 0; nil for transactions).")
+              + " and no operation tried to write, else 0; nil for transactions).")
   private @Nullable String initial;
 
   @Option(

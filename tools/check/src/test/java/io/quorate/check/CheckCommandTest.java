@@ -134,6 +134,52 @@ class CheckCommandTest {
 
   @ParameterizedTest
   @CsvSource({
+    "linearizable:register, write, 3, read, nil, 3",
+    "sequential:register, write, 3, read, nil, 3",
+    "linearizable:cas-register, cas, [0 3], read, nil, 3",
+    "linearizable:cas-register, write, 3, cas, [3 4], [3 4]",
+    "linearizable:kv, put, [:x 3], get, :x, 3",
+    "linearizable:kv, put, [:x 3], get, :y, 3",
+    "linearizable:kv, append, [:x 3], get, :x, [3]",
+    "linearizable:versioned-register, write, [nil 3], read, [nil nil], [nil 3]",
+    "linearizable:set, add, 3, read, nil, [3]",
+    "linearizable:fifo-queue, enqueue, 3, dequeue, nil, 3",
+    "linearizable:mutex, acquire, nil, release, nil, nil",
+    "read-committed:txn, txn, [[:w :x 3]], txn, [[:r :x nil]], [[:r :x 3]]",
+    "read-committed:txn, txn, [[:append :x 3]], txn, [[:r :x nil]], [[:r :x [3]]]"
+  })
+  void the_value_of_a_failed_write_is_not_taken_for_the_initial_one(
+      String model, String write, String written, String read, String asked, String found)
+      throws IOException {
+    String history =
+        """
+        {:process 1 :type :invoke :f :%3$s :value %4$s}
+        {:process 2 :type :invoke :f :%1$s :value %2$s}
+        {:process 2 :type :fail :f :%1$s :value %2$s}
+        {:process 1 :type :ok :f :%3$s :value %5$s}
+        """
+            .formatted(write, written, read, asked, found);
+    assertThat(check("--model", model, file("dirty.edn", history).toString())).isEqualTo(1);
+    assertThat(err.toString()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 3, 1", "3, 4, 0", "0, 0, 0", "nil, nil, 0"})
+  void only_a_usual_initial_value_may_be_written_later(String read, String written, int exitCode)
+      throws IOException {
+    String history =
+        """
+        {:process 1 :type :invoke :f :read} {:process 1 :type :ok :f :read :value %1$s}
+        {:process 1 :type :invoke :f :write :value %2$s} {:process 1 :type :ok :f :write :value %2$s}
+        """
+            .formatted(read, written);
+    String file = file("later.edn", history).toString();
+    assertThat(check("--model", "linearizable:register", file)).isEqualTo(exitCode);
+    assertThat(check("--model", "linearizable:register", "--initial", read, file)).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "0, 2, 'sequential, not linearizable', 0",
     "4, 2, linearizable, 0",
     "0, 0, 'causal-convergent, causal-memory, not sequential', 0"

@@ -285,7 +285,7 @@ export const words = {
   "check.level": ["Model", "模型"],
   "check.strongest": ["Find the strongest level", "查找最强级别"],
   "check.initial": ["Initial value", "初始值"],
-  "check.initial-about": ["In EDN. By default, what was read before anybody wrote it, else 0", "EDN 格式。默认是写入之前读到的值，否则为 0"],
+  "check.initial-about": ["In EDN. By default, what was read and no operation tried to write, else 0", "EDN 格式。默认是被读到且没有操作尝试写入的值，否则为 0"],
   "check.assumed": [", initially {value}", "，初始值为 {value}"],
   "check.choose": ["Choose a file", "选择文件"],
   "check.drop": ["Drop a history file here", "把历史文件拖到这里"],
