@@ -443,7 +443,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws IllegalArgumentException if the time is not positive
   public FencedLock javaLock(String name, Duration ttl) {
     LeaseKeeper.requirePositive(ttl);
-    return new FencedLock(name, () -> lockQueue(Bytes.utf8(name), ttl));
+    return new FencedLock(calls.environment(), name, () -> lockQueue(Bytes.utf8(name), ttl));
   }
 
   private LockQueue.Attempt<Lock> lockQueue(Bytes name, Duration ttl) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Then acquiring it once more and [#unlock] throw an [IllegalMonitorStateException].
 @API(status = STABLE)
 public final class FencedLock implements java.util.concurrent.locks.Lock {
+  private final Environment environment;
   private final String name;
   private final Supplier<LockQueue.Attempt<Lock>> queue;
   private final ReentrantLock owner = new ReentrantLock(true);
@@ -29,7 +30,8 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   private @Nullable Lock held;
 
   /// @param queue enters the queue with a new lease
-  FencedLock(String name, Supplier<LockQueue.Attempt<Lock>> queue) {
+  FencedLock(Environment environment, String name, Supplier<LockQueue.Attempt<Lock>> queue) {
+    this.environment = environment;
     this.name = name;
     this.queue = queue;
   }
@@ -52,13 +54,15 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
     return owner.tryLock() && acquire(() -> queue.get().joinIfFree());
   }
 
-  /// The time limits the wait for other holders, as in [EtcdClient#tryLock].
+  /// Ends at most a second after the time, even if the cluster does not answer. That second lets it
+  /// acquire a free lock with a time of zero. Without an answer it returns false, and leaves the
+  /// queue in the background.
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    long start = System.nanoTime();
+    long start = environment.nanoTime();
     Duration wait = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
     return owner.tryLock(time, unit)
-        && acquire(() -> queue.get().await(wait.minusNanos(System.nanoTime() - start)));
+        && acquire(() -> queue.get().awaitAtMost(wait.minusNanos(environment.nanoTime() - start)));
   }
 
   private interface Acquisition<E extends Exception> {

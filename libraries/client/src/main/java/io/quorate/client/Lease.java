@@ -81,7 +81,8 @@ public final class Lease implements AutoCloseable {
     return CallerFuture.of(revoke().copy());
   }
 
-  private CompletableFuture<Void> revoke() {
+  /// As [#closeAsync], for tasks of the client, which do not block.
+  CompletableFuture<Void> revoke() {
     if (isAlive()) {
       ended = true;
       lost.cancel(false);

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Waits for the first place among the clients that want the same lock, or want to be elected.
 ///
@@ -30,6 +32,12 @@ import java.util.function.Supplier;
 ///
 /// @param <L> what the client gets
 final class LockQueue<L extends Lock> {
+  private static final Logger LOG = LoggerFactory.getLogger(LockQueue.class);
+
+  /// What the cluster gets beyond the time of a bounded wait. Without it, a short wait could
+  /// neither acquire a free lock nor see that the client has left the queue.
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
   private final UnaryCalls calls;
   private final ByteString first;
   private final ByteString end;
@@ -110,6 +118,9 @@ final class LockQueue<L extends Lock> {
     /// Ends when the client knows that another one is before it.
     private final CompletableFuture<Void> waits = new CompletableFuture<>();
 
+    /// Ends when the caller does not wait for the cluster any more, not even to leave the queue.
+    private final CompletableFuture<Void> overdue = new CompletableFuture<>();
+
     private Attempt(UnaryCalls calls, CompletableFuture<Lease> lease) {
       this.calls = calls;
       this.lease = lease;
@@ -161,7 +172,7 @@ final class LockQueue<L extends Lock> {
 
     private void leave() {
       if (lease.isDone() && !lease.isCompletedExceptionally()) { // before, there is no key
-        lease.join().close();
+        calls.environment().join(CompletableFuture.anyOf(lease.join().revoke(), overdue));
       }
     }
 
@@ -180,6 +191,32 @@ final class LockQueue<L extends Lock> {
         return Optional.of(await());
       } catch (CancellationException e) {
         return Optional.empty();
+      } finally {
+        timer.cancel(false);
+      }
+    }
+
+    /// As [#await(Duration)], but also empty if the cluster has not answered shortly after that
+    /// time. The client then leaves the queue in the background.
+    Optional<L> awaitAtMost(Duration wait) throws InterruptedException {
+      Duration limit = GRACE.plusNanos(Math.min(wait.toNanos(), Long.MAX_VALUE / 2));
+      CompletableFuture<Void> timer =
+          calls
+              .environment()
+              .after(
+                  limit,
+                  Runnable::run,
+                  () -> {
+                    cancel();
+                    overdue.complete(null);
+                  });
+      try {
+        Optional<L> lock = await(wait);
+        if (lock.isEmpty() && !waits.isDone()) {
+          LOG.warn(
+              "tryLock gave up: no response from the cluster within {}", Failure.seconds(limit));
+        }
+        return lock;
       } finally {
         timer.cancel(false);
       }

@@ -8,6 +8,7 @@ import io.quorate.bytes.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +65,29 @@ class LockQueueTest {
     client.leaseAsync(TTL).complete(null);
     while (cluster.revoked.get() == 0) {
       Thread.onSpinWait();
+    }
+    assertThat(cluster.leases).isEmpty();
+  }
+
+  @Test
+  void try_lock_keeps_its_time_if_no_lease_is_granted() throws Exception {
+    node.refuse(Integer.MAX_VALUE);
+    givesUpInTimeAndLeavesLater();
+  }
+
+  @Test
+  void try_lock_keeps_its_time_if_it_can_neither_enter_nor_leave_the_queue() throws Exception {
+    node.onTxn(answer -> node.refuse(Integer.MAX_VALUE));
+    givesUpInTimeAndLeavesLater();
+  }
+
+  private void givesUpInTimeAndLeavesLater() throws InterruptedException {
+    long start = System.nanoTime();
+    assertThat(client.javaLock("printer", TTL).tryLock(200, TimeUnit.MILLISECONDS)).isFalse();
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(8));
+    node.refuse(0);
+    while (cluster.revoked.get() == 0) {
+      Thread.sleep(10);
     }
     assertThat(cluster.leases).isEmpty();
   }

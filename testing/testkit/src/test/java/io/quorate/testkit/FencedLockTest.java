@@ -71,6 +71,9 @@ class FencedLockTest {
     rival.lock();
     assertThat(lock.tryLock(50, TimeUnit.MILLISECONDS)).isFalse();
     assertThat(lock.tryLock(-1, TimeUnit.DAYS)).isFalse();
+    while (places() > 1) { // a slow server may confirm only after tryLock has ended
+      Thread.sleep(10);
+    }
     assertThat(places()).isOne();
     rival.unlock();
     assertThat(lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
