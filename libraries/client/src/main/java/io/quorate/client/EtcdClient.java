@@ -78,6 +78,7 @@ public final class EtcdClient implements AutoCloseable {
   private final UnaryCalls callsWithoutSession;
 
   private final LeaseKeeper leases;
+  private final ForeignKeyWarnings foreignKeys = new ForeignKeyWarnings();
 
   EtcdClient(Nodes nodes, Duration timeout) {
     this(new UnaryCalls(nodes, timeout));
@@ -411,7 +412,7 @@ public final class EtcdClient implements AutoCloseable {
 
   /// Waits for a lock. `etcdctl lock` and etcd's other clients respect it.
   ///
-  /// @param name the same for all who exclude each other
+  /// @param name the same for all who exclude each other. Keep other keys and locks out of `name/`
   /// @param ttl how long the lock stays held after a crash of this process, in whole seconds; the
   ///   server may grant more
   /// @throws EtcdException if the lock cannot be acquired, such as because no node could be reached
@@ -447,7 +448,7 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private LockQueue.Attempt<Lock> lockQueue(Bytes name, Duration ttl) {
-    return LockQueue.acquire(calls, leases.grant(ttl), name, Bytes.EMPTY, Lock::new);
+    return LockQueue.acquire(calls, foreignKeys, leases.grant(ttl), name, Bytes.EMPTY, Lock::new);
   }
 
   /// Waits until this client is the leader in an election. `etcdctl elect` and etcd's other clients
@@ -478,7 +479,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private LockQueue.Attempt<Leadership> electionQueue(Bytes election, Bytes value, Duration ttl) {
-    return LockQueue.acquire(calls, leases.grant(ttl), election, value, Leadership::new);
+    return LockQueue.acquire(
+        calls, foreignKeys, leases.grant(ttl), election, value, Leadership::new);
   }
 
   /// The leader in an election: its key, the value that it has proclaimed, and as `createRevision`
@@ -486,7 +488,7 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if no node answers, or with an error
   public Optional<KeyValue> leader(Bytes election) {
-    return calls.await(LockQueue.leader(calls, election));
+    return calls.await(new QueueKeys(election).holder(calls));
   }
 
   /// Watches who leads an election.

@@ -41,7 +41,7 @@ public final class LeaderWatch implements AutoCloseable {
   }
 
   private static CompletableFuture<Watch> watch(UnaryCalls calls, Bytes election) {
-    return Watch.start(calls, LockQueue.places(election), WatchOptions.DEFAULT);
+    return Watch.start(calls, new QueueKeys(election).all(), WatchOptions.DEFAULT);
   }
 
   /// Waits until there is another leader than at the last call, another value that it has
@@ -94,7 +94,7 @@ public final class LeaderWatch implements AutoCloseable {
 
     private void read() {
       then(
-          LockQueue.leader(calls, election),
+          new QueueKeys(election).holder(calls),
           found -> {
             Optional<KeyValue> before = known;
             if (found.equals(before)) {

@@ -8,7 +8,6 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
-import io.quorate.api.mvcc.KeyValue;
 import io.quorate.bytes.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,8 +38,8 @@ final class LockQueue<L extends Lock> {
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final UnaryCalls calls;
-  private final ByteString first;
-  private final ByteString end;
+  private final QueueKeys keys;
+  private final ForeignKeyWarnings warnings;
   private final ByteString key;
   private final TxnRequest enter;
   private final Function<Lock.Place, L> lock;
@@ -50,15 +49,16 @@ final class LockQueue<L extends Lock> {
 
   private LockQueue(
       UnaryCalls calls,
+      ForeignKeyWarnings warnings,
       Bytes name,
       Bytes value,
       Lease lease,
       Function<Lock.Place, L> lock,
       Attempt<L> attempt) {
     this.calls = calls;
-    this.first = prefix(name);
-    this.end = ProtoBytes.endOfPrefix(ProtoBytes.bytes(first));
-    this.key = first.concat(ByteString.copyFromUtf8(Long.toString(lease.id(), 16)));
+    this.keys = new QueueKeys(name);
+    this.warnings = warnings;
+    this.key = keys.of(lease.id());
     this.lock = lock;
     this.lease = lease;
     this.acquired = attempt.acquired;
@@ -71,7 +71,7 @@ final class LockQueue<L extends Lock> {
             .build();
     RequestOp own =
         RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
-    RequestOp holder = RequestOp.newBuilder().setRequestRange(holder(name)).build();
+    RequestOp holder = RequestOp.newBuilder().setRequestRange(keys.oldest()).build();
     this.enter =
         TxnRequest.newBuilder()
             .addCompare(isCreated(key, 0))
@@ -90,6 +90,7 @@ final class LockQueue<L extends Lock> {
   /// @param lock creates the result
   static <L extends Lock> Attempt<L> acquire(
       UnaryCalls calls,
+      ForeignKeyWarnings warnings,
       CompletableFuture<Lease> lease,
       Bytes name,
       Bytes value,
@@ -97,8 +98,8 @@ final class LockQueue<L extends Lock> {
     Attempt<L> attempt = new Attempt<>(calls, lease);
     var unused =
         lease
-            .thenAccept(
-                granted -> new LockQueue<>(calls, name, value, granted, lock, attempt).begin())
+            .thenAccept(granted ->
+                new LockQueue<>(calls, warnings, name, value, granted, lock, attempt).begin())
             .whenComplete((nothing, error) -> {
               if (error != null) {
                 attempt.acquired.completeExceptionally(error.getCause());
@@ -223,33 +224,6 @@ final class LockQueue<L extends Lock> {
     }
   }
 
-  /// The keys of all clients that want a lock or to be elected.
-  static KeyRange places(Bytes name) {
-    return KeyRange.prefix(ProtoBytes.bytes(prefix(name)));
-  }
-
-  /// As [EtcdClient#leader].
-  static CompletableFuture<Optional<io.quorate.client.KeyValue>> leader(
-      UnaryCalls calls, Bytes election) {
-    return calls.read(KVGrpc.getRangeMethod(), holder(election), Found::of).thenApply(Found::first);
-  }
-
-  /// Reads the client that holds a lock or is elected.
-  private static RangeRequest holder(Bytes name) {
-    ByteString first = prefix(name);
-    return RangeRequest.newBuilder()
-        .setKey(first)
-        .setRangeEnd(ProtoBytes.endOfPrefix(ProtoBytes.bytes(first)))
-        .setSortTarget(RangeRequest.SortTarget.CREATE)
-        .setSortOrder(RangeRequest.SortOrder.ASCEND)
-        .setLimit(1)
-        .build();
-  }
-
-  private static ByteString prefix(Bytes name) {
-    return ProtoBytes.of(name).concat(ByteString.copyFromUtf8("/"));
-  }
-
   /// Whether a key exists since this revision; whether it does not exist for 0.
   static Compare isCreated(ByteString key, long revision) {
     return Compare.newBuilder()
@@ -274,54 +248,54 @@ final class LockQueue<L extends Lock> {
                 acquired.completeExceptionally(
                     calls.failure(
                         "DEADLINE_EXCEEDED", "the lease ended while waiting for the lock")));
-    enter();
+    enter(0);
   }
 
   /// Takes a place, unless the client has one.
-  private void enter() {
+  ///
+  /// @param firstCreated a revision before which no key of the queue was created
+  private void enter(long firstCreated) {
     send(
         () -> calls.read(KVGrpc.getTxnMethod(), enter, Function.identity()),
         response -> {
           int last = response.getResponsesCount() - 1;
           KeyValue own = found(response, last - 1);
-          if (own.getKey().equals(found(response, last).getKey())) {
-            Lock.Place place = new Lock.Place(calls, lease, key, own.getCreateRevision());
+          KeyValue oldest = found(response, last);
+          if (own.key().equals(oldest.key()) || own.createRevision() == firstCreated) {
+            Lock.Place place = new Lock.Place(calls, lease, key, own.createRevision());
             acquired.complete(lock.apply(place));
             HeldKey.follow(place);
           } else {
-            waits.complete(null);
-            awaitTurn(own.getCreateRevision());
+            notice(oldest);
+            awaitTurn(own.createRevision());
           }
         });
   }
 
   private static KeyValue found(TxnResponse response, int index) {
-    return response.getResponses(index).getResponseRange().getKvs(0);
+    return KeyValue.of(response.getResponses(index).getResponseRange().getKvs(0));
+  }
+
+  private void notice(KeyValue older) {
+    warnings.check(keys, older);
+    if (keys.isQueued(older)) {
+      waits.complete(null);
+    }
   }
 
   private void awaitTurn(long created) {
-    RangeRequest before =
-        RangeRequest.newBuilder()
-            .setKey(first)
-            .setRangeEnd(end)
-            .setMaxCreateRevision(created - 1)
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setSortOrder(RangeRequest.SortOrder.DESCEND)
-            .setLimit(1)
-            .build();
     send(
-        () -> calls.read(KVGrpc.getRangeMethod(), before, Found::of),
-        found ->
-            found
-                .first()
+        () -> keys.before(calls, created),
+        match ->
+            match
+                .key()
                 .ifPresentOrElse(
-                    next ->
-                        send(
-                            () ->
-                                KeyDeletion.await(
-                                    calls, next.key(), found.revision() + 1, acquired),
-                            deleted -> enter()),
-                    this::enter));
+                    next -> awaitDeletion(next, match.revision()), () -> enter(created)));
+  }
+
+  private void awaitDeletion(KeyValue next, long readAt) {
+    notice(next);
+    send(() -> KeyDeletion.await(calls, next.key(), readAt + 1, acquired), deleted -> enter(0));
   }
 
   /// Repeats a request until it succeeds, the client gives up, or its lease ends.

@@ -286,6 +286,32 @@ class ClientLockTest {
     }
   }
 
+  @Test
+  void ordinary_keys_below_the_name_neither_hold_a_lock_nor_hide_its_holder() throws Exception {
+    client.put(Bytes.utf8("printer/model"), KEY).orElseThrow();
+    assertThat(client.leader(NAME)).isEmpty();
+    CompletableFuture<Lock> next;
+    try (Lock held = client.tryLock(NAME, LONG, Duration.ZERO).orElseThrow()) {
+      for (int i = 0; i < 40; i++) {
+        held.put(Bytes.utf8("printer/job" + i), KEY).orElseThrow();
+      }
+      assertThat(client.leader(NAME).orElseThrow().key()).isEqualTo(held.key());
+      assertThat(client.tryLock(NAME, LONG, Duration.ZERO)).isEmpty();
+      next = client.lockAsync(NAME, LONG);
+    }
+    try (Lock held = next.get()) {
+      assertThat(client.leader(NAME).orElseThrow().key()).isEqualTo(held.key());
+    }
+  }
+
+  @Test
+  void a_holder_whose_key_has_lost_its_lease_is_not_skipped() throws Exception {
+    try (Lock held = client.lock(NAME, LONG)) {
+      client.put(held.key(), KEY).orElseThrow();
+      assertThat(client.tryLock(NAME, LONG, Duration.ZERO)).isEmpty();
+    }
+  }
+
   private static Optional<String> value(LeaderWatch observer) throws InterruptedException {
     return observer.next().map(leader -> leader.value().toUtf8());
   }
