@@ -11,7 +11,6 @@ import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -22,17 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// A call that begins when there is a token. If the server refuses the token, it has not executed
 /// the request, so the call begins again with a new one, once.
 final class AuthenticatedCall<Q, R> extends ClientCall<Q, R> {
-  /// What servers say if a token has expired, belongs to an earlier state of the users, or is
-  /// missing because authentication was enabled after the login.
-  private static final Set<String> REFUSALS =
-      Set.of(
-          "etcdserver: invalid auth token",
-          "etcdserver: revision of auth store is old",
-          "etcdserver: user name is empty");
-
-  /// etcd 3.4 gives this reason to a watcher whose token has expired.
-  private static final String PERMISSION_DENIED = "etcdserver: permission denied";
-
   private final Function<@Nullable Token, CompletableFuture<Token>> tokens;
   private final Supplier<ClientCall<Q, R>> calls;
   private final @Nullable Deadline deadline;
@@ -180,15 +168,16 @@ final class AuthenticatedCall<Q, R> extends ClientCall<Q, R> {
   }
 
   private static boolean isRefusal(Object message) {
-    return message instanceof WatchResponse response
-        && response.getCanceled()
-        && (isTokenRefused(response.getCancelReason())
-            || response.getCancelReason().endsWith(PERMISSION_DENIED));
+    if (!(message instanceof WatchResponse response) || !response.getCanceled()) {
+      return false;
+    }
+    Failure.Reason reason = FailureReasons.of("UNKNOWN", response.getCancelReason());
+    // etcd 3.4 denies the permission to a watcher whose token has expired.
+    return reason == Failure.Reason.UNAUTHENTICATED || reason == Failure.Reason.PERMISSION_DENIED;
   }
 
-  /// Reasons of watches can begin with the code.
-  private static boolean isTokenRefused(@Nullable String reason) {
-    return reason != null && REFUSALS.stream().anyMatch(reason::endsWith);
+  private static boolean isTokenRefused(Status status) {
+    return !status.isOk() && Failure.of(status).reason() == Failure.Reason.UNAUTHENTICATED;
   }
 
   /// The responses to one attempt.
@@ -239,7 +228,7 @@ final class AuthenticatedCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void onClose(Status status, Metadata trailers) {
       tell(caller -> {
-        if (!accepted && !repeated && isTokenRefused(status.getDescription())) {
+        if (!accepted && !repeated && isTokenRefused(status)) {
           repeat();
         } else {
           end(status, trailers);

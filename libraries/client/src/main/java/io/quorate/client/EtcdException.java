@@ -30,4 +30,14 @@ public sealed class EtcdException extends RuntimeException permits UnknownOutcom
   public Failure failure() {
     return failure;
   }
+
+  /// As [Failure#reason].
+  public Failure.Reason reason() {
+    return failure.reason();
+  }
+
+  /// As [Failure#isTemporary].
+  public boolean isTemporary() {
+    return failure.isTemporary();
+  }
 }

@@ -30,9 +30,89 @@ public record Failure(String code, String message) {
   /// Follows in such a description if the request was not sent.
   private static final String NOT_CONNECTED = "waiting_for_connection";
 
+  /// The kinds of failures that a program can tell apart, for Quorate and etcd alike.
+  public enum Reason {
+    /// No server can be reached, or it cannot answer at present. Temporary.
+    UNAVAILABLE,
+    /// There was no response in time. Temporary.
+    TIMED_OUT,
+    /// The server knows no leader, or the leader has changed. Temporary.
+    NO_LEADER,
+    /// The server or the session has too many requests. Temporary.
+    OVERLOADED,
+    /// Too few members are connected for this change of members. Temporary.
+    QUORUM_AT_RISK,
+    /// A stream broke, or a response could not be built or read. Temporary.
+    INTERNAL,
+    /// The request was cancelled, or its client or watch was closed.
+    CANCELLED,
+    /// One side refuses the certificate of the other, or their settings for TLS differ.
+    TLS,
+    /// The user or the password is wrong.
+    AUTHENTICATION_FAILED,
+    /// The request has no token, or one that has expired or is older than a change of the users.
+    UNAUTHENTICATED,
+    /// The user lacks a permission.
+    PERMISSION_DENIED,
+    /// The request needs a cluster with authentication.
+    AUTHENTICATION_DISABLED,
+    /// Authentication cannot be enabled until the user `root` has the role `root`.
+    NO_ROOT_ROLE,
+    /// The revision is compacted.
+    COMPACTED,
+    /// The keyspace has not reached the revision.
+    FUTURE_REVISION,
+    /// Others have changed or locked the keys. Read them again before the next attempt.
+    CONFLICT,
+    /// The client does not hold the lock or the leadership any more.
+    LOCK_LOST,
+    /// The session has ended, or belongs to another keyspace.
+    SESSION_ENDED,
+    /// A put keeps the value or the lease of a key that does not exist.
+    KEY_NOT_FOUND,
+    /// The lease has ended, or has never existed.
+    LEASE_NOT_FOUND,
+    /// The keyspace was dropped, or has never existed.
+    KEYSPACE_NOT_FOUND,
+    /// Something else does not exist, such as a member, a user, a role or a grant.
+    NOT_FOUND,
+    /// The lease, keyspace, member, user or role exists.
+    ALREADY_EXISTS,
+    /// The quota or the disk is full.
+    NO_SPACE,
+    /// The request has more bytes or operations than the server accepts.
+    REQUEST_TOO_LARGE,
+    /// The response needs more memory than the server gives it.
+    RESPONSE_TOO_LARGE,
+    /// An argument is not valid.
+    INVALID_REQUEST,
+    /// The member is a learner, and only voters serve this request.
+    LEARNER,
+    /// The server does not have this call.
+    UNSUPPORTED,
+    /// Stored data are damaged.
+    DATA_LOSS,
+    /// None of the other reasons. See the code and the message.
+    OTHER
+  }
+
+  /// What has gone wrong. Compare this instead of the message.
+  public Reason reason() {
+    return FailureReasons.of(code, message);
+  }
+
+  /// Whether the same request may succeed later, without a change by the program or an operator.
+  /// That does not make it safe to repeat a write whose outcome is [unknown][Outcome.Unknown].
+  public boolean isTemporary() {
+    return switch (reason()) {
+      case UNAVAILABLE, TIMED_OUT, NO_LEADER, OVERLOADED, QUORUM_AT_RISK, INTERNAL -> true;
+      default -> false;
+    };
+  }
+
   /// A gRPC status in one line.
   static Failure of(Status status) {
-    var reason = reason(status.getCause());
+    var reason = describe(status.getCause());
     var description = status.getDescription() == null ? "" : plain(status.getDescription());
     if (description.startsWith(IO_EXCEPTION) && !reason.isEmpty()) {
       description = "";
@@ -63,7 +143,7 @@ public record Failure(String code, String message) {
         + " s";
   }
 
-  private static String reason(@Nullable Throwable cause) {
+  private static String describe(@Nullable Throwable cause) {
     if (cause == null) {
       return "";
     }

@@ -22,8 +22,6 @@ final class Login implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
-
   /// Longer than a busy server needs to check a password.
   private static final long TIMEOUT_SECONDS = 10;
 
@@ -109,7 +107,7 @@ final class Login implements ClientInterceptor {
           @Override
           public void onError(Throwable error) {
             Status status = Status.fromThrowable(error);
-            if (NOT_ENABLED.equals(status.getDescription())) {
+            if (Failure.of(status).reason() == Failure.Reason.AUTHENTICATION_DISABLED) {
               onCompleted();
             } else {
               end();

@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The nodes of a cluster, with a connection to each. Requests go to the preferred node. A node
 /// that fails loses that role to the next one.
 final class Nodes implements AutoCloseable {
-  private static final String NOT_FOR_LEARNERS = "etcdserver: rpc not supported for learner";
-
   private final Environment environment;
   private final List<Endpoint> endpoints;
   private final List<ManagedChannel> connections;
@@ -80,7 +78,7 @@ final class Nodes implements AutoCloseable {
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
       case UNKNOWN -> isLostConnection(status);
-      case FAILED_PRECONDITION -> NOT_FOR_LEARNERS.equals(status.getDescription());
+      case FAILED_PRECONDITION -> Failure.of(status).reason() == Failure.Reason.LEARNER;
       default -> false;
     };
   }

@@ -57,12 +57,12 @@ public final class Session implements AutoCloseable {
   private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
   /// The errors that an executed command may have as its result.
-  private static final Set<String> RESULTS =
+  private static final Set<Failure.Reason> RESULTS =
       Set.of(
-          "etcdserver: key not found",
-          "etcdserver: requested lease not found",
-          "etcdserver: mvcc: required revision has been compacted",
-          "etcdserver: mvcc: required revision is a future revision");
+          Failure.Reason.KEY_NOT_FOUND,
+          Failure.Reason.LEASE_NOT_FOUND,
+          Failure.Reason.COMPACTED,
+          Failure.Reason.FUTURE_REVISION);
 
   private final Nodes nodes;
   private final Duration timeout;
@@ -296,7 +296,7 @@ public final class Session implements AutoCloseable {
   /// result. For all other errors the member has not proposed the command, or does not know its
   /// result.
   private static boolean isResult(Status status) {
-    return RESULTS.contains(String.valueOf(status.getDescription()));
+    return RESULTS.contains(Failure.of(status).reason());
   }
 
   /// After that no attempt can find out whether the command was executed.

@@ -13,7 +13,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// no effect.
 final class UnaryCalls {
   static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-
-  private static final Set<String> TEMPORARY =
-      Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "INTERNAL");
 
   private final Nodes nodes;
   private final List<Channel> channels;
@@ -168,11 +164,12 @@ final class UnaryCalls {
                 : CompletableFuture.failedFuture(error));
   }
 
-  /// Whether the cluster may answer later what it has not answered now.
+  /// Whether the cluster may answer later what it has not answered now. A failure of TLS may
+  /// concern only the node that was asked last.
   boolean isTemporary(Throwable error) {
     Throwable cause = error instanceof CompletionException ? error.getCause() : error;
     return cause instanceof EtcdException failed
-        && TEMPORARY.contains(failed.failure().code())
+        && (failed.isTemporary() || failed.reason() == Failure.Reason.TLS)
         && !nodes.isClosed();
   }
 

@@ -4,7 +4,6 @@ import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.util.List;
 
 /// Decides whether a failed write may have had an effect. It traces whether gRPC handed the request
 /// to a connection. If not, the write has certainly failed, whatever the status.
@@ -14,13 +13,6 @@ final class WriteOutcomeTracer extends ClientStreamTracer.Factory {
   private static final String READS_TOO_MUCH = "quorate: the request reads too much";
 
   private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
-
-  /// The beginnings of gRPC's errors for a request that the server does not accept, in Java and Go.
-  private static final List<String> TOO_LARGE =
-      List.of(
-          "gRPC message exceeds maximum size",
-          "grpc: received message",
-          "quorate: not enough memory to read a request");
 
   /// In the trailers of an error of Quorate: `no` if the write has certainly had no effect.
   private static final Metadata.Key<String> EXECUTED =
@@ -78,13 +70,12 @@ final class WriteOutcomeTracer extends ClientStreamTracer.Factory {
 
   /// Whether the request is larger than the server accepts. Clients accept answers of any size.
   static boolean isTooLarge(Status status) {
-    var description = String.valueOf(status.getDescription());
-    return TOO_LARGE.stream().anyMatch(description::startsWith);
+    return Failure.of(status).reason() == Failure.Reason.REQUEST_TOO_LARGE;
   }
 
   /// Whether the store is full. It is full on every node then.
   static boolean hasNoSpace(Status status) {
-    return String.valueOf(status.getDescription()).startsWith(NO_SPACE);
+    return Failure.of(status).reason() == Failure.Reason.NO_SPACE;
   }
 
   /// Another error of Quorate with this code says that the write was executed. etcd may have

@@ -9,10 +9,32 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureTest {
   private static String text(Status status) {
     return Failure.of(status).toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNAVAILABLE, Connection refused, UNAVAILABLE, true",
+    "DEADLINE_EXCEEDED, no answer within 3 s, TIMED_OUT, true",
+    "UNAVAILABLE, etcdserver: leader changed, NO_LEADER, true",
+    "RESOURCE_EXHAUSTED, etcdserver: too many requests, OVERLOADED, true",
+    "RESOURCE_EXHAUSTED, etcdserver: mvcc: database space exceeded, NO_SPACE, false",
+    "UNAVAILABLE, the server does not speak TLS, TLS, false",
+    "UNAVAILABLE, no TLS with the server: it did not end the handshake in time, TIMED_OUT, true",
+    "FAILED_PRECONDITION, rpc error: code = PermissionDenied desc = etcdserver: permission denied, PERMISSION_DENIED, false",
+    "ABORTED, quorate: keys read from etcdserver: no leader on have changed, CONFLICT, false",
+    "UNKNOWN, something new, OTHER, false"
+  })
+  void the_text_decides_the_reason_and_otherwise_the_code(
+      String code, String message, Failure.Reason reason, boolean isTemporary) {
+    var error = new EtcdException(new Failure(code, message));
+    assertThat(error.reason()).isEqualTo(reason);
+    assertThat(error.isTemporary()).isEqualTo(isTemporary);
   }
 
   @Test

@@ -70,7 +70,7 @@ final class Repeated {
   }
 
   private static boolean isFull(Failure failure) {
-    return failure.message().contains("database space exceeded");
+    return failure.reason() == Failure.Reason.NO_SPACE;
   }
 
   private static IllegalStateException closed() {

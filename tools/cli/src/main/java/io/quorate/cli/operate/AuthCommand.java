@@ -10,6 +10,7 @@ import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.cli.CommandGroup;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
 import picocli.CommandLine.Command;
 
 /// `quorate auth`.
@@ -26,7 +27,6 @@ public final class AuthCommand extends CommandGroup {
       description = {"", "Gives the role 'root' to the user 'root', who must exist.", ""})
   static final class Enable extends RequestCommand {
     private static final String ROOT = "root";
-    private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
 
     @Override
     public Integer call() {
@@ -34,7 +34,7 @@ public final class AuthCommand extends CommandGroup {
         try {
           return enable(client);
         } catch (EtcdException e) {
-          if (!e.failure().message().equals(NO_ROOT_ROLE)) {
+          if (e.reason() != Failure.Reason.NO_ROOT_ROLE) {
             throw e;
           }
         }

@@ -136,7 +136,7 @@ public final class RejoinCommand extends ClusterCommand {
 
   private static boolean isRefusal(Failure failure) {
     return failure.code().equals("FAILED_PRECONDITION")
-        || failure.message().contains("unhealthy cluster");
+        || failure.reason() == Failure.Reason.QUORUM_AT_RISK;
   }
 
   private static ClusterMember add(EtcdClient client, ClusterMember lost) {

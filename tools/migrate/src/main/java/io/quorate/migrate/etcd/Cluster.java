@@ -13,7 +13,6 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadOptions;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -26,8 +25,6 @@ record Cluster(String name, EtcdClient client, MigrationListener listener) {
   static final KeyRange ALL_KEYS = KeyRange.from(Bytes.EMPTY);
 
   private static final long PAUSE_MILLIS = 500;
-  private static final Set<String> TEMPORARY =
-      Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED", "INTERNAL", "CANCELLED");
 
   private static final ReadOptions COUNT =
       ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT);
@@ -57,9 +54,12 @@ record Cluster(String name, EtcdClient client, MigrationListener listener) {
     Thread.sleep(PAUSE_MILLIS);
   }
 
-  /// Whether the cluster may accept the same request later.
+  /// Whether the cluster may accept the same request later. A migration also outlasts a server that
+  /// cancels its calls, and the renewal of a certificate.
   static boolean isTemporary(Failure failure) {
-    return TEMPORARY.contains(failure.code()) || failure.message().contains("too many requests");
+    return failure.isTemporary()
+        || failure.reason() == Failure.Reason.CANCELLED
+        || failure.reason() == Failure.Reason.TLS;
   }
 
   /// Waits for the answer to an asynchronous request.
@@ -119,6 +119,6 @@ record Cluster(String name, EtcdClient client, MigrationListener listener) {
 
   /// Whether a request has failed because the history that it needs is compacted.
   static boolean isCompacted(EtcdException e) {
-    return e.failure().message().contains("required revision has been compacted");
+    return e.reason() == Failure.Reason.COMPACTED;
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.api.etcd.LeaseTimeToLiveResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.WatchEvent;
 import io.quorate.kv.LeaseHold;
@@ -229,7 +230,8 @@ final class LeaseCopy implements AutoCloseable {
   }
 
   private static boolean exists(Throwable error) {
-    return String.valueOf(error.getMessage()).contains("lease already exists");
+    return error.getCause() instanceof EtcdException failed
+        && failed.reason() == Failure.Reason.ALREADY_EXISTS;
   }
 
   private static CompletableFuture<LeaseTimeToLiveResponse> timeToLive(EtcdClient client, long id) {

@@ -246,7 +246,7 @@ final class Target {
   ///
   /// @throws MigrationException if the same failure would follow
   private void recover(Failure failure, List<WatchEvent> changes) throws InterruptedException {
-    if (failure.message().contains("requested lease not found")) {
+    if (failure.reason() == Failure.Reason.LEASE_NOT_FOUND) {
       leases.grantAgain(changes);
     } else if (Cluster.isTemporary(failure)) {
       Cluster.pause();

@@ -17,6 +17,7 @@ import io.quorate.api.etcd.AuthUserListRequest;
 import io.quorate.api.etcd.AuthUserRevokeRoleRequest;
 import io.quorate.client.Credentials;
 import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -121,10 +122,7 @@ final class UserCopy {
     try {
       ask(target, method, request);
     } catch (EtcdException e) {
-      String message = e.failure().message();
-      if (!message.contains("already exists")
-          && !message.contains("not found")
-          && !message.contains("is not granted")) {
+      if (e.reason() != Failure.Reason.ALREADY_EXISTS && e.reason() != Failure.Reason.NOT_FOUND) {
         throw e;
       }
     }
