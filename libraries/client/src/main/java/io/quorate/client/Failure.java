@@ -112,6 +112,13 @@ public record Failure(String code, String message) {
 
   /// A gRPC status in one line.
   static Failure of(Status status) {
+    var code = Nodes.isLostConnection(status) ? Status.Code.UNAVAILABLE : status.getCode();
+    // With TLS 1.3 a server refuses a client after the handshake, and Netty wraps that failure.
+    for (var each = status.getCause(); each != null; each = each.getCause()) {
+      if (each instanceof SSLException) {
+        return new Failure(code.name(), describe(each));
+      }
+    }
     var reason = describe(status.getCause());
     var description = status.getDescription() == null ? "" : plain(status.getDescription());
     if (description.startsWith(IO_EXCEPTION) && !reason.isEmpty()) {
@@ -121,7 +128,6 @@ public record Failure(String code, String message) {
         description.isEmpty() || reason.isEmpty()
             ? description + reason
             : description + ": " + reason;
-    var code = Nodes.isLostConnection(status) ? Status.Code.UNAVAILABLE : status.getCode();
     return new Failure(code.name(), message);
   }
 

@@ -103,4 +103,17 @@ class FailureTest {
                         + " waiting_for_connection]]]")))
         .isEqualTo("DEADLINE_EXCEEDED: no connection within 0.2 s");
   }
+
+  @Test
+  void an_alert_after_the_handshake_is_named_without_the_exceptions_around_it() {
+    var alert =
+        new SSLException("error:1000045c:OPENSSL_internal:TLSV1_ALERT_CERTIFICATE_REQUIRED");
+    var failure =
+        Failure.of(
+            Status.UNAVAILABLE
+                .withDescription("ssl exception")
+                .withCause(new RuntimeException(alert)));
+    assertThat(failure.message())
+        .isEqualTo("no TLS with the server: it demands a certificate, and was shown none");
+  }
 }

@@ -16,13 +16,32 @@ public final class Advice {
           Map.entry(
               "Connection refused",
               "no server listens there: start 'quorate server', or name another one with --endpoints"),
-          Map.entry("not signed by a trusted authority", "name its authority with --cacert"));
+          Map.entry("not signed by a trusted authority", "name its authority with --cacert"),
+          Map.entry(
+              ") is not trusted: ",
+              "check that --cacert names its authority, and that it is a server certificate"),
+          Map.entry(
+              ") is valid for ",
+              "use one of these names in --endpoints, or add this one to the server's --cert-file"),
+          Map.entry(
+              ", and the clock here says", "renew the server's --cert-file, or correct the clock"),
+          Map.entry("it demands a certificate", "name a client certificate with --cert and --key"),
+          Map.entry(
+              "it refuses the certificate of this side",
+              "--cert and --key must name an unexpired client certificate from an authority in the server's --trusted-ca-file"),
+          // With TLS 1.2, this is also the alert for a missing certificate.
+          Map.entry(
+              "it found nothing in common",
+              "name a client certificate with --cert and --key, or check the server's --cipher-suites"),
+          Map.entry(
+              "version of TLS", "check the server's --tls-min-version and --tls-max-version"));
 
   /// The failures at a port that speaks another protocol.
   private static final Pattern OTHER_PROTOCOL =
       Pattern.compile(
           "Connection reset|Broken pipe|Network closed for unknown reason|HTTP status code"
-              + "|does not speak TLS|Channel Pipeline|Hex dump|http2 exception");
+              + "|does not speak TLS|Channel Pipeline|Hex dump|http2 exception"
+              + "|ClosedChannelException|SSLEngine closed");
 
   /// What gRPC and Netty add for their developers.
   private static final Pattern INTERNALS = Pattern.compile("(?s)(\\n|\\.? Hex dump).*");
@@ -85,7 +104,11 @@ public final class Advice {
           case METRICS -> "is a metrics port: " + USE_CLIENT_PORT;
           case ZOOKEEPER -> "is a ZooKeeper port: " + USE_CLIENT_PORT;
           case CLIENT -> usesTls ? "has no TLS: use http://, and no TLS options" : "";
-          case TLS -> usesTls ? "" : "requires TLS: use https://, and --cacert for a private CA";
+          // A reset can overtake the alert with which a server refuses a certificate.
+          case TLS ->
+              usesTls
+                  ? "has closed the TLS connection: check --cert and --key, and that this is the client port"
+                  : "requires TLS: use https://, and --cacert for a private CA";
           case UNKNOWN -> "";
         };
     return mistake.isEmpty()
