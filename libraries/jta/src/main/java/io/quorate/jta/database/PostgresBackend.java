@@ -40,8 +40,8 @@ final class PostgresBackend {
               "org.postgresql.PGConnection", false, connection.getClass().getClassLoader());
       return Optional.of(
           String.valueOf(type.getMethod("getBackendPID").invoke(connection.unwrap(type))));
-    } catch (ReflectiveOperationException | SQLException e) {
-      return Optional.empty();
+    } catch (ReflectiveOperationException | SQLException | IllegalArgumentException e) {
+      return Optional.empty(); // another driver, or a wrapper that hides this one
     }
   }
 
