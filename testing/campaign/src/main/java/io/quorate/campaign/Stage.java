@@ -31,6 +31,7 @@ enum Stage {
     } else if (test.usesSeeds()) {
       return SEEDS;
     } else if (name.matches("(Kubernetes|Kafka|Dubbo|Patroni|Projects)ProcessTest")
+        || name.equals("OrdersApplicationTest")
         || test.name().startsWith("io.quorate.jta.bank.")) {
       return PROGRAMS;
     }
