@@ -1,5 +1,6 @@
 package io.quorate.zookeeper;
 
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -62,6 +63,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private boolean isReading;
 
   private boolean isEnding;
+
+  /// Whether the client has closed the connection, or only its sending side.
+  private boolean hasInputEnded;
+
+  private boolean awaitsStatusPage;
 
   /// Whether events that wait for the answer to a command will soon be sent without it.
   private boolean isSendingEvents;
@@ -313,13 +319,30 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     outbox.answerAtOnce(answer);
   }
 
-  /// The handshake of TLS has checked the client's certificate.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
       identities.addCertificate(context.pipeline().get(SslHandler.class).engine().getSession());
+    } else if (event instanceof ChannelInputShutdownEvent) {
+      endInput();
     }
     context.fireUserEventTriggered(event);
+  }
+
+  /// The client has sent a four-letter word, whose answer closes the connection.
+  void awaitStatusPage() {
+    awaitsStatusPage = true;
+  }
+
+  /// Requests before a half-close are answered. A handshake counts as abandoned, because executing
+  /// it could close the connection on which the session lives by now.
+  private void endInput() {
+    hasInputEnded = true;
+    if (requests != null) {
+      executeNext();
+    } else if (!awaitsStatusPage) {
+      var _ = channel.close();
+    }
   }
 
   // ---- requests in order
@@ -388,6 +411,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
       outbox.hold();
       requests.execute(batch, answers -> eventLoop().execute(() -> answer(batch, answers)));
+    } else if (hasInputEnded) {
+      isClosing = true;
+      closeAfterAnswers();
     }
   }
 
@@ -464,6 +490,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// Ignores what still arrives.
   private void closeAfterAnswers(String reason) {
     log(reason);
+    closeAfterAnswers();
+  }
+
+  private void closeAfterAnswers() {
     channel.config().setAutoRead(false);
     var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }

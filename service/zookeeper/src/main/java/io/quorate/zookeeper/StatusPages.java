@@ -44,6 +44,7 @@ final class StatusPages extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof StatusCommand command) {
+      context.pipeline().get(ClientConnection.class).awaitStatusPage();
       answer(command, text -> send(text, context));
     } else {
       context.fireChannelRead(message);

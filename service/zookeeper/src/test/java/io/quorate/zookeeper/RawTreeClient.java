@@ -253,6 +253,10 @@ final class RawTreeClient implements AutoCloseable {
     }
   }
 
+  void halfClose() throws IOException {
+    socket.shutdownOutput();
+  }
+
   void sendBytes(byte[] bytes) throws IOException {
     out.write(bytes);
     out.flush();

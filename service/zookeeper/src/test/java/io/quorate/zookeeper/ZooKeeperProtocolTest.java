@@ -10,6 +10,8 @@ import io.quorate.zookeeper.RawTreeClient.Reply;
 import io.quorate.zookeeper.RawTreeClient.Session;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.apache.zookeeper.client.FourLetterWordMain;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -434,5 +436,31 @@ class ZooKeeperProtocolTest {
 
   private static String text(String command) {
     return RawTreeClient.word(port, command);
+  }
+
+  // ---- half-close
+
+  @Test
+  void the_client_of_zookeeper_for_four_letter_words_gets_its_answers() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      for (String word : List.of("ruok", "srvr", "stat", "mntr", "dirs")) {
+        assertThat(FourLetterWordMain.send4LetterWord("127.0.0.1", port, word, false, 20_000))
+            .as(word)
+            .isNotEmpty();
+      }
+    }
+  }
+
+  @Test
+  void requests_before_a_half_close_are_answered() throws IOException {
+    try (RawTreeClient client = RawTreeClient.connected(port)) {
+      client.send(RawTreeClient.CREATE, new Record().text("/half").text("closed").open().i32(0));
+      client.send(RawTreeClient.GET_DATA, new Record().text("/half").bool(false));
+      client.halfClose();
+
+      assertThat(client.read().error()).isZero();
+      assertThat(client.read().body().text()).isEqualTo("closed");
+      assertThat(client.isEnded()).isTrue();
+    }
   }
 }

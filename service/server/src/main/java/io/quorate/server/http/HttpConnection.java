@@ -2,7 +2,9 @@ package io.quorate.server.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -26,6 +28,7 @@ import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.metadata.KeyspaceSelector;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +55,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Duration LINGER = Duration.ofSeconds(2);
 
+  /// How long a stream continues after a half-close: enough to answer a keep-alive.
+  private static final Duration STREAM_GRACE = Duration.ofSeconds(1);
+
   /// How many times longer than for its first request a connection may be idle between two
   /// requests. That is longer than common clients and proxies keep one in their pools, so they do
   /// not send into a connection that is being closed.
@@ -69,6 +75,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable HttpRequest head;
 
   private boolean readRequested;
+
+  /// Whether the client has closed the connection, or only its sending side.
+  private boolean hasInputEnded;
+
+  /// Whether the response is a [LongAnswer], which ends by itself, unlike a watch.
+  private boolean isLongAnswer;
 
   /// Whether the handler has the beginning of the current request, and the client is still writing.
   private boolean isOpen;
@@ -115,6 +127,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     body.restart();
     head = null;
     stream = null;
+    isLongAnswer = false;
     onClose = null;
     timeout.start(context, limits.stallTimeout().multipliedBy(requests == 0 ? 1 : IDLE_FACTOR));
     HttpObject next = early;
@@ -129,12 +142,39 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void requestRead(ChannelHandlerContext context) {
     readRequested = true;
     context.read();
+    if (hasInputEnded) {
+      context.executor().execute(() -> continueWithoutInput(context));
+    }
+  }
+
+  /// Requests before a half-close are answered. But a client that has gone looks the same, so it
+  /// must not stay in the queue of a lock, or keep a watch.
+  private void continueWithoutInput(ChannelHandlerContext context) {
+    if (isLongAnswer || !context.channel().isActive()) {
+      return;
+    }
+    boolean waitsLong = onClose != null && awaitsAnswer;
+    boolean needsInput = onClose == null && readRequested;
+    if (stream != null) {
+      long request = requests;
+      Runnable end =
+          () -> {
+            if (request == requests) {
+              var _ = context.close();
+            }
+          };
+      var _ = context.executor().schedule(end, STREAM_GRACE.toNanos(), TimeUnit.NANOSECONDS);
+    } else if (waitsLong || needsInput) {
+      var _ = context.close();
+    } else if (awaitsAnswer) {
+      timeout.start(context);
+    }
   }
 
   /// Reads again if the last read did not complete a part of the request.
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    if (readRequested) {
+    if (readRequested && !hasInputEnded) {
       context.read();
     }
   }
@@ -323,7 +363,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     public void sendInParts(LongAnswer answer) {
       context
           .executor()
-          .execute(() -> new ChunkedAnswer(answer, context, this, timeout, reservation).start());
+          .execute(() -> {
+            isLongAnswer = true;
+            new ChunkedAnswer(answer, context, this, timeout, reservation).start();
+          });
     }
 
     @Override
@@ -427,13 +470,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     timeout.start(context, LINGER);
     context.channel().config().setAutoRead(true);
     if (context.channel() instanceof DuplexChannel channel) {
+      channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
       var _ = channel.shutdownOutput();
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == DRAIN) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      hasInputEnded = true;
+      continueWithoutInput(context);
+    } else if (event == DRAIN) {
       closeAfterResponse = true;
       if (head == null) {
         var _ = context.close();

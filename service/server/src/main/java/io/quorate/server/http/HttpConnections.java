@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -51,6 +52,7 @@ public final class HttpConnections implements AutoCloseable {
   public void take(ChannelPipeline pipeline, Account memory) {
     open.add(pipeline.channel());
     pipeline.channel().config().setAutoRead(false);
+    pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     Account decoder = memory.part();
     pipeline.addLast(
         chargeReads(decoder),

@@ -21,7 +21,7 @@ final class TcpPort implements ServerPort {
 
   /// Opens the port.
   ///
-  /// @param accept adds the handlers of a new connection
+  /// @param accept adds the handlers of a new connection. They close it after the end of its input
   /// @throws IOException if the port cannot listen on its address
   TcpPort(Listener listener, EventLoopGroup loops, BiConsumer<Channel, Account> accept)
       throws IOException {
@@ -30,6 +30,7 @@ final class TcpPort implements ServerPort {
             .group(loops)
             .channelFactory(listener.channels())
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override

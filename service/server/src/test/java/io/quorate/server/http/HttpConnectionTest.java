@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
@@ -208,5 +209,44 @@ class HttpConnectionTest {
     client.advanceTimeBy(61, TimeUnit.SECONDS);
     client.runScheduledPendingTasks();
     assertThat(client.isOpen()).as("the client takes nothing any more").isFalse();
+  }
+
+  private void halfClose() {
+    client.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    client.runPendingTasks();
+  }
+
+  @Test
+  void a_half_close_abandons_a_request_that_may_wait_for_ever() {
+    List<String> events = new ArrayList<>();
+    ask();
+    halfClose();
+    replies.removeFirst().onClose(() -> events.add("abandoned"));
+    client.runPendingTasks();
+
+    assertThat(events).containsExactly("abandoned");
+  }
+
+  @Test
+  void a_stream_ends_soon_after_a_half_close() {
+    client.freezeTime();
+    ask();
+    var _ = replies.removeFirst().stream(() -> {}, () -> {});
+    halfClose();
+    assertThat(client.isOpen()).isTrue();
+
+    client.advanceTimeBy(2, TimeUnit.SECONDS);
+    client.runPendingTasks();
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void a_half_closed_connection_does_not_wait_for_an_answer_for_ever() {
+    ask();
+    halfClose();
+    client.advanceTimeBy(2, TimeUnit.MINUTES);
+    client.runPendingTasks();
+
+    assertThat(client.isOpen()).isFalse();
   }
 }
