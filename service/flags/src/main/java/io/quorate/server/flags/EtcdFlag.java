@@ -587,7 +587,7 @@ public enum EtcdFlag {
           + " NAME:PASSWORD a line. Off if empty."),
   ZOOKEEPER_JUTE_MAXBUFFER(
       OWN,
-      integer(1 << 10, 32 << 20),
+      integer(ZooKeeperOptions.FRAME_BYTES_LEAST, ZooKeeperOptions.FRAME_BYTES_MOST),
       "1048575",
       "Largest size of a request of ZooKeeper's clients in bytes, up to 32 MiB. Java's client has the"
           + " same limit for answers, jute.maxbuffer."),

@@ -22,14 +22,13 @@ final class ZooCfg {
   private static final int MIN_TICKS = 2;
   private static final int MAX_TICKS = 20;
   private static final String EVERY_ADDRESS = "0.0.0.0";
+  private static final String MAX_BUFFER = "jute.maxbuffer";
   private static final String WHITELIST = "4lw.commands.whitelist";
 
   /// Settings whose values are those of their flags.
   private static final Map<String, EtcdFlag> SAME =
       new TreeMap<>(
           Map.of(
-              "maxClientCnxns", EtcdFlag.ZOOKEEPER_MAX_CLIENT_CNXNS,
-              "jute.maxbuffer", EtcdFlag.ZOOKEEPER_JUTE_MAXBUFFER,
               "readonlymode.enabled", EtcdFlag.ZOOKEEPER_READ_ONLY_MODE,
               "superUser", EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS,
               "X509AuthenticationProvider.superUser", EtcdFlag.ZOOKEEPER_X509_SUPERUSER,
@@ -49,12 +48,13 @@ final class ZooCfg {
   ZooCfg(Path file) {
     this.file = file;
     this.unused = properties(file);
-    SAME.forEach((key, flag) -> take(key).ifPresent(value -> set(flag, value, key)));
+    SAME.forEach((key, flag) -> take(key).ifPresent(value -> setIfValid(flag, value, key)));
     // ZooKeeper always answers srvr.
     take(WHITELIST)
         .ifPresent(
             words -> set(EtcdFlag.ZOOKEEPER_4LW_COMMANDS_WHITELIST, words + ",srvr", WHITELIST));
     readAddresses();
+    readLimits();
     readTimeouts();
     readSecurity();
     unused
@@ -106,7 +106,7 @@ final class ZooCfg {
   private Optional<Long> takeNumber(String key) {
     return take(key)
         .map(text -> {
-          if (!text.matches("-?[0-9]{1,10}")) {
+          if (!text.matches("[-+]?[0-9]{1,10}")) {
             throw new FlagException(
                 "invalid value %s for %s in %s: use a whole number"
                     .formatted(FlagParser.quote(text), key, file));
@@ -121,6 +121,39 @@ final class ZooCfg {
 
   private void set(EtcdFlag flag, String value, String key) {
     flags.put(flag, new ConfigFile.Setting(value, "%s in %s".formatted(key, file)));
+  }
+
+  /// ZooKeeper starts with any value of these settings, and their defaults grant nothing.
+  private void setIfValid(EtcdFlag flag, String value, String key) {
+    if (flag.type().read(value).isPresent()) {
+      set(flag, value, key);
+    } else {
+      warnings.add("ignored %s in %s: use %s".formatted(key, file, flag.type().allowed()));
+    }
+  }
+
+  // ---- limits
+
+  private void readLimits() {
+    takeNumber("maxClientCnxns")
+        .map(count -> String.valueOf(Math.max(0, count)))
+        .ifPresent(count -> set(EtcdFlag.ZOOKEEPER_MAX_CLIENT_CNXNS, count, "maxClientCnxns"));
+    take(MAX_BUFFER)
+        .map(this::possibleFrameBytes)
+        .ifPresent(bytes -> setIfValid(EtcdFlag.ZOOKEEPER_JUTE_MAXBUFFER, bytes, MAX_BUFFER));
+  }
+
+  private String possibleFrameBytes(String text) {
+    try {
+      long wanted = Long.decode(text);
+      int possible = Math.clamp(wanted, ZooKeeperOptions.FRAME_BYTES_LEAST, ZooKeeperOptions.FRAME_BYTES_MOST);
+      if (possible != wanted) {
+        warnings.add("%s of %s is %d bytes; using the nearest possible limit, %d bytes".formatted(MAX_BUFFER, file, wanted, possible));
+      }
+      return String.valueOf(possible);
+    } catch (NumberFormatException _) {
+      return text;
+    }
   }
 
   // ---- addresses
@@ -153,7 +186,7 @@ final class ZooCfg {
     return ownId()
         .map(id -> servers.get("server." + id))
         .map(line -> line.split(";"))
-        .filter(parts -> parts.length > 1)
+        .filter(parts -> parts.length > 1 && !parts[1].isBlank())
         .map(parts -> parts[1].strip())
         .map(address -> address.contains(":") ? address : EVERY_ADDRESS + ":" + address);
   }

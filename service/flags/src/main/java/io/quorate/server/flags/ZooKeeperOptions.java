@@ -26,6 +26,9 @@ public record ZooKeeperOptions(
   /// Sessions are renewed twice a second, and must survive the loss of one renewal.
   static final Duration SESSION_TIMEOUT_LEAST = Duration.ofSeconds(2);
 
+  static final int FRAME_BYTES_LEAST = 1 << 10;
+  static final int FRAME_BYTES_MOST = 32 << 20;
+
   public ZooKeeperOptions {
     listen = List.copyOf(listen);
     statusCommands = List.copyOf(statusCommands);

@@ -68,7 +68,7 @@ class ZooCfgTest {
       value = {
         "tickTime=2000 | names no port",
         "clientPort=two | for clientPort in",
-        "clientPort=2181,maxClientCnxns=-1 | for maxClientCnxns in",
+        "clientPort=2181,maxClientCnxns=many | for maxClientCnxns in",
         "clientPort=2181,sessionRequireClientSASLAuth=true | needs --zookeeper-kerberos-keytab"
       })
   void a_file_that_cannot_work_is_refused(String lines, String message) {
@@ -83,5 +83,22 @@ class ZooCfgTest {
 
     assertThat(options(serve).access().skipsAcls()).isFalse();
     assertThat(serve.warnings()).singleElement().asString().contains("skipACL");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jute.maxbuffer=0x9fffff, 10485759, 0",
+    "jute.maxbuffer=50000000, 33554432, 1",
+    "jute.maxbuffer=4M, 1048575, 1",
+    "maxClientCnxns=-1, 1048575, 0",
+    "tickTime=+2000, 1048575, 0",
+    "readonlymode.enabled=no, 1048575, 1",
+    "DigestAuthenticationProvider.superDigest=secret, 1048575, 1"
+  })
+  void values_with_which_zookeeper_starts_are_accepted(String line, int frameBytes, int warnings) throws IOException {
+    Invocation.Serve serve = parse("clientPort=2181\n" + line);
+
+    assertThat(options(serve).frameBytesMax()).isEqualTo(frameBytes);
+    assertThat(serve.warnings()).hasSize(warnings).noneMatch(each -> each.contains("secret"));
   }
 }
