@@ -264,11 +264,18 @@
 # The SERVICE in the principals of the keytab.
 #zookeeper-kerberos-service: zookeeper
 
-# Leaves the host out of the names of clients from the default realm, as they are in ACLs.
+# Leaves the host out of the names that an auth_to_local rule maps, as they are in ACLs.
 #zookeeper-kerberos-remove-host: false
 
-# Leaves the default realm out of the names of clients, as they are in ACLs.
+# Leaves the realm out of the names that an auth_to_local rule maps, as they are in ACLs.
 #zookeeper-kerberos-remove-realm: false
+
+# ZooKeeper's auth_to_local rules, which map Kerberos principals to the names in ACLs.
+#zookeeper-kerberos-auth-to-local: DEFAULT
+
+# ZooKeeper's JAAS file, whose section Server has the keytab or the users for SASL. With it, the
+# user super bypasses ACLs. Off if empty.
+#zookeeper-jaas-file: ''
 
 # Where each change by ZooKeeper's clients is logged: a file, stderr or stdout. Off if empty.
 #zookeeper-audit-log: ''

@@ -86,7 +86,11 @@ final class Surveyor {
       case "x509" ->
           Optional.of(
               new Identity(
-                  name, 1, path, true, "needs --zookeeper-tls-listen and --trusted-ca-file"));
+                  name,
+                  1,
+                  path,
+                  true,
+                  "needs --zookeeper-tls-listen and --trusted-ca-file, or the key stores in zoo.cfg"));
       case "sasl" -> Optional.of(new Identity(name, 1, path, true, saslAdvice(entry.id())));
       default ->
           Optional.of(
@@ -101,7 +105,7 @@ final class Surveyor {
 
   private static String saslAdvice(String user) {
     return user.contains("@")
-        ? "needs --zookeeper-kerberos-keytab"
-        : "needs --zookeeper-sasl-users-file, or --zookeeper-kerberos-keytab with --zookeeper-kerberos-remove-realm; auth_to_local rules are not supported";
+        ? "needs --zookeeper-jaas-file or --zookeeper-kerberos-keytab"
+        : "needs --zookeeper-jaas-file or --zookeeper-sasl-users-file; with Kerberos also the ensemble's kerberos.* and security.auth_to_local in zoo.cfg";
   }
 }

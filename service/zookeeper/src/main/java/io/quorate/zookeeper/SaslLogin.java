@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.server.flags.SaslUsers;
 import io.quorate.server.flags.ZooKeeperAccess;
 import io.quorate.server.flags.ZooKeeperAccess.Kerberos;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -119,16 +120,21 @@ final class SaslLogin {
     }
   }
 
-  /// A principal of another realm keeps its whole name. Otherwise it could pass for a local user.
+  /// A principal that no rule maps keeps its whole name. Otherwise it could pass for a local user.
   static String userOf(String principal, String defaultRealm, Kerberos kerberos) {
-    String realm = "@" + defaultRealm;
-    if (principal.indexOf('@') != principal.length() - realm.length()
-        || !principal.endsWith(realm)) {
+    String[] nameAndRealm = principal.split("@", -1);
+    if (nameAndRealm.length != 2) {
       return principal;
     }
-    String name = principal.substring(0, principal.length() - realm.length());
-    return (kerberos.removesHost() ? name.split("/", 2)[0] : name)
-        + (kerberos.removesRealm() ? "" : realm);
+    List<String> components = List.of(nameAndRealm[0].split("/", -1));
+    String host =
+        kerberos.removesHost() ? "" : nameAndRealm[0].substring(components.getFirst().length());
+    String realm = kerberos.removesRealm() ? "" : "@" + nameAndRealm[1];
+    return kerberos
+        .rules()
+        .shortName(components, nameAndRealm[1], defaultRealm)
+        .map(name -> name + host + realm)
+        .orElse(principal);
   }
 
   /// Empty if Kerberos has no configuration on this machine, which a server does not need.

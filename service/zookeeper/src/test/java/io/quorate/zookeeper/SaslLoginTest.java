@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.server.flags.SaslNameRules;
 import io.quorate.server.flags.ZooKeeperAccess;
 import io.quorate.server.flags.ZooKeeperAccess.Kerberos;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -35,7 +36,38 @@ class SaslLoginTest {
   })
   void only_principals_of_the_default_realm_are_shortened(
       String principal, boolean removesHost, boolean removesRealm, String user) {
-    Kerberos kerberos = new Kerberos(Path.of("keytab"), "zookeeper", removesHost, removesRealm);
+    Kerberos kerberos =
+        new Kerberos(
+            Path.of("keytab"),
+            "zookeeper",
+            new SaslNameRules("DEFAULT"),
+            removesHost,
+            removesRealm);
+
+    assertThat(SaslLogin.userOf(principal, "OURS", kerberos)).isEqualTo(user);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nn/a@OURS, true, hdfs",
+    "nn/a@OURS, false, hdfs/a@OURS",
+    "nn@OURS, true, nn",
+    "xnn/a@OURS, true, xnn",
+    "bob@PEOPLE, true, bob",
+    "bob/a@PEOPLE, true, bob/a@PEOPLE",
+    "a.b.c@OURS, true, a_b_c",
+    "whole@OURS, true, whole@OURS",
+    "broken@OURS, true, broken@OURS"
+  })
+  void the_first_rule_that_applies_maps_a_principal(
+      String principal, boolean shortens, String user) {
+    SaslNameRules rules =
+        new SaslNameRules(
+            """
+            RULE:[2:$1@$0](nn@OURS)s/.*/hdfs/ RULE:[1:$1@$0](.*@PEOPLE)s/@.*//
+            RULE:[1:$1](a.*)s/[.]/_/g RULE:[1:$1@$0](whole.*) RULE:[1:$1](broken)s/b/$7/DEFAULT
+            """);
+    Kerberos kerberos = new Kerberos(Path.of("keytab"), "zookeeper", rules, shortens, shortens);
 
     assertThat(SaslLogin.userOf(principal, "OURS", kerberos)).isEqualTo(user);
   }

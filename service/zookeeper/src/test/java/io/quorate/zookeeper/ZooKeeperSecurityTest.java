@@ -10,6 +10,7 @@ import io.quorate.server.TestServer;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
@@ -30,6 +32,7 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.ClientInfo;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
@@ -41,6 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What ZooKeeper's own client can prove about itself.
 @Timeout(60)
@@ -154,6 +159,10 @@ class ZooKeeperSecurityTest {
   }
 
   private ZooKeeper connectWithTls(String subject) throws Exception {
+    return connectWithTls(subject, tlsPort);
+  }
+
+  private ZooKeeper connectWithTls(String subject, int to) throws Exception {
     ZKClientConfig config = new ZKClientConfig();
     config.setProperty("zookeeper.client.secure", "true");
     config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -161,7 +170,7 @@ class ZooKeeperSecurityTest {
     config.setProperty("zookeeper.ssl.keyStore.password", PASSWORD);
     config.setProperty("zookeeper.ssl.trustStore.location", store(authority, "trusted"));
     config.setProperty("zookeeper.ssl.trustStore.password", PASSWORD);
-    return connect(tlsPort, config);
+    return connect(to, config);
   }
 
   private static String store(X509Bundle bundle, String name) throws Exception {
@@ -228,5 +237,56 @@ class ZooKeeperSecurityTest {
         .create("/of-owner", DATA, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
 
     assertThat(connectWithTls("CN=admin").getData("/of-owner", false, null)).isEqualTo(DATA);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JKS, need, false", "PKCS12, want, true", "PEM, need, false"})
+  void the_tls_port_uses_the_key_stores_of_zoo_cfg(
+      String type, String clientAuth, boolean admitsAnonymous) throws Exception {
+    int secure = FreePorts.find(1).getFirst();
+    String config =
+        """
+        secureClientPort=%d
+        secureClientPortAddress=127.0.0.1
+        ssl.clientAuth=%s
+        ssl.keyStore.location=%s
+        ssl.keyStore.password=password
+        ssl.trustStore.location=%s
+        ssl.trustStore.password=password
+        """
+            .formatted(
+                secure, clientAuth, storeAs(type, issue("CN=server")), storeAs(type, authority));
+    try (TestServer _ =
+        TestServer.alone(
+            folder.resolve(type),
+            TestServer.TIGHT,
+            "--zookeeper-config=" + write(type + ".cfg", config))) {
+      ZooKeeper ann = connectWithTls("CN=ann", secure);
+      assertThat(ann.whoAmI()).contains(new ClientInfo("x509", "CN=ann"));
+      ann.close();
+      assertThat(answersWithoutCertificate(secure)).isEqualTo(admitsAnonymous);
+    }
+  }
+
+  private static Path storeAs(String type, X509Bundle bundle) throws Exception {
+    Path file = Files.createTempFile(folder, "store", "");
+    if (type.equals("PEM")) {
+      return Files.writeString(file, bundle.getPrivateKeyPEM() + bundle.getCertificatePathPEM());
+    }
+    try (OutputStream out = Files.newOutputStream(file)) {
+      bundle.toKeyStore(type, PASSWORD.toCharArray()).store(out, PASSWORD.toCharArray());
+    }
+    return file;
+  }
+
+  private static boolean answersWithoutCertificate(int secure) throws Exception {
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, authority.toTrustManagerFactory().getTrustManagers(), null);
+    try (Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", secure)) {
+      socket.getOutputStream().write("srvr".getBytes(UTF_8));
+      return socket.getInputStream().read() >= 0;
+    } catch (IOException _) {
+      return false;
+    }
   }
 }

@@ -16,6 +16,7 @@ import io.quorate.testsupport.SlowTest;
 import io.quorate.zookeeper.RawTreeClient.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +50,18 @@ class ZooKeeperSettingsTest {
     return start(TestServer.TIGHT, flags);
   }
 
+  private Path jaas(TestKdc kdc) throws IOException {
+    return Files.writeString(
+        folder.resolve("jaas.conf"),
+        """
+        Server {
+          com.sun.security.auth.module.Krb5LoginModule required
+          useKeyTab=true storeKey=true keyTab="%s" principal="zookeeper/localhost";
+        };
+        """
+            .formatted(kdc.serverKeytab()));
+  }
+
   @Test
   @SlowTest
   @ResourceLock("JAAS")
@@ -56,11 +69,15 @@ class ZooKeeperSettingsTest {
     try (TestKdc kdc = new TestKdc(folder);
         TestServer _ =
             start(
-                "--zookeeper-kerberos-keytab=" + kdc.serverKeytab(),
+                "--zookeeper-jaas-file=" + jaas(kdc),
+                "--zookeeper-config="
+                    + Files.writeString(
+                        folder.resolve("zoo.cfg"),
+                        "security.auth_to_local=RULE:[2:$1](app)s/.*/hdfs/ DEFAULT"),
                 "--zookeeper-kerberos-remove-host",
                 "--zookeeper-kerberos-remove-realm",
                 "--zookeeper-require-auth=sasl",
-                "--zookeeper-sasl-superusers=app")) {
+                "--zookeeper-sasl-superusers=hdfs")) {
       Configuration.setConfiguration(
           new Configuration() {
             @Override
@@ -82,7 +99,7 @@ class ZooKeeperSettingsTest {
       ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, 30_000, _ -> {}, config);
       try {
         assertThat(client.whoAmI())
-            .contains(new ClientInfo("sasl", "app"), new ClientInfo("super", ""));
+            .contains(new ClientInfo("sasl", "hdfs"), new ClientInfo("super", ""));
       } finally {
         client.close();
       }

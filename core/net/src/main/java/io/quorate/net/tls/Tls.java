@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -41,6 +42,7 @@ public final class Tls {
 
   private final String side;
   private final TlsOptions options;
+  private final Optional<KeyStores> stores;
   private final Supplier<SslProvider> provider;
   private final LongSupplier nanoTime;
   private final List<Path> paths;
@@ -50,14 +52,25 @@ public final class Tls {
 
   Tls(String side, TlsOptions options, Supplier<SslProvider> provider, LongSupplier nanoTime)
       throws TlsFileException {
+    this(side, options, Optional.empty(), provider, nanoTime);
+  }
+
+  private Tls(
+      String side,
+      TlsOptions options,
+      Optional<KeyStores> stores,
+      Supplier<SslProvider> provider,
+      LongSupplier nanoTime)
+      throws TlsFileException {
     this.side = side;
+    this.stores = stores;
     this.options = options;
     this.provider = provider;
     this.nanoTime = nanoTime;
-    this.paths = paths(options);
+    this.paths = paths(options, stores);
     this.lookDueNanos = new AtomicLong(nanoTime.getAsLong() + LOOK_NANOS);
     this.last = new Look(FileStamps.of(paths), "");
-    this.contexts = TlsContexts.read(options, provider);
+    this.contexts = TlsContexts.read(options, stores, provider);
   }
 
   /// Reads the files.
@@ -66,6 +79,15 @@ public final class Tls {
   /// @throws TlsFileException if one of them cannot be used
   public static Tls load(String side, TlsOptions options) throws TlsFileException {
     Tls tls = new Tls(side, options, Tls::best, System::nanoTime);
+    tls.warnOfExpiry();
+    return tls;
+  }
+
+  /// As [#load(String, TlsOptions)], with the certificates of key stores.
+  @API(status = INTERNAL)
+  public static Tls load(String side, TlsOptions options, KeyStores stores)
+      throws TlsFileException {
+    Tls tls = new Tls(side, options, Optional.of(stores), Tls::best, System::nanoTime);
     tls.warnOfExpiry();
     return tls;
   }
@@ -110,7 +132,7 @@ public final class Tls {
   /// @throws IOException if the files cannot be used any more
   public SSLSocketFactory sockets() throws IOException {
     try {
-      SslContext dialer = TlsContexts.read(options, () -> SslProvider.JDK).dialer();
+      SslContext dialer = TlsContexts.read(options, stores, () -> SslProvider.JDK).dialer();
       return ((JdkSslContext) dialer).context().getSocketFactory();
     } catch (TlsFileException e) {
       throw new IOException(e.getMessage(), e);
@@ -134,7 +156,7 @@ public final class Tls {
       return;
     }
     try {
-      contexts = TlsContexts.read(options, provider);
+      contexts = TlsContexts.read(options, stores, provider);
       last = new Look(stamps, "");
       LOG.info("new files of TLS for {}: {}", side, this);
       warnOfExpiry();
@@ -171,20 +193,22 @@ public final class Tls {
     return "certificate %s; %s; %d are revoked"
         .formatted(
             files.own().map(pair -> CertificateCheck.describe(pair.chain().get(0))).orElse("none"),
-            files.authorities().isEmpty()
+            files.authorities().isEmpty() || stores.filter(KeyStores::admitsAnonymous).isPresent()
                 ? "client certificates are not required"
                 : "mTLS requires a client certificate from one of %d CAs"
                     .formatted(files.authorities().size()),
             files.revoked().size());
   }
 
-  private static List<Path> paths(TlsOptions options) {
+  private static List<Path> paths(TlsOptions options, Optional<KeyStores> stores) {
     List<Path> paths = new ArrayList<>();
     Stream.of(options.own().stream(), options.dialing().stream())
         .flatMap(pairs -> pairs)
         .forEach(pair -> paths.addAll(List.of(pair.certificate(), pair.key())));
     options.authorities().ifPresent(paths::add);
     options.revoked().ifPresent(paths::add);
+    stores.ifPresent(both -> paths.add(both.own().path()));
+    stores.flatMap(KeyStores::trusted).ifPresent(file -> paths.add(file.path()));
     return List.copyOf(paths);
   }
 }

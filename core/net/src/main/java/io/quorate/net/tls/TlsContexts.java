@@ -29,24 +29,36 @@ final class TlsContexts {
   private final Optional<SslContext> acceptor;
   private @Nullable SslContext dialer;
 
-  private TlsContexts(TlsOptions options, Supplier<SslProvider> provider, TlsFiles files)
+  private TlsContexts(
+      TlsOptions options, Supplier<SslProvider> provider, TlsFiles files, ClientAuth clientAuth)
       throws SSLException {
     this.options = options;
     this.provider = provider;
     this.files = files;
     this.acceptor =
-        files.own().isPresent() ? Optional.of(acceptor(files.own().get())) : Optional.empty();
+        files.own().isPresent()
+            ? Optional.of(acceptor(files.own().get(), clientAuth))
+            : Optional.empty();
   }
 
-  static TlsContexts read(TlsOptions options, Supplier<SslProvider> provider)
+  static TlsContexts read(
+      TlsOptions options, Optional<KeyStores> stores, Supplier<SslProvider> provider)
       throws TlsFileException {
     TlsFiles files = TlsFiles.read(options);
+    if (stores.isPresent()) {
+      files = files.with(stores.get());
+    }
+    ClientAuth clientAuth =
+        stores.filter(KeyStores::admitsAnonymous).isPresent()
+            ? ClientAuth.OPTIONAL
+            : ClientAuth.REQUIRE;
     try {
-      return new TlsContexts(options, provider, files);
+      return new TlsContexts(options, provider, files, clientAuth);
     } catch (SSLException e) {
       throw new TlsFileException(
           "the certificate and key in %s are of no use: %s"
-              .formatted(options.own(), TlsFailure.reason(e)));
+              .formatted(
+                  stores.isPresent() ? stores.get().own() : options.own(), TlsFailure.reason(e)));
     }
   }
 
@@ -75,10 +87,10 @@ final class TlsContexts {
     return dialer;
   }
 
-  private SslContext acceptor(TlsFiles.KeyPair own) throws SSLException {
+  private SslContext acceptor(TlsFiles.KeyPair own, ClientAuth clientAuth) throws SSLException {
     SslContextBuilder builder = SslContextBuilder.forServer(FixedKeyManager.of(own));
     if (!files.authorities().isEmpty()) {
-      builder.clientAuth(ClientAuth.REQUIRE).trustManager(check());
+      builder.clientAuth(clientAuth).trustManager(check());
     }
     return build(builder);
   }

@@ -59,6 +59,21 @@ record TlsFiles(
     return new TlsFiles(own, dialing, authorities, revoked);
   }
 
+  /// A copy with the content of key stores.
+  TlsFiles with(KeyStores stores) throws TlsFileException {
+    KeyPair pair = read(stores.own().path(), stores.own()::keyPair);
+    if (!fit(pair)) {
+      throw new TlsFileException(
+          stores.own() + " holds no RSA or EC key that fits its certificate");
+    }
+    List<X509Certificate> trusted = authorities;
+    if (stores.trusted().isPresent()) {
+      KeyStoreFile file = stores.trusted().get();
+      trusted = read(file.path(), file::certificates);
+    }
+    return new TlsFiles(Optional.of(pair), dialing, trusted, revoked);
+  }
+
   private static KeyPair keyPair(KeyPairFiles files) throws TlsFileException {
     KeyPair pair =
         new KeyPair(

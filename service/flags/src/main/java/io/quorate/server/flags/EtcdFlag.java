@@ -652,12 +652,23 @@ public enum EtcdFlag {
       OWN,
       bool(),
       "false",
-      "Leaves the host out of the names of clients from the default realm, as they are in ACLs."),
+      "Leaves the host out of the names that an auth_to_local rule maps, as they are in ACLs."),
   ZOOKEEPER_KERBEROS_REMOVE_REALM(
       OWN,
       bool(),
       "false",
-      "Leaves the default realm out of the names of clients, as they are in ACLs."),
+      "Leaves the realm out of the names that an auth_to_local rule maps, as they are in ACLs."),
+  ZOOKEEPER_KERBEROS_AUTH_TO_LOCAL(
+      OWN,
+      text(),
+      "DEFAULT",
+      "ZooKeeper's auth_to_local rules, which map Kerberos principals to the names in ACLs."),
+  ZOOKEEPER_JAAS_FILE(
+      OWN,
+      text(),
+      "",
+      "ZooKeeper's JAAS file, whose section Server has the keytab or the users for SASL. With it, the"
+          + " user super bypasses ACLs. Off if empty."),
   ZOOKEEPER_AUDIT_LOG(
       OWN,
       text(),

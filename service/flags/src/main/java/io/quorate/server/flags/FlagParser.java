@@ -49,12 +49,12 @@ public final class FlagParser {
     } else {
       parser.readEnvironment(environment);
     }
-    parser.readZooCfg();
+    Optional<ZooCfg> zooCfg = parser.readZooCfg();
     parser.refuseOldWithNewName();
     parser.checkSupport();
     parser.replaceFormerNames();
     parser.ignorePeriodAsRevisions();
-    return new Invocation.Serve(new ServerFlags(parser.given, file), parser.warnings);
+    return new Invocation.Serve(new ServerFlags(parser.given, file, zooCfg), parser.warnings);
   }
 
   /// Returns whether help was requested. In this case the remaining arguments are ignored.
@@ -200,12 +200,14 @@ public final class FlagParser {
   }
 
   /// Adds the settings of a `zoo.cfg` whose flags are not given.
-  private void readZooCfg() {
+  private Optional<ZooCfg> readZooCfg() {
     String name = text(EtcdFlag.ZOOKEEPER_CONFIG);
     if (name.isEmpty()) {
-      return;
+      return Optional.empty();
     }
-    ZooCfg config = new ZooCfg(LogOptions.path(name, "--zookeeper-config"));
+    ZooCfg config =
+        new ZooCfg(
+            LogOptions.path(name, "--zookeeper-config"), new ServerFlags(given, Optional.empty()));
     warnings.addAll(config.warnings());
     config
         .flags()
@@ -223,6 +225,7 @@ public final class FlagParser {
           "%s names no port for the clients of this server: add --zookeeper-listen"
               .formatted(name));
     }
+    return Optional.of(config);
   }
 
   /// The names of etcd's variables that are not empty, in order, with their flags.

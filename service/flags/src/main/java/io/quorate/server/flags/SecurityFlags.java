@@ -94,6 +94,7 @@ final class SecurityFlags {
 
   private List<HttpUrl> listenZooKeeper() {
     return ZooKeeperOptions.address(flags, EtcdFlag.ZOOKEEPER_TLS_LISTEN).stream()
+        .filter(_ -> ZooKeeperTls.of(flags).isEmpty())
         .map(address -> new HttpUrl(true, address.host(), address.port()))
         .toList();
   }

@@ -15,9 +15,15 @@ import java.util.Optional;
 public final class ServerFlags {
   private final EnumMap<EtcdFlag, String> given;
   private final Optional<Path> file;
+  private final Optional<ZooCfg> zooCfg;
 
   /// @param file the configuration file, if it contains the flags
   ServerFlags(Map<EtcdFlag, String> given, Optional<Path> file) {
+    this(given, file, Optional.empty());
+  }
+
+  ServerFlags(Map<EtcdFlag, String> given, Optional<Path> file, Optional<ZooCfg> zooCfg) {
+    this.zooCfg = zooCfg;
     this.given = new EnumMap<>(EtcdFlag.class);
     this.given.putAll(given);
     this.file = file;
@@ -26,6 +32,11 @@ public final class ServerFlags {
   /// The configuration file, if it contains the flags.
   Optional<Path> file() {
     return file;
+  }
+
+  /// The file of `--zookeeper-config`, for its settings that have no flag.
+  Optional<ZooCfg> zooCfg() {
+    return zooCfg;
   }
 
   /// Whether the command line or the environment contains the flag, even with its default value.
@@ -87,7 +98,7 @@ public final class ServerFlags {
 
   /// The same flags, except for these.
   public ServerFlags with(Map<EtcdFlag, String> others) {
-    ServerFlags flags = new ServerFlags(given, file);
+    ServerFlags flags = new ServerFlags(given, file, zooCfg);
     flags.given.putAll(others);
     return flags;
   }

@@ -16,13 +16,16 @@ import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Translates the settings of ZooKeeper's configuration file that concern clients into flags.
+/// Translates the settings of ZooKeeper's configuration file that concern clients into flags. Those
+/// for key stores and for the JAAS file have none, which keeps passwords out of the flags.
 final class ZooCfg {
   private static final int BYTES_MAX = 1 << 20;
   private static final int MIN_TICKS = 2;
   private static final int MAX_TICKS = 20;
   private static final String EVERY_ADDRESS = "0.0.0.0";
   private static final String MAX_BUFFER = "jute.maxbuffer";
+  private static final String SASL_PROVIDER =
+      "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
   private static final String WHITELIST = "4lw.commands.whitelist";
 
   /// Settings whose values are those of their flags.
@@ -30,7 +33,8 @@ final class ZooCfg {
       new TreeMap<>(
           Map.of(
               "readonlymode.enabled", EtcdFlag.ZOOKEEPER_READ_ONLY_MODE,
-              "superUser", EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS,
+              "security.auth_to_local", EtcdFlag.ZOOKEEPER_KERBEROS_AUTH_TO_LOCAL,
+              "java.security.auth.login.config", EtcdFlag.ZOOKEEPER_JAAS_FILE,
               "X509AuthenticationProvider.superUser", EtcdFlag.ZOOKEEPER_X509_SUPERUSER,
               "DigestAuthenticationProvider.superDigest", EtcdFlag.ZOOKEEPER_SUPER_DIGEST,
               "kerberos.removeHostFromPrincipal", EtcdFlag.ZOOKEEPER_KERBEROS_REMOVE_HOST,
@@ -43,9 +47,13 @@ final class ZooCfg {
 
   private final Map<EtcdFlag, ConfigFile.Setting> flags = new EnumMap<>(EtcdFlag.class);
   private final List<String> warnings = new ArrayList<>();
+  private final Optional<String> jaasSection;
+  private final Optional<String> superPassword;
+  private final Optional<ZooKeeperTls> tls;
 
+  /// @param given the flags, which override the file
   /// @throws FlagException if the file cannot be read, or has invalid numbers
-  ZooCfg(Path file) {
+  ZooCfg(Path file, ServerFlags given) {
     this.file = file;
     this.unused = properties(file);
     SAME.forEach((key, flag) -> take(key).ifPresent(value -> setIfValid(flag, value, key)));
@@ -57,6 +65,21 @@ final class ZooCfg {
     readLimits();
     readTimeouts();
     readSecurity();
+    readSuperusers();
+    boolean hasJaas = isSet(EtcdFlag.ZOOKEEPER_JAAS_FILE, given);
+    this.jaasSection = hasJaas ? take("sasl.serverconfig") : Optional.empty();
+    this.superPassword =
+        hasJaas ? take("SASLAuthenticationProvider.superPassword") : Optional.empty();
+    if (hasJaas
+        || isSet(EtcdFlag.ZOOKEEPER_KERBEROS_KEYTAB, given)
+        || isSet(EtcdFlag.ZOOKEEPER_SASL_USERS_FILE, given)) {
+      unused.values().removeIf(SASL_PROVIDER::equals);
+    }
+    boolean hasCertificate = isSet(EtcdFlag.CERT_FILE, given) || given.bool(EtcdFlag.AUTO_TLS);
+    this.tls =
+        isSet(EtcdFlag.ZOOKEEPER_TLS_LISTEN, given) && !hasCertificate
+            ? ZooKeeperTls.read(file, this::take, warnings::add)
+            : Optional.empty();
     unused
         .keySet()
         .forEach(key ->
@@ -69,6 +92,23 @@ final class ZooCfg {
 
   List<String> warnings() {
     return warnings;
+  }
+
+  Optional<String> jaasSection() {
+    return jaasSection;
+  }
+
+  Optional<String> superPassword() {
+    return superPassword;
+  }
+
+  /// Empty unless the TLS port uses the key stores of this file.
+  Optional<ZooKeeperTls> tls() {
+    return tls;
+  }
+
+  private boolean isSet(EtcdFlag flag, ServerFlags given) {
+    return given.isGiven(flag) ? !given.text(flag).isEmpty() : flags.containsKey(flag);
   }
 
   private static SortedMap<String, String> properties(Path file) {
@@ -146,9 +186,12 @@ final class ZooCfg {
   private String possibleFrameBytes(String text) {
     try {
       long wanted = Long.decode(text);
-      int possible = Math.clamp(wanted, ZooKeeperOptions.FRAME_BYTES_LEAST, ZooKeeperOptions.FRAME_BYTES_MOST);
+      int possible =
+          Math.clamp(wanted, ZooKeeperOptions.FRAME_BYTES_LEAST, ZooKeeperOptions.FRAME_BYTES_MOST);
       if (possible != wanted) {
-        warnings.add("%s of %s is %d bytes; using the nearest possible limit, %d bytes".formatted(MAX_BUFFER, file, wanted, possible));
+        warnings.add(
+            "%s of %s is %d bytes; using the nearest possible limit, %d bytes"
+                .formatted(MAX_BUFFER, file, wanted, possible));
       }
       return String.valueOf(possible);
     } catch (NumberFormatException _) {
@@ -255,13 +298,27 @@ final class ZooCfg {
     }
   }
 
-  private static String advice(String key) {
+  private void readSuperusers() {
+    List<String> names = new ArrayList<>();
+    for (String key : List.copyOf(unused.keySet())) {
+      if (key.equals("superUser") || key.startsWith("superUser.")) {
+        take(key).ifPresent(names::add);
+      }
+    }
+    if (!names.isEmpty()) {
+      set(EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS, String.join(",", names), "superUser");
+    }
+  }
+
+  private String advice(String key) {
     if (key.startsWith("server.")) {
       return "; --initial-cluster names the members";
-    } else if (key.startsWith("ssl.")) {
+    } else if (key.startsWith("ssl.quorum.") || key.equals("sslQuorum")) {
+      return "; TLS between members uses --peer-cert-file and --peer-key-file";
+    } else if (key.startsWith("ssl.") && tls.isEmpty()) {
       return "; TLS uses --cert-file, --key-file and --trusted-ca-file";
     } else if (key.startsWith("authProvider.")) {
-      return "; SASL uses --zookeeper-kerberos-keytab or --zookeeper-sasl-users-file";
+      return "; SASL needs --zookeeper-jaas-file, and custom providers are not supported";
     }
     return key.equals("dataDir") || key.equals("dataLogDir")
         ? "; 'quorate restore --from-zookeeper' imports the data"

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// How ZooKeeper's clients authenticate, and who may do everything.
 ///
@@ -29,9 +30,14 @@ public record ZooKeeperAccess(
   /// Logins with GSSAPI.
   ///
   /// @param service the first part of this server's principals
-  /// @param removesHost whether names of the default realm lose their host
+  /// @param removesHost whether names that a rule maps lose their host
   /// @param removesRealm whether they lose their realm
-  public record Kerberos(Path keytab, String service, boolean removesHost, boolean removesRealm) {}
+  public record Kerberos(
+      Path keytab,
+      String service,
+      SaslNameRules rules,
+      boolean removesHost,
+      boolean removesRealm) {}
 
   public ZooKeeperAccess {
     saslSuperusers = List.copyOf(saslSuperusers);
@@ -39,15 +45,31 @@ public record ZooKeeperAccess(
   }
 
   static ZooKeeperAccess from(ServerFlags flags) {
+    Optional<SaslJaas> jaas =
+        flags.file(EtcdFlag.ZOOKEEPER_JAAS_FILE).map(file -> jaas(file, flags));
+    String service =
+        jaas.flatMap(SaslJaas::service)
+            .filter(_ -> !flags.isGiven(EtcdFlag.ZOOKEEPER_KERBEROS_SERVICE))
+            .orElse(flags.text(EtcdFlag.ZOOKEEPER_KERBEROS_SERVICE));
     ZooKeeperAccess access =
         new ZooKeeperAccess(
             flags
                 .file(EtcdFlag.ZOOKEEPER_SASL_USERS_FILE)
                 .map(SaslUsers::read)
+                .or(() -> jaas.map(SaslJaas::users))
                 .orElse(SaslUsers.NONE),
-            flags.file(EtcdFlag.ZOOKEEPER_KERBEROS_KEYTAB).map(keytab -> kerberos(keytab, flags)),
+            flags
+                .file(EtcdFlag.ZOOKEEPER_KERBEROS_KEYTAB)
+                .map(keytab -> checked(keytab, "--zookeeper-kerberos-keytab"))
+                .or(() ->
+                    jaas.flatMap(SaslJaas::keytab)
+                        .map(keytab -> checked(keytab, "the keyTab of --zookeeper-jaas-file")))
+                .map(keytab -> kerberos(keytab, service, flags)),
             given(flags, EtcdFlag.ZOOKEEPER_SUPER_DIGEST),
-            flags.list(EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS),
+            Stream.concat(
+                    flags.list(EtcdFlag.ZOOKEEPER_SASL_SUPERUSERS).stream(),
+                    jaas.map(_ -> SaslJaas.SUPERUSER).stream())
+                .toList(),
             given(flags, EtcdFlag.ZOOKEEPER_X509_SUPERUSER),
             flags.list(EtcdFlag.ZOOKEEPER_REQUIRE_AUTH),
             flags.bool(EtcdFlag.ZOOKEEPER_SKIP_ACL),
@@ -60,18 +82,29 @@ public record ZooKeeperAccess(
     return Optional.of(flags.text(flag)).filter(text -> !text.isEmpty());
   }
 
-  private static Kerberos kerberos(Path keytab, ServerFlags flags) {
+  private static SaslJaas jaas(Path file, ServerFlags flags) {
+    return SaslJaas.read(
+        file,
+        flags.zooCfg().flatMap(ZooCfg::jaasSection).orElse("Server"),
+        flags.zooCfg().flatMap(ZooCfg::superPassword));
+  }
+
+  private static Path checked(Path keytab, String source) {
     try (InputStream in = Files.newInputStream(keytab)) {
       if (in.read() != KEYTAB_FIRST_BYTE) {
-        throw new FlagException(
-            "cannot use --zookeeper-kerberos-keytab: %s is not a keytab".formatted(keytab));
+        throw new FlagException("cannot use %s: %s is not a keytab".formatted(source, keytab));
       }
     } catch (IOException e) {
-      throw new FlagException("cannot use --zookeeper-kerberos-keytab: " + Reason.of(keytab, e));
+      throw new FlagException("cannot use %s: %s".formatted(source, Reason.of(keytab, e)));
     }
+    return keytab;
+  }
+
+  private static Kerberos kerberos(Path keytab, String service, ServerFlags flags) {
     return new Kerberos(
         keytab,
-        flags.text(EtcdFlag.ZOOKEEPER_KERBEROS_SERVICE),
+        service,
+        new SaslNameRules(flags.text(EtcdFlag.ZOOKEEPER_KERBEROS_AUTH_TO_LOCAL)),
         flags.bool(EtcdFlag.ZOOKEEPER_KERBEROS_REMOVE_HOST),
         flags.bool(EtcdFlag.ZOOKEEPER_KERBEROS_REMOVE_REALM));
   }
@@ -81,12 +114,17 @@ public record ZooKeeperAccess(
         switch (scheme) {
           case "digest" -> "";
           case "sasl" ->
-              hasSasl() ? "" : "needs --zookeeper-kerberos-keytab or --zookeeper-sasl-users-file";
+              hasSasl()
+                  ? ""
+                  : "needs --zookeeper-kerberos-keytab, --zookeeper-sasl-users-file or --zookeeper-jaas-file";
           case "x509" ->
               flags.isGiven(EtcdFlag.ZOOKEEPER_TLS_LISTEN)
-                      && flags.isGiven(EtcdFlag.TRUSTED_CA_FILE)
+                      && (flags.isGiven(EtcdFlag.TRUSTED_CA_FILE)
+                          || ZooKeeperTls.of(flags)
+                              .flatMap(tls -> tls.stores().trusted())
+                              .isPresent())
                   ? ""
-                  : "needs --zookeeper-tls-listen and --trusted-ca-file";
+                  : "needs --zookeeper-tls-listen and --trusted-ca-file, or a trust store in zoo.cfg";
           default -> "is unknown; use sasl, digest or x509";
         };
     if (!problem.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param statusCommands the four-letter words that are answered; `*` stands for all
 /// @param connectionsPerHostMax 0 for any number
 /// @param hasReadOnlyMode whether a member without a majority serves clients that only read
+/// @param tls empty if the TLS port uses the certificate of the client port
 public record ZooKeeperOptions(
     List<HostPort> listen,
     int frameBytesMax,
@@ -22,7 +23,8 @@ public record ZooKeeperOptions(
     Duration sessionTimeoutMax,
     int connectionsPerHostMax,
     boolean hasReadOnlyMode,
-    ZooKeeperAccess access) {
+    ZooKeeperAccess access,
+    Optional<ZooKeeperTls> tls) {
   /// Sessions are renewed twice a second, and must survive the loss of one renewal.
   static final Duration SESSION_TIMEOUT_LEAST = Duration.ofSeconds(2);
 
@@ -67,7 +69,8 @@ public record ZooKeeperOptions(
         max,
         (int) flags.number(EtcdFlag.ZOOKEEPER_MAX_CLIENT_CNXNS),
         flags.bool(EtcdFlag.ZOOKEEPER_READ_ONLY_MODE),
-        ZooKeeperAccess.from(flags));
+        ZooKeeperAccess.from(flags),
+        ZooKeeperTls.of(flags));
   }
 
   /// Empty if the flag is not given.
@@ -75,9 +78,9 @@ public record ZooKeeperOptions(
     return Optional.of(flags.text(flag)).filter(text -> !text.isEmpty()).map(HostPort::parse);
   }
 
-  /// Whether one of the ports uses TLS.
-  public boolean usesTls() {
-    return listen.stream().anyMatch(HostPort::tls);
+  /// Whether one of the ports uses the certificate of the client port.
+  public boolean sharesCertificate() {
+    return tls.isEmpty() && listen.stream().anyMatch(HostPort::tls);
   }
 
   /// The timeout that a session gets.

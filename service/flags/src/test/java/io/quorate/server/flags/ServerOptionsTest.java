@@ -295,7 +295,8 @@ class ServerOptionsTest {
                 Duration.ofSeconds(60),
                 0,
                 false,
-                ZooKeeperOptions.defaults().access()));
+                ZooKeeperOptions.defaults().access(),
+                Optional.empty()));
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.HostPort;
+import io.quorate.net.tls.TlsOptions;
+import io.quorate.net.tls.TlsVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooCfgTest {
   @TempDir private Path folder;
@@ -66,6 +69,10 @@ class ZooCfgTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "secureClientPort=2182,ssl.keyStore.location=a | add ssl.trustStore.location",
+        "secureClientPort=2182,ssl.keyStore.location=a,ssl.crl=true | ssl.crl in",
+        "secureClientPort=2182,ssl.keyStore.location=a,ssl.authProvider=own | ssl.authProvider in",
+        "secureClientPort=2182,ssl.keyStore.location=a,ssl.clientAuth=yes | use need, want or none",
         "tickTime=2000 | names no port",
         "clientPort=two | for clientPort in",
         "clientPort=2181,maxClientCnxns=many | for maxClientCnxns in",
@@ -95,10 +102,78 @@ class ZooCfgTest {
     "readonlymode.enabled=no, 1048575, 1",
     "DigestAuthenticationProvider.superDigest=secret, 1048575, 1"
   })
-  void values_with_which_zookeeper_starts_are_accepted(String line, int frameBytes, int warnings) throws IOException {
+  void values_with_which_zookeeper_starts_are_accepted(String line, int frameBytes, int warnings)
+      throws IOException {
     Invocation.Serve serve = parse("clientPort=2181\n" + line);
 
     assertThat(options(serve).frameBytesMax()).isEqualTo(frameBytes);
     assertThat(serve.warnings()).hasSize(warnings).noneMatch(each -> each.contains("secret"));
+  }
+
+  private String jaas(String text) throws IOException {
+    return "--zookeeper-jaas-file=" + Files.writeString(folder.resolve("jaas.conf"), text);
+  }
+
+  @Test
+  void users_come_from_the_jaas_file_and_superusers_may_be_numbered() throws IOException {
+    String config =
+        """
+        clientPort=2181
+        authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+        sasl.serverconfig=Ours
+        SASLAuthenticationProvider.superPassword=new
+        superUser=ann
+        superUser.1=bob
+        """;
+    Invocation.Serve serve =
+        parse(config, jaas("Ours { a.Module required user_super=\"old\" user_ann=\"a\"; };"));
+
+    ZooKeeperAccess access = options(serve).access();
+    assertThat(access.saslUsers().passwords()).isEqualTo(Map.of("super", "new", "ann", "a"));
+    assertThat(access.saslSuperusers()).containsExactly("ann", "bob", "super");
+    assertThat(serve.warnings()).isEmpty();
+    assertThat(options(parse(config)).access().saslSuperusers()).containsExactly("ann", "bob");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Client { a.Module required; };, has no section Server",
+    "Server { a.Module required; };, needs keyTab or user_NAME",
+    "Server { a.Module required keyTab=missing; };, the keyTab of",
+    "Server { a.Module required user_ann secret; };, syntax error in line 1"
+  })
+  void an_unusable_jaas_file_is_refused_without_its_passwords(String text, String message) {
+    assertThatThrownBy(() -> options(parse("clientPort=2181", jaas(text))))
+        .isInstanceOf(FlagException.class)
+        .hasMessageContaining(message)
+        .hasMessageNotContaining("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"default", "RULE:[1:$1](*)", "RULE:[1:$1]s/a/b"})
+  void a_malformed_auth_to_local_rule_is_refused(String rules) {
+    assertThatThrownBy(() -> new SaslNameRules(rules)).isInstanceOf(FlagException.class);
+  }
+
+  @Test
+  void the_settings_for_tls_apply_unless_a_flag_gives_a_certificate() throws IOException {
+    String config =
+        """
+        secureClientPort=2182
+        ssl.keyStore.location=own.jks
+        ssl.keyStore.passwordPath=%s
+        ssl.clientAuth=none
+        ssl.enabledProtocols=TLSv1.3
+        ssl.ciphersuites=TLS_AES_256_GCM_SHA384,TLS_RSA_WITH_NULL_SHA
+        """
+            .formatted(Files.writeString(folder.resolve("password"), "secret\n"));
+
+    ZooKeeperTls tls = options(parse(config)).tls().orElseThrow();
+    assertThat(tls.stores().own().password()).isEqualTo("secret");
+    assertThat(tls.toString()).doesNotContain("secret");
+    assertThat(tls.appliedTo(TlsOptions.NONE).oldest()).isEqualTo(TlsVersion.TLS_1_3);
+    assertThat(tls.appliedTo(TlsOptions.NONE).cipherSuites())
+        .containsExactly("TLS_AES_256_GCM_SHA384");
+    assertThat(options(parse(config, "--auto-tls")).tls()).isEmpty();
   }
 }

@@ -41,6 +41,7 @@ public final class ServerPorts implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Transport transport;
   private final Optional<TlsHandshakes> tls;
+  private final Optional<TlsHandshakes> tlsOfOthers;
   private final ConnectionLimit limit;
   private final ConnectionLimit monitoring;
   private final List<ServerPort> forClients = new ArrayList<>();
@@ -62,6 +63,7 @@ public final class ServerPorts implements AutoCloseable {
     this.tls =
         tls.clients()
             .map(contexts -> new TlsHandshakes(contexts, options.logins().byCertificate()));
+    this.tlsOfOthers = tls.zooKeeper().map(contexts -> new TlsHandshakes(contexts, false));
     this.limit = new ConnectionLimit(bounds.connectionsMax(), memory);
     this.monitoring = new ConnectionLimit(MONITORING_CONNECTIONS_MAX, memory);
     memory.onOverdraft(new ConnectionEviction(memory.bytesMax(), List.of(limit, monitoring)));
@@ -147,7 +149,13 @@ public final class ServerPorts implements AutoCloseable {
         new HttpUrl(address.tls(), address.host(), address.port()),
         limit.entrance(address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax()),
         forClients,
-        listener -> new TcpPort(listener, loops, accept));
+        listener ->
+            new TcpPort(
+                address.tls() && tlsOfOthers.isPresent()
+                    ? new ServerPort.Listener(listener.address(), listener.channels(), tlsOfOthers)
+                    : listener,
+                loops,
+                accept));
   }
 
   private ServerPort openWithoutGrpc(ServerPort.Listener listener, List<Page> pages)

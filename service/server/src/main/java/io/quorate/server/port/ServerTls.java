@@ -10,6 +10,7 @@ import io.quorate.server.flags.Security;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ServerUrl;
 import io.quorate.server.flags.ZooKeeperOptions;
+import io.quorate.server.flags.ZooKeeperTls;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,7 +21,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param clients provides the context for the next connection of a client; absent if none of the
 ///   addresses for clients and monitoring uses TLS
-public record ServerTls(Optional<Supplier<SslContext>> clients, Tls peers) {
+/// @param zooKeeper the same for ZooKeeper's clients, if their port has its own key stores
+public record ServerTls(
+    Optional<Supplier<SslContext>> clients, Optional<Supplier<SslContext>> zooKeeper, Tls peers) {
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
   /// Loads the certificates, and creates the self-signed ones that the flags demand.
@@ -30,12 +33,26 @@ public record ServerTls(Optional<Supplier<SslContext>> clients, Tls peers) {
     Security security = options.security();
     return new ServerTls(
         options.addresses().listenAll().anyMatch(ServerUrl::tls)
-                || options.zooKeeper().filter(ZooKeeperOptions::usesTls).isPresent()
+                || options.zooKeeper().filter(ZooKeeperOptions::sharesCertificate).isPresent()
             ? Optional.of(clients(security.clients())::acceptor)
             : Optional.empty(),
+        options
+            .zooKeeper()
+            .flatMap(ZooKeeperOptions::tls)
+            .map(own -> zooKeeper(own, security.clients())),
         security.peers().tls().equals(TlsOptions.NONE)
             ? Tls.none()
             : load("peers", security.peers(), security.peers().tls()));
+  }
+
+  private static Supplier<SslContext> zooKeeper(ZooKeeperTls own, Security.Side clients) {
+    try {
+      Tls tls = Tls.load("ZooKeeper's clients", own.appliedTo(clients.tls()), own.stores());
+      LOG.info("TLS for ZooKeeper's clients: {}", tls);
+      return tls::acceptor;
+    } catch (TlsFileException e) {
+      throw new FlagException("cannot use the key stores of --zookeeper-config: " + e.getMessage());
+    }
   }
 
   private static Tls clients(Security.Side side) {
