@@ -12,6 +12,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
+import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.HostedKeyspaces;
 import io.quorate.server.process.ServerLimits;
@@ -267,5 +268,10 @@ public final class TestServer implements AutoCloseable {
 
   public HostedKeyspaces keyspaces() {
     return server().core().keyspaces();
+  }
+
+  /// For a port that the test opens itself.
+  public ProtocolPort.Host portHost() {
+    return server.core().portHost(TIGHT, server.workers().reads());
   }
 }

@@ -1,12 +1,12 @@
 package io.quorate.zookeeper;
 
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.quorate.bytes.Bytes;
@@ -136,6 +136,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// Runs the action when the connection is closed, or now if it is. The action must be quick.
   void whenClosed(Runnable action) {
     channel.closeFuture().addListener(_ -> action.run());
+  }
+
+  /// Runs the action if the connection is still open when the event loop has polled its socket
+  /// again, which it does before a newly scheduled task. After a pause of the server, [#isOpen]
+  /// does not know yet that the client has given up.
+  void unlessAbandoned(Runnable action) {
+    Runnable checked =
+        () -> {
+          if (channel.isOpen()) {
+            action.run();
+          }
+        };
+    eventLoop().execute(() -> schedule(Duration.ZERO, checked));
   }
 
   /// When the client was last heard, in nanoseconds.

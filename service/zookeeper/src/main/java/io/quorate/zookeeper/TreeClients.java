@@ -126,8 +126,9 @@ final class TreeClients implements KeyspaceListener {
       commands.awaitMajority(
           isWanted,
           outcome -> {
-            if (outcome instanceof Outcome.Done && connection.isOpen()) {
-              submit(connection, wanted, false, () -> false, then);
+            if (outcome instanceof Outcome.Done) {
+              connection.unlessAbandoned(
+                  () -> submit(connection, wanted, false, () -> false, then));
             } else {
               then.accept(new Handshake.Unavailable(NO_MAJORITY));
             }
