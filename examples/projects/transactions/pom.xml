@@ -84,6 +84,7 @@
         <configuration>
           <mainClass>com.example.shop.Servers</mainClass>
           <classpathScope>test</classpathScope>
+          <cleanupDaemonThreads>false</cleanupDaemonThreads>
         </configuration>
       </plugin>
     </plugins>

@@ -2,14 +2,23 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.Bytes;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.NightlyTest;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,18 +40,18 @@ class ProjectsProcessTest {
     Path repository = Files.createDirectory(folder.resolve("repository"));
     shareLibraries(Path.of(System.getProperty("quorate.repository")), repository);
     install(repository.resolve("io/quorate"), System.getProperty("quorate.version"));
-    run(
-        PROJECTS,
-        "",
-        System.getProperty("quorate.maven"),
-        "--batch-mode",
-        "--no-transfer-progress",
-        "--quiet",
-        "--threads=2",
-        "-Dmaven.repo.local=" + repository,
-        "clean",
-        "verify");
+    run(PROJECTS, "", maven("--threads=2", "clean", "verify"));
 
+    runCounters();
+    runSeats();
+    runShop();
+    try (QuorateServer server = QuorateServer.start()) {
+      runSwitches(server);
+      runReports(server);
+    }
+  }
+
+  private void runCounters() throws Exception {
     Path counters = PROJECTS.resolve("plain/target/counters-1.0.jar").toAbsolutePath();
     String address = "127.0.0.1:" + freePort();
     assertThat(
@@ -56,6 +65,66 @@ class ProjectsProcessTest {
                 "1",
                 address))
         .contains("tea: 1", "tea: 2");
+  }
+
+  private void runSeats() throws Exception {
+    List<Integer> ports = LocalCluster.freePorts(2);
+    try (RunningProgram seats =
+        start(
+            folder,
+            java(),
+            "-jar",
+            jar("spring-boot", "seats"),
+            "--server.port=" + ports.getFirst(),
+            "--cluster.members=127.0.0.1:" + ports.getLast(),
+            "--cluster.directory=seats",
+            "--cluster.found=true")) {
+      seats.awaitOutput("Started SeatsApplication");
+      // The node may refuse requests until it has elected itself.
+      var _ =
+          LocalCluster.await(
+              "a reservation",
+              () ->
+                  Optional.of(request("PUT", ports.getFirst(), "/seats/12C?guest=ada"))
+                      .filter("ada"::equals));
+    }
+  }
+
+  /// With the servers of its README.
+  private void runShop() throws Exception {
+    Path project = PROJECTS.resolve("transactions");
+    try (RunningProgram servers = start(project, maven("exec:java"))) {
+      servers.awaitOutput("The servers run");
+      int port = LocalCluster.freePorts(1).getFirst();
+      try (RunningProgram shop =
+          start(project, java(), "-jar", jar("transactions", "shop"), "--server.port=" + port)) {
+        shop.awaitOutput("Started ShopApplication");
+        assertThat(request("POST", port, "/orders")).contains("\"money\":990", "\"books\":99");
+      }
+      servers.process().getOutputStream().close();
+      assertThat(servers.process().waitFor(2, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  private void runSwitches(QuorateServer server) throws Exception {
+    String[] command = maven("exec:java", "-Dexec.args=" + server.uri() + " dark-mode");
+    assertThat(run(PROJECTS.resolve("client"), "", command))
+        .anyMatch(line -> line.contains("dark-mode is on"));
+  }
+
+  private void runReports(QuorateServer server) throws Exception {
+    try (RunningProgram reports =
+        start(
+            folder,
+            java(),
+            "-jar",
+            jar("spring-boot-3", "reports"),
+            "--quorate.endpoints=" + server.uri())) {
+      reports.awaitOutput("Started ReportsApplication");
+      reports.awaitOutput("Wrote report term");
+      assertThat(reports.process().waitFor(2, TimeUnit.SECONDS)).as("ended by itself").isFalse();
+    }
+    assertThat(server.client().leader(Bytes.utf8("leaders/reporter"))).isEmpty();
   }
 
   /// An application that imports it keeps its versions of JUnit, Netty and Jackson.
@@ -253,17 +322,8 @@ class ProjectsProcessTest {
   private List<String> run(Path directory, String input, String... command) throws Exception {
     Path in = Files.writeString(folder.resolve("in"), input);
     Path out = folder.resolve("out");
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // Halves the processor time, because each of these programs ends soon.
-    builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     Process process =
-        builder
-            .directory(directory.toFile())
-            .redirectInput(in.toFile())
-            .redirectOutput(out.toFile())
-            .redirectErrorStream(true)
-            .start();
+        builder(directory, command).redirectInput(in.toFile()).redirectOutput(out.toFile()).start();
     try {
       assertThat(process.waitFor(15, TimeUnit.MINUTES)).as("ended in time").isTrue();
     } finally {
@@ -272,6 +332,44 @@ class ProjectsProcessTest {
     String text = Files.readString(out);
     assertThat(process.exitValue()).as(text).isZero();
     return text.lines().toList();
+  }
+
+  private RunningProgram start(Path directory, String... command) throws IOException {
+    return RunningProgram.start(builder(directory, command), folder);
+  }
+
+  private static ProcessBuilder builder(Path directory, String... command) {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    // Halves the processor time, because each of these programs ends soon.
+    builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    return builder.directory(directory.toFile()).redirectErrorStream(true);
+  }
+
+  private String[] maven(String... arguments) {
+    Stream<String> command =
+        Stream.of(
+            System.getProperty("quorate.maven"),
+            "--batch-mode",
+            "--no-transfer-progress",
+            "--quiet",
+            "-Dmaven.repo.local=" + folder.resolve("repository"));
+    return Stream.concat(command, Stream.of(arguments)).toArray(String[]::new);
+  }
+
+  private static String jar(String project, String name) {
+    return PROJECTS.resolve(project + "/target/" + name + "-1.0.jar").toAbsolutePath().toString();
+  }
+
+  private static String request(String method, int port, String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .timeout(Duration.ofMinutes(1))
+            .build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
+    }
   }
 
   private static String java() {
