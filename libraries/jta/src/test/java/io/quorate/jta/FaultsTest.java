@@ -341,6 +341,31 @@ class FaultsTest {
     assertFinished("100 and 100");
   }
 
+  /// The interrupt comes while the decision is on its way to the cluster, for one more second.
+  @Test
+  void close_finishes_a_commit_whose_thread_was_interrupted() throws SQLException {
+    transactions.close();
+    try (TcpProxy toCluster = new TcpProxy(CLUSTER.endpoint().port())) {
+      transactions =
+          QuorateTransactions.connect(TransactionSettings.of("127.0.0.1:" + toCluster.port()));
+      accounts = transactions.dataSource("accounts", postgres.dataSource());
+      stock = transactions.dataSource("stock", mariaDb.dataSource());
+      Thread worker = Thread.currentThread();
+      toCluster.beforeNext(
+          "stock",
+          () -> {
+            worker.interrupt();
+            new CompletableFuture<>().completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
+          });
+
+      assertThrows(RuntimeException.class, () -> transactions.run(this::transfer));
+      transactions.close();
+
+      assertTrue(Thread.interrupted());
+      assertFinished("99 and 101");
+    }
+  }
+
   /// Delays a request to PostgreSQL for a second, while an interrupted thread closes the manager.
   ///
   /// @return what is prepared there when `close` has returned

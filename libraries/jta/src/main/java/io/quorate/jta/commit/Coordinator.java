@@ -300,9 +300,17 @@ public final class Coordinator {
       // A session that holds a prepared branch may keep others from finishing it.
       branches.forEach(Branch::close);
       recovery.reportUntil(decided, decision);
-      var unused =
+      CompletableFuture<Boolean> left =
           decided.whenComplete(
               (committed, failure) -> leaveToRecovery(decision.transaction(), List.of()));
+      if (e instanceof InterruptedException) {
+        // Applications interrupt their threads when they stop, and the stop needs the decision.
+        completions.begin();
+        var unused =
+            left.copy()
+                .orTimeout(options.atMost.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((committed, failure) -> completions.end());
+      }
       throw unknown(
           "the cluster has not answered whether transaction %s is committed"
               .formatted(decision.transaction()),
