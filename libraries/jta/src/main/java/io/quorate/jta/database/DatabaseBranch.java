@@ -54,6 +54,10 @@ final class DatabaseBranch implements Branch {
     return is(Phase.NEW) || is(Phase.WORKING);
   }
 
+  boolean isBehindPooler() {
+    return database.branches().isBehindPooler(session);
+  }
+
   boolean hasBegun() {
     return !is(Phase.NEW);
   }

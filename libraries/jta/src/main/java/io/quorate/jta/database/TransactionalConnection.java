@@ -3,11 +3,19 @@ package io.quorate.jta.database;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A connection inside a transaction. Closing it does not end the branch.
 final class TransactionalConnection extends ConnectionHandle {
+  private static final Map<Object, String> ISOLATION_LEVELS =
+      Map.of(
+          Connection.TRANSACTION_READ_UNCOMMITTED, "read uncommitted",
+          Connection.TRANSACTION_READ_COMMITTED, "read committed",
+          Connection.TRANSACTION_REPEATABLE_READ, "repeatable read",
+          Connection.TRANSACTION_SERIALIZABLE, "serializable");
+
   private final DatabaseBranch branch;
 
   private TransactionalConnection(DatabaseBranch branch) {
@@ -42,14 +50,32 @@ final class TransactionalConnection extends ConnectionHandle {
   @Override
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     return switch (method.getName()) {
-      case "setTransactionIsolation" ->
-          branch.hasBegun() ? keepIsolation(arguments[0]) : super.call(method, arguments);
+      case "setTransactionIsolation" -> {
+        if (branch.hasBegun()) {
+          yield keepIsolation(arguments[0]);
+        }
+        yield branch.isBehindPooler()
+            ? isolateTransaction(arguments[0])
+            : super.call(method, arguments);
+      }
       case "getAutoCommit" -> false;
       case "setAutoCommit" -> Boolean.TRUE.equals(arguments[0]) ? refuse(method) : null;
       case "rollback" -> arguments.length == 0 ? refuse(method) : super.call(method, arguments);
       case "commit", "abort" -> refuse(method);
       default -> super.call(method, arguments);
     };
+  }
+
+  /// The driver would set the level on whichever backend the pooler lends it, and the transaction
+  /// may run on another one.
+  private @Nullable Object isolateTransaction(@Nullable Object level) throws SQLException {
+    String name = ISOLATION_LEVELS.get(Objects.requireNonNull(level));
+    if (name == null) {
+      throw new SQLException("%s is not an isolation level".formatted(level), "22023");
+    }
+    branch.begin();
+    Sql.execute(session().connection(), "set transaction isolation level " + name);
+    return null;
   }
 
   /// Some databases would accept another level, and use it only for the next transaction.

@@ -51,6 +51,21 @@ final class PoolerTest {
   }
 
   @Test
+  void an_isolation_level_holds_for_its_transaction_and_for_no_other() throws SQLException {
+    try (Database database = Database.open("accounts", pooler.dataSource(), OPTIONS);
+        Connection other = pooler.connect()) {
+      DatabaseBranch branch = database.begin(ID);
+      Connection ours = TransactionalConnection.of(branch);
+      ours.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+      other.setAutoCommit(false);
+
+      assertThat(Sql.value(other, "show transaction_isolation")).hasValue("read committed");
+      assertThat(Sql.value(ours, "show transaction_isolation")).hasValue("serializable");
+      branch.close();
+    }
+  }
+
+  @Test
   void a_backend_is_ours_until_it_is_reset() throws SQLException {
     try (Connection kept = server.connect();
         Connection reset = server.connect();
