@@ -31,6 +31,7 @@ public final class HttpConnections implements AutoCloseable {
   private final PageRouter pages;
   private final HttpDecoderConfig decoding;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private final HalfClosedConnections halfClosed = new HalfClosedConnections();
 
   /// @param origins the web pages that may use the server
   public HttpConnections(HttpLimits limits, Origins origins, PageRouter pages) {
@@ -55,6 +56,7 @@ public final class HttpConnections implements AutoCloseable {
     pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     Account decoder = memory.part();
     pipeline.addLast(
+        halfClosed,
         chargeReads(decoder),
         new HttpServerCodec(decoding),
         releaseDecoded(decoder),
