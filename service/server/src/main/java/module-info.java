@@ -47,8 +47,13 @@ module io.quorate.server {
       io.quorate.zookeeper;
   exports io.quorate.server.keyspace to
       io.quorate.app,
-      io.quorate.cli,
       io.quorate.zookeeper;
+  exports io.quorate.server.keyspace.hosting to
+      io.quorate.zookeeper;
+  exports io.quorate.server.keyspace.space to
+      io.quorate.zookeeper;
+  exports io.quorate.server.keyspace.status to
+      io.quorate.cli;
   exports io.quorate.server.lease to
       io.quorate.zookeeper;
   exports io.quorate.server.metrics to

@@ -5,7 +5,7 @@ import io.quorate.runtime.event.EventNames;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
-import io.quorate.server.keyspace.GroupNames;
+import io.quorate.server.keyspace.status.GroupNames;
 import java.util.Map;
 import java.util.Optional;
 

@@ -14,7 +14,7 @@ import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ServerOptions;
-import io.quorate.server.keyspace.HostedKeyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.WorkerThreads;

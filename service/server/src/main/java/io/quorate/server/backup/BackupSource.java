@@ -9,7 +9,7 @@ import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.ReadOptions;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.OpenCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -28,7 +28,7 @@ import io.quorate.runtime.Consistency;
 import io.quorate.server.keyspace.ClientWrite;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
-import io.quorate.server.keyspace.ReadOptions;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.HeldView;

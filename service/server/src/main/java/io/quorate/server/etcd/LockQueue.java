@@ -13,7 +13,7 @@ import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.ReadOptions;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.QueueKeys;

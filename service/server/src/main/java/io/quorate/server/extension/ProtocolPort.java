@@ -5,7 +5,7 @@ import io.quorate.memory.Account;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;
-import io.quorate.server.keyspace.HostedKeyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.transaction.Scheduler;

@@ -10,7 +10,7 @@ import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.Member;
-import io.quorate.server.keyspace.GroupHealthSummary;
+import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;

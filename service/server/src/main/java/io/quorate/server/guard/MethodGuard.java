@@ -6,7 +6,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.server.cluster.Membership;
-import io.quorate.server.keyspace.ReadOptions;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.DeferredRequests;
 import io.quorate.server.rpc.Errors;

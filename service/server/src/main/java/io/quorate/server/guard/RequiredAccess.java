@@ -75,7 +75,7 @@ import io.quorate.server.auth.Access.General;
 import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.keyspace.ReadOptions;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.RequestMapper;
 import java.util.ArrayList;

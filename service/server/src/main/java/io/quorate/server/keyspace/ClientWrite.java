@@ -12,6 +12,7 @@ import io.quorate.kv.ResponseSize;
 import io.quorate.kv.StorageGrowth;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.KvReply;
 import io.quorate.server.rpc.OpenCall;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- | --- |
 /// | [#begin] | the caller's | skips the estimate if the request alone shows that the write is small |
 /// | [#estimate] | a worker | refuses the write if its response or the growth of the store would be too large, or a lost value decides what it changes |
-/// | [#submit] | either | passes the command to a [PendingWrite] |
+/// | [#submit] | either | passes the command to a `PendingWrite` |
 /// | [#accept] | the node's | sends the response |
 ///
 /// The estimate uses this node's state. It must precede the submission, since all replicas must
@@ -34,7 +35,8 @@ public final class ClientWrite implements Consumer<KvResponse> {
   /// More than a session adds to a command.
   private static final int SESSION_BYTES = 64;
 
-  /// The place of a command in a session; see [KeyspaceRequests#execute].
+  /// The place of a command in a session; see
+  /// [io.quorate.server.keyspace.request.KeyspaceRequests#execute].
   public record Numbering(long session, long number, long lowest) {}
 
   private final Keyspace keyspace;

@@ -13,6 +13,13 @@ import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.cluster.AlarmRaiser;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.AutoCompaction;
+import io.quorate.server.keyspace.request.KeyspaceHistory;
+import io.quorate.server.keyspace.request.KeyspaceRequests;
+import io.quorate.server.keyspace.request.SessionIds;
+import io.quorate.server.keyspace.space.AutoCompactor;
+import io.quorate.server.keyspace.space.KeptDeletions;
+import io.quorate.server.keyspace.space.KeyspaceSize;
+import io.quorate.server.keyspace.space.OwnHistory;
 import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
@@ -151,7 +158,7 @@ public final class Keyspace {
   }
 
   /// The keyspace as transactions see it.
-  Participant participant() {
+  public Participant participant() {
     return participant;
   }
 
@@ -204,7 +211,7 @@ public final class Keyspace {
   /// the node's thread.
   ///
   /// @param endsSessionsInParts whether all members know that sessions of trees end in parts
-  void maintain(AutoCompaction compaction, SessionIds ids, boolean endsSessionsInParts) {
+  public void maintain(AutoCompaction compaction, SessionIds ids, boolean endsSessionsInParts) {
     if (status().engine().leader().isPresent()) {
       leaderKnownAt = now.getAsLong();
     }
@@ -234,23 +241,23 @@ public final class Keyspace {
   }
 
   /// Whether there was ever a lease, as applied by this node. Called on the node's thread.
-  boolean hasUsedLeases() {
+  public boolean hasUsedLeases() {
     return keys.replica().store().hasUsedLeases();
   }
 
   /// Whether the keys are the nodes of a tree, as applied by this node. Called on the node's
   /// thread.
-  boolean hasTree() {
+  public boolean hasTree() {
     return keys.replica().store().hasTree();
   }
 
   /// Whether a node has a quota, as applied by this node. Called on the node's thread.
-  boolean hasNodeQuotas() {
+  public boolean hasNodeQuotas() {
     return keys.replica().store().hasNodeQuotas();
   }
 
   /// Whether a session ever had a random id, as applied by this node. Called on the node's thread.
-  boolean hasRandomSessionIds() {
+  public boolean hasRandomSessionIds() {
     return keys.sessions().hasRandomIds();
   }
 

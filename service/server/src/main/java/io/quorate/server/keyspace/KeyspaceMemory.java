@@ -14,7 +14,7 @@ public record KeyspaceMemory(MemoryAccounts accounts, PageMemory pages, StoreOpt
     this(accounts, new PageMemory(accounts), files);
   }
 
-  Account resident() {
+  public Account resident() {
     return accounts.of(Share.RESIDENT);
   }
 }

@@ -64,7 +64,7 @@ public final class KvCounters implements MetricSource {
   }
 
   /// The number of operations on keys by type: `put`, `delete` and `range`.
-  SortedMap<String, Long> byType() {
+  public SortedMap<String, Long> byType() {
     return new TreeMap<>(Map.of("put", puts.sum(), "delete", deletes.sum(), "range", ranges.sum()));
   }
 

@@ -24,7 +24,7 @@ import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
-import io.quorate.server.keyspace.SessionIds;
+import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.quorate.SessionService;
 import io.quorate.server.rpc.Errors;

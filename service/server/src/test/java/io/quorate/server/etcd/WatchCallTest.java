@@ -14,7 +14,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
-import io.quorate.server.keyspace.SessionIds;
+import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.watch.WatchDispatcher;

@@ -32,7 +32,7 @@ public final class LoneNode {
     return host(node, Quota.NONE, SELF);
   }
 
-  static Keyspace host(LiveNode node, Quota quota, NodeId... members) {
+  public static Keyspace host(LiveNode node, Quota quota, NodeId... members) {
     return Keyspace.host(
         node,
         SELF,

@@ -9,7 +9,7 @@ import io.quorate.api.etcd.RangeResponse;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.keyspace.SessionIds;
+import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.rpc.Reply;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Keyspace;
 import io.quorate.client.ServerEvent;
-import io.quorate.server.keyspace.GroupNames;
+import io.quorate.server.keyspace.status.GroupNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.quorate.client.HostedGroups;
 import io.quorate.client.MemoryAccount;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.ReplicaDescription;
-import io.quorate.server.keyspace.GroupNames;
+import io.quorate.server.keyspace.status.GroupNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,415 @@
+package io.quorate.server.keyspace.hosting;
+
+import io.quorate.memory.Account;
+import io.quorate.memory.Share;
+import io.quorate.protocol.NodeId;
+import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.GroupHost;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.Outcome.Reason;
+import io.quorate.runtime.codec.PeerMessage.Version;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ClusterAnswer;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.FeatureSupport;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.flags.AutoCompaction;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceMemory;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.request.SessionIds;
+import io.quorate.server.keyspace.space.KeyspaceSize;
+import io.quorate.server.keyspace.status.FileDamage;
+import io.quorate.server.keyspace.status.GroupHealth;
+import io.quorate.server.keyspace.status.GroupHealthSummary;
+import io.quorate.server.keyspace.status.KeyspaceMetrics;
+import io.quorate.transaction.DecisionLogMachine;
+import io.quorate.transaction.Participant;
+import io.quorate.transaction.Participants;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Hosts the keyspaces that are listed in the cluster's [Catalogue]. [#changes] can change that.
+///
+/// The catalogue names the founders of a keyspace's group. When a founder sees the new entry, it
+/// starts the group with exactly these members. Every other server hosts an empty replica, and the
+/// leader of the group adds it ([io.quorate.server.cluster.GroupReconciler]). When an entry
+/// disappears, each server deletes its replica on its own.
+///
+/// Thread-safe, except for [#reconcile], which runs on the node's thread.
+public final class HostedKeyspaces implements Keyspaces {
+  private static final Logger LOG = LoggerFactory.getLogger(HostedKeyspaces.class);
+
+  /// About as long as an election takes.
+  private static final Duration MOMENT = Duration.ofSeconds(1);
+
+  private final GroupHost node;
+  private final long clusterId;
+  private final ClusterState state;
+  private final Group<ClusterState, ClusterAnswer> cluster;
+  private final KeyspaceMemory memory;
+  private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
+  private final Scheduler scheduler;
+  private final Participants participants = new ForTransactions();
+  private final SessionIds sessionIds;
+
+  /// By name, the default keyspace first. Read by any thread. The map is replaced, never modified.
+  private volatile Map<String, Keyspace> hosted;
+
+  private volatile List<Group<?, ?>> groups;
+  private volatile boolean leasesAreSupported;
+  private volatile boolean usersAreSupported;
+  private volatile boolean treesAreSupported;
+  private volatile boolean nodeQuotasAreSupported;
+  private boolean isRegistered;
+  private volatile Catalogue seen = Catalogue.EMPTY;
+
+  /// It has once had everything of all groups.
+  private volatile boolean hasCaughtUp;
+
+  /// Hosts the default keyspace and the decision log.
+  ///
+  /// @param state the state of the group `cluster`
+  /// @param defaultEntry the default keyspace, which is not in the catalogue
+  /// @param memory shared by all keyspaces
+  public HostedKeyspaces(
+      GroupHost node,
+      long clusterId,
+      ClusterState state,
+      Group<ClusterState, ClusterAnswer> cluster,
+      KeyspaceEntry defaultEntry,
+      KeyspaceMemory memory,
+      Scheduler scheduler) {
+    this.node = node;
+    this.clusterId = clusterId;
+    this.state = state;
+    this.cluster = cluster;
+    this.memory = memory;
+    this.scheduler = scheduler;
+    this.sessionIds = new SessionIds(scheduler);
+    this.hosted = Map.of(DEFAULT, host(defaultEntry));
+    this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
+    this.groups = groupsOf(hosted);
+  }
+
+  @Override
+  public Optional<Keyspace> find(String name) {
+    return Optional.ofNullable(hosted.get(name));
+  }
+
+  /// The hosted keyspaces, the default one first.
+  public List<Keyspace> all() {
+    return List.copyOf(hosted.values());
+  }
+
+  /// Creates and drops keyspaces.
+  public KeyspaceChanges changes() {
+    return new KeyspaceChanges(this, node, state, cluster, scheduler);
+  }
+
+  /// The decision log of transactions.
+  public Group<DecisionLogMachine, DecisionLogAnswer> decisions() {
+    return decisions;
+  }
+
+  @Override
+  public void refresh(Consumer<Outcome<?>> then) {
+    cluster.query(
+        Consistency.LINEARIZABLE,
+        ClusterState::catalogue,
+        outcome -> later(() -> then.accept(outcome)));
+  }
+
+  @Override
+  public void tryRefresh(Consumer<Outcome<?>> then) {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    Consumer<Outcome<?>> end =
+        outcome -> {
+          if (!hasEnded.getAndSet(true)) {
+            then.accept(outcome);
+          }
+        };
+    scheduler.schedule(MOMENT, () -> end.accept(new Outcome.Refused<>(Reason.NO_LEADER)));
+    refresh(end);
+  }
+
+  /// The keyspaces as transactions see them.
+  public Participants participants() {
+    return participants;
+  }
+
+  private final class ForTransactions implements Participants {
+    @Override
+    public Optional<Participant> find(String name) {
+      return HostedKeyspaces.this.find(name).map(Keyspace::participant);
+    }
+
+    @Override
+    public List<Participant> all() {
+      return hosted.values().stream().map(Keyspace::participant).toList();
+    }
+
+    @Override
+    public void refresh(Consumer<Outcome<?>> then) {
+      HostedKeyspaces.this.refresh(then);
+    }
+
+    @Override
+    public boolean isDropped(NodeId participant) {
+      return state.catalogue().hasDropped(participant.value());
+    }
+  }
+
+  /// The groups of all keyspaces and of the decision log. Returns the same list instance until the
+  /// groups change.
+  public List<Group<?, ?>> groups() {
+    return groups;
+  }
+
+  /// Summary of all groups of this server, including internal ones.
+  ///
+  /// @param lagTolerance how long a replica may be behind before it counts as lagging
+  public GroupHealthSummary summary(Duration lagTolerance) {
+    return GroupHealthSummary.of(groupHealth(), node.now(), lagTolerance);
+  }
+
+  /// In the order of their numbers.
+  private List<GroupHealth> groupHealth() {
+    List<GroupHealth> all = new ArrayList<>();
+    all.add(new GroupHealth(CLUSTER_GROUP, Optional.empty(), cluster.status()));
+    all.add(new GroupHealth(DECISIONS_GROUP, Optional.empty(), decisions.status()));
+    hosted.forEach((name, each) ->
+        all.add(new GroupHealth(each.entry().group(), Optional.of(name), each.status())));
+    all.sort(Comparator.comparingLong(GroupHealth::group));
+    return all;
+  }
+
+  // ---- readiness
+
+  /// The groups in which this server does not vote yet, with advice for the operator. Empty if it
+  /// votes in all of them, or is a learner.
+  public Optional<String> missingVotes() {
+    NodeId self = cluster.status().engine().self();
+    boolean isLearner =
+        state.members().stream()
+            .anyMatch(member -> member.id() == self.value() && member.learner());
+    return isLearner
+        ? Optional.empty()
+        : GroupHealth.names(groupHealth(), health -> !health.votes())
+            .map(groups ->
+                "this member does not vote yet in %s: stop no other member before it does"
+                    .formatted(groups));
+  }
+
+  /// The groups of which this server has not received everything since it started, with advice for
+  /// the operator. Keyspaces that are created later have nothing that it could lack.
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+  public Optional<String> missingData() {
+    if (hasCaughtUp) {
+      return Optional.empty();
+    }
+    boolean followsCatalogue = state.catalogue() == seen;
+    Optional<String> missing =
+        GroupHealth.names(
+            groupHealth(),
+            health ->
+                !health.hasCaughtUp() || (health.group() == CLUSTER_GROUP && !followsCatalogue));
+    hasCaughtUp = missing.isEmpty();
+    return missing.map(groups ->
+        "this member still receives %s: stop no other member before it is complete"
+            .formatted(groups));
+  }
+
+  /// Logs in which groups this server does not do its part yet, whenever that changes, until it
+  /// does its part in all of them.
+  private void reportReadiness(String reported) {
+    String missing = missingVotes().or(this::missingData).orElse("");
+    if (!missing.equals(reported)) {
+      LOG.info(missing.isEmpty() ? "this member takes part in all keyspaces" : missing);
+    }
+    if (!missing.isEmpty()) {
+      scheduler.schedule(MOMENT, () -> reportReadiness(missing));
+    }
+  }
+
+  /// Metrics of all keyspaces.
+  public KeyspaceMetrics metrics() {
+    return new KeyspaceMetrics(() -> new TreeMap<>(hosted), memory.accounts());
+  }
+
+  /// The keyspaces that have reached their quota, and whether all together have reached the memory
+  /// limit, each with a remedy; for operators.
+  public List<String> shortages() {
+    List<String> shortages = new ArrayList<>();
+    Account resident = memory.resident();
+    if (KeyspaceSize.isNearlyFull(resident)) {
+      shortages.add(
+          "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
+              .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()));
+    }
+    hosted.values().forEach(each -> each.size().shortage().ifPresent(shortages::add));
+    return shortages;
+  }
+
+  /// The keyspaces with damaged files, each with a remedy; for operators.
+  public List<String> damages() {
+    return hosted.values().stream()
+        .flatMap(each ->
+            FileDamage.describe(each.entry().name(), each.fileHealth(), this::nameOf).stream())
+        .toList();
+  }
+
+  private String nameOf(NodeId member) {
+    return state.members().stream()
+        .filter(each -> each.id() == member.value() && !each.name().isEmpty())
+        .map(Member::name)
+        .findFirst()
+        .orElse(member.toString());
+  }
+
+  // ---- following the catalogue
+
+  /// Hosts new keyspaces of the catalogue and drops removed ones. Called periodically on the node's
+  /// thread, but never from a callback of a group.
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+  public void reconcile() {
+    Catalogue now = state.catalogue();
+    if (now == seen) {
+      return;
+    }
+    Map<String, Keyspace> before = hosted;
+    Map<String, Keyspace> next = new LinkedHashMap<>();
+    next.put(DEFAULT, Objects.requireNonNull(before.get(DEFAULT)));
+    for (KeyspaceEntry entry : now.entries()) {
+      Keyspace known = before.get(entry.name());
+      if (known != null && known.entry().group() == entry.group()) {
+        next.put(entry.name(), known);
+      } else if (!node.hasDropped(entry.group())) {
+        LOG.info(
+            "created keyspace {} (group {}, {})",
+            entry.name(),
+            entry.group(),
+            entry.engine().word());
+        next.put(entry.name(), host(entry));
+      }
+    }
+    hosted = next;
+    groups = groupsOf(next);
+    for (Keyspace each : before.values()) {
+      KeyspaceEntry entry = each.entry();
+      if (each != next.get(entry.name())) {
+        LOG.info("dropped keyspace {} (group {})", entry.name(), entry.group());
+        node.drop(entry.group());
+        each.release();
+      }
+    }
+    for (long group : node.unhosted()) {
+      if (now.hasDropped(group)) {
+        LOG.info("dropped group {}, whose keyspace was dropped while this server was down", group);
+        node.drop(group);
+      }
+    }
+    seen = now; // last, so that a failure repeats on the next call, which stops the server
+  }
+
+  /// Ends overdue leases and compacts the history of all keyspaces. To be called regularly, on the
+  /// node's thread.
+  public void maintain(AutoCompaction compaction) {
+    hosted.values().forEach(each -> each.maintain(compaction, sessionIds, nodeQuotasAreSupported));
+    leasesAreSupported = isUsed(Keyspace::hasUsedLeases) || isKnownToAll(Version.LEASES);
+    usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);
+    treesAreSupported = isUsed(Keyspace::hasTree) || isKnownToAll(Version.TREES);
+    nodeQuotasAreSupported = isKnownToAll(Version.NODE_QUOTAS) || isUsed(Keyspace::hasNodeQuotas);
+    sessionIds.update(isUsed(Keyspace::hasRandomSessionIds) || isKnownToAll(Version.SESSION_IDS));
+  }
+
+  /// Notes that this server is registered as a member. Called on the node's thread.
+  public void registered() {
+    isRegistered = true;
+    sessionIds.registered();
+    scheduler.schedule(MOMENT, () -> reportReadiness(""));
+  }
+
+  /// Runs actions on the node's thread.
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public FeatureSupport leaseSupport() {
+    return new FeatureSupport(() -> leasesAreSupported, scheduler);
+  }
+
+  /// Whether all members know the commands about users and alarms.
+  public FeatureSupport userSupport() {
+    return new FeatureSupport(() -> usersAreSupported, scheduler);
+  }
+
+  /// Whether all members know the commands about trees of nodes.
+  public boolean supportsTrees() {
+    return treesAreSupported;
+  }
+
+  /// Whether all members enforce quotas of nodes, and know that sessions end in parts.
+  public boolean supportsNodeQuotas() {
+    return nodeQuotasAreSupported;
+  }
+
+  public SessionIds sessionIds() {
+    return sessionIds;
+  }
+
+  /// Whether a keyspace has used a feature that all members had to know. This suffices while a
+  /// member is down whose release this server does not know.
+  private boolean isUsed(Predicate<Keyspace> feature) {
+    return hosted.values().stream().anyMatch(feature);
+  }
+
+  /// Members that were never started do not matter. Before the registration, the state of the
+  /// cluster may be old.
+  private boolean isKnownToAll(int version) {
+    return isRegistered
+        && node.areAtLeast(
+            version,
+            state.members().stream()
+                .filter(Member::hasStarted)
+                .map(member -> new NodeId(member.id()))
+                .toList());
+  }
+
+  /// In the order of their numbers.
+  private List<Group<?, ?>> groupsOf(Map<String, Keyspace> keyspaces) {
+    SortedMap<Long, Group<?, ?>> all = new TreeMap<>(Map.of(DECISIONS_GROUP, decisions));
+    keyspaces.values().forEach(each -> all.put(each.entry().group(), each.keys().group()));
+    return List.copyOf(all.values());
+  }
+
+  private Keyspace host(KeyspaceEntry entry) {
+    return Keyspace.host(
+        node, cluster.status().engine().self(), clusterId, entry, memory, scheduler::execute);
+  }
+
+  /// Runs the action after the current step of the node, when this server follows the catalogue.
+  void later(Runnable action) {
+    scheduler.execute(() -> {
+      reconcile();
+      action.run();
+    });
+  }
+}

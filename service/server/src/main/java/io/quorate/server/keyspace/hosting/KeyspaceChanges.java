@@ -1,0 +1,192 @@
+package io.quorate.server.keyspace.hosting;
+
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.protocol.commit.TransactionId;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.GroupHost;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.Outcome.Reason;
+import io.quorate.runtime.codec.PeerMessage.Version;
+import io.quorate.server.cluster.ClusterAnswer;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceAnswer;
+import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.transaction.KeyspaceLock;
+import io.quorate.transaction.Participant;
+import io.quorate.transaction.Scheduler;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// Creates, drops and lists keyspaces: submits changes of the cluster's catalogue, which all
+/// servers then follow ([HostedKeyspaces]).
+public final class KeyspaceChanges {
+  /// Largest number of keyspaces, not counting the default one.
+  private static final int KEYSPACES_MAX = 1000;
+
+  private final HostedKeyspaces keyspaces;
+  private final GroupHost node;
+  private final ClusterState state;
+  private final Group<ClusterState, ClusterAnswer> cluster;
+  private final Scheduler scheduler;
+
+  KeyspaceChanges(
+      HostedKeyspaces keyspaces,
+      GroupHost node,
+      ClusterState state,
+      Group<ClusterState, ClusterAnswer> cluster,
+      Scheduler scheduler) {
+    this.keyspaces = keyspaces;
+    this.node = node;
+    this.state = state;
+    this.cluster = cluster;
+    this.scheduler = scheduler;
+  }
+
+  /// Lists all keyspaces except the default one. This server hosts them when `reply` is called.
+  public void list(Consumer<Outcome<List<KeyspaceEntry>>> reply) {
+    cluster.query(
+        Consistency.LINEARIZABLE,
+        state -> state.catalogue().entries(),
+        outcome -> keyspaces.later(() -> reply.accept(outcome)));
+  }
+
+  /// Creates a keyspace. Replies when this server can read from it.
+  public void create(
+      String name, EngineName engine, Quota quota, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    keyspaces.refresh(outcome -> {
+      List<NodeId> founders = founders();
+      if (outcome instanceof Outcome.Done<?> && !founders.isEmpty()) {
+        create(
+            new KeyspaceCommand.Create(
+                name, Configuration.of(founders), engine, quota, KEYSPACES_MAX, canCheck()),
+            reply);
+      } else {
+        reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
+      }
+    });
+  }
+
+  /// The founders for a new keyspace: the voters of the group `cluster` that are still members. The
+  /// filter is needed because this group follows a change of the members last. Empty while the
+  /// voters of the group are changing.
+  ///
+  /// The state must have been read linearizably before. Otherwise, a server that was offline could
+  /// choose removed members, and the new group would never elect a leader.
+  private List<NodeId> founders() {
+    Configuration current = cluster.status().engine().configuration();
+    if (current.isJoint() || current.equals(Configuration.UNKNOWN)) {
+      return List.of();
+    }
+    List<NodeId> members = members();
+    return current.voters().stream()
+        .filter(voter -> members.isEmpty() || members.contains(voter))
+        .toList();
+  }
+
+  private List<NodeId> members() {
+    return state.members().stream().map(member -> new NodeId(member.id())).toList();
+  }
+
+  /// Whether all members support checked commands. If some did not, replicas would diverge.
+  private boolean canCheck() {
+    List<NodeId> members = members();
+    return !members.isEmpty() && node.areAtLeast(Version.CHECKED_KEYSPACES, members);
+  }
+
+  private void create(KeyspaceCommand.Create command, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    change(
+        command,
+        outcome -> {
+          Optional<Keyspace> made = keyspaces.find(command.name());
+          if (outcome instanceof Outcome.Done(KeyspaceAnswer.Changed _, _) && made.isPresent()) {
+            made.get()
+                .keys()
+                .query(Consistency.LINEARIZABLE, _ -> true, _ -> reply.accept(outcome));
+          } else {
+            reply.accept(outcome);
+          }
+        });
+  }
+
+  /// The result of dropping a keyspace.
+  public sealed interface Drop {
+    record Answered(Outcome<KeyspaceAnswer> outcome) implements Drop {}
+
+    /// The keyspace was not dropped, because these transactions are prepared in it.
+    record Prepared(List<TransactionId> transactions) implements Drop {
+      public Prepared {
+        transactions = List.copyOf(transactions);
+      }
+    }
+  }
+
+  /// Drops a keyspace with all its keys. Refused while transactions are prepared there, because
+  /// their other participants rely on them.
+  public void drop(String name, Consumer<Drop> reply) {
+    keyspaces.refresh(outcome -> {
+      switch (outcome) {
+        case Outcome.Done(_, var index) ->
+            keyspaces
+                .participants()
+                .find(name)
+                .ifPresentOrElse(
+                    keyspace -> closeAndDrop(keyspace, reply),
+                    () ->
+                        reply.accept(
+                            new Drop.Answered(
+                                new Outcome.Done<>(KeyspaceAnswer.Refusal.NOT_FOUND, index))));
+        case Outcome.Refused(var reason) ->
+            reply.accept(new Drop.Answered(new Outcome.Refused<>(reason)));
+        case Outcome.Unknown(_) ->
+            reply.accept(new Drop.Answered(new Outcome.Refused<>(Reason.NO_LEADER)));
+      }
+    });
+  }
+
+  private void closeAndDrop(Participant keyspace, Consumer<Drop> reply) {
+    KeyspaceLock.acquire(
+        keyspace,
+        cluster.status().engine().self(),
+        scheduler,
+        attempt -> {
+          switch (attempt) {
+            case KeyspaceLock.Result.Acquired(var lock) -> drop(keyspace, lock, reply);
+            case KeyspaceLock.Result.Conflicting(var transactions) ->
+                reply.accept(new Drop.Prepared(transactions));
+            case KeyspaceLock.Result.Unavailable() ->
+                reply.accept(new Drop.Answered(new Outcome.Refused<>(Reason.NO_LEADER)));
+          }
+        });
+  }
+
+  /// Drops a locked keyspace. If the outcome is unknown, the keyspace stays locked, because it may
+  /// still be dropped. The lock is released later, like that of a failed server.
+  private void drop(Participant keyspace, KeyspaceLock lock, Consumer<Drop> reply) {
+    OptionalLong group = canCheck() ? OptionalLong.of(keyspace.id().value()) : OptionalLong.empty();
+    change(
+        new KeyspaceCommand.Drop(keyspace.name(), group),
+        outcome -> {
+          boolean stays =
+              outcome instanceof Outcome.Refused<KeyspaceAnswer>
+                  || outcome instanceof Outcome.Done(KeyspaceAnswer.Refusal _, _);
+          if (stays) {
+            lock.release();
+          }
+          reply.accept(new Drop.Answered(outcome));
+        });
+  }
+
+  private void change(KeyspaceCommand command, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    cluster.submit(
+        command.encode(),
+        outcome -> keyspaces.later(() -> reply.accept(outcome.map(KeyspaceAnswer.class::cast))));
+  }
+}

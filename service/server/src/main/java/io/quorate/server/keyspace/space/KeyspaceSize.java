@@ -1,0 +1,97 @@
+package io.quorate.server.keyspace.space;
+
+import io.quorate.kv.KvError;
+import io.quorate.kv.KvOperation;
+import io.quorate.kv.StorageGrowth;
+import io.quorate.memory.Account;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Quota;
+import io.quorate.store.KvGroup;
+import java.util.Optional;
+
+/// The space that the keys of a keyspace take on this server, and its limits: the keyspace's quota,
+/// and the account for resident memory. Every write that adds data asks [#hasRoomFor]. Changed
+/// pages need no check, because the replica bounds them when it applies the write.
+///
+/// Thread-safe, where methods do not say otherwise.
+public final class KeyspaceSize {
+  private final KeyspaceEntry entry;
+  private final KvGroup keys;
+  private final Account resident;
+  private final SpaceRefusals refusals;
+
+  /// @param resident shared by all keyspaces of the server
+  public KeyspaceSize(KeyspaceEntry entry, KvGroup keys, Account resident) {
+    this.entry = entry;
+    this.keys = keys;
+    this.resident = resident;
+    this.refusals = new SpaceRefusals(keys, this::allows);
+  }
+
+  public Quota quota() {
+    return entry.quota();
+  }
+
+  /// Bytes that count against the quota, as applied by this node.
+  public long bytesInUse() {
+    return keys.replica().bytesInUse();
+  }
+
+  /// The size to report as that of etcd's database: the bytes in use, but at least one. etcd's
+  /// database is never empty, and programs divide by its size.
+  public long databaseSize() {
+    return Math.max(1, bytesInUse());
+  }
+
+  /// Whether the quota and the memory allow this keyspace to grow by so many bytes. If not, the
+  /// caller refuses a request.
+  public boolean hasRoomFor(long growth) {
+    boolean hasRoom = allows(growth);
+    if (!hasRoom) {
+      refusals.add(growth);
+    }
+    return hasRoom;
+  }
+
+  private boolean allows(long growth) {
+    return quota().allows(growth, bytesInUse()) && (growth == 0 || growth <= resident.room());
+  }
+
+  /// The reason to refuse a request without submitting it, if there is one. As in etcd, the quota
+  /// is checked before the request is validated.
+  public Optional<KvError> objectionTo(KvOperation request) {
+    return hasRoomFor(StorageGrowth.of(request)) ? Optional.empty() : Optional.of(KvError.NO_SPACE);
+  }
+
+  /// Whether the account for resident memory refuses requests of ordinary size, or will soon.
+  public static boolean isNearlyFull(Account resident) {
+    return new Quota(resident.bytesMax()).isReached(resident.bytes());
+  }
+
+  /// Whether requests of ordinary size are refused now, or will be soon.
+  public boolean isNearLimit() {
+    return quota().isReached(bytesInUse()) || isNearlyFull(resident);
+  }
+
+  /// If the keyspace's quota refuses requests of ordinary size, or will soon: the reason and a
+  /// remedy, for operators.
+  public Optional<String> shortage() {
+    long used = bytesInUse();
+    return quota().isReached(used)
+        ? Optional.of(
+            "keyspace %s takes %,d bytes of its quota of %,d; delete keys, then compact"
+                .formatted(entry.name(), used, quota().bytes()))
+        : Optional.empty();
+  }
+
+  /// Begins to check whether recent refusals were right. To be called regularly, on the node's
+  /// thread.
+  public void confirmRefusals() {
+    refusals.confirm();
+  }
+
+  /// Grows whenever refusals were right. Called on the node's thread.
+  public long confirmedRefusals() {
+    return refusals.confirmed();
+  }
+}

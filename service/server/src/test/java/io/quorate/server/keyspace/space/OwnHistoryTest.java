@@ -1,0 +1,84 @@
+package io.quorate.server.keyspace.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.DatabaseTransaction;
+import io.quorate.kv.Command;
+import io.quorate.kv.KvStore;
+import io.quorate.memory.Account;
+import io.quorate.protocol.Configuration;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.LiveNode;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.keyspace.LoneNode;
+import io.quorate.store.KvGroup;
+import io.quorate.store.KvStateMachine;
+import io.quorate.store.PageMemory;
+import io.quorate.store.StoreOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A keyspace that has reached its quota, and has a log of transactions over databases.
+class OwnHistoryTest {
+  private static final Bytes LOG = Bytes.utf8(DatabaseTransaction.KEYS + "log");
+
+  @TempDir private Path folder;
+  private LiveNode node;
+  private KvGroup keys;
+  private OwnHistory history;
+  private volatile boolean limitsDuringCommand;
+
+  @BeforeEach
+  void start() throws Exception {
+    node = LiveNode.openWithoutSyncs(LoneNode.settings(folder));
+    KvStateMachine.Listener listener =
+        new KvStateMachine.Listener() {
+          @Override
+          public boolean isSlow(Bytes command) {
+            if (!limitsDuringCommand) {
+              return false;
+            }
+            limitsDuringCommand = false;
+            node.handle().loop().execute(history::limit); // precedes the command's completion
+            return true;
+          }
+        };
+    keys =
+        KvGroup.host(
+            new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(1 << 20), listener)
+                .withSessions(),
+            sessions -> node.host(1, Configuration.of(List.of(LoneNode.SELF)), sessions));
+    history = new OwnHistory(keys, new Quota(1000), new Account(1 << 20));
+    node.start();
+    execute(new Command.Put(Bytes.utf8("a"), Bytes.wrap(new byte[2000])));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private void execute(Command command) throws Exception {
+    var _ = keys.submit(command).get(20, TimeUnit.SECONDS).orElseThrow();
+  }
+
+  /// The other thread may or may not have put the key when the history is limited.
+  @Test
+  void the_keys_are_read_after_the_command_that_another_thread_executes() throws Exception {
+    limitsDuringCommand = true;
+    execute(new Command.Put(LOG, Bytes.EMPTY));
+    execute(new Command.Put(Bytes.utf8("b"), Bytes.EMPTY));
+    execute(new Command.Put(Bytes.utf8("c"), Bytes.EMPTY));
+    assertThat(
+            keys.query(Consistency.LINEARIZABLE, KvStore::compactRevision)
+                .get(20, TimeUnit.SECONDS)
+                .orElseThrow())
+        .isEqualTo(3);
+  }
+}
