@@ -11,6 +11,9 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.StoppedNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -226,6 +229,25 @@ class LiveLineageTest {
     stop(1);
     stop(2);
     assertThatThrownBy(() -> start(2, 1, 2, 3)).isInstanceOf(LineageException.class);
+  }
+
+  /// Otherwise it could meet a peer before the program has said which peers to refuse.
+  @Test
+  void a_node_dials_nobody_before_its_start() throws IOException {
+    try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      places.put(2, List.of(new HostPort("127.0.0.1", peer.getLocalPort())));
+      try (LiveNode node = LiveNode.open(settings(1, 1, 2))) {
+        var _ = node.host(GROUP, new Notes());
+        node.locate(new NodeId(2), place(2));
+
+        peer.setSoTimeout(1000);
+        assertThatThrownBy(peer::accept).isInstanceOf(SocketTimeoutException.class);
+
+        node.start();
+        peer.setSoTimeout(30_000);
+        peer.accept().close();
+      }
+    }
   }
 
   private void startAll() {

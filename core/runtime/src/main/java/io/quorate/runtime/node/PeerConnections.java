@@ -52,6 +52,7 @@ public final class PeerConnections implements PeerListener, Admission {
   /// admission of that peer in the same turn of the loop.
   private ClusterVersion introduced = ClusterVersion.INITIAL;
 
+  private boolean isOpen;
   private boolean closed;
 
   /// @param incarnation of the node's disk
@@ -158,6 +159,7 @@ public final class PeerConnections implements PeerListener, Admission {
   /// @throws java.io.UncheckedIOException if an address cannot be listened on
   public void open() {
     settings.listen().forEach(network::bind);
+    isOpen = true;
     dial();
   }
 
@@ -188,7 +190,12 @@ public final class PeerConnections implements PeerListener, Admission {
   /// tell it that it was removed. A node that is not a member yet connects to all nodes that it
   /// knows, since any of them may be the leader. It also connects to nodes that only other members
   /// know as members.
+  ///
+  /// Nobody is dialed before [#open]: until then the program may still set up its checks of peers.
   public void dial() {
+    if (!isOpen) {
+      return;
+    }
     Map<NodeId, List<HostPort>> addresses = new TreeMap<>(settings.members());
     addresses.putAll(node.peers.addresses());
     if (node.peers.members().contains(settings.self())) {
