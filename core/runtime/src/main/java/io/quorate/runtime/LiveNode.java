@@ -20,6 +20,7 @@ import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
 import io.quorate.runtime.recovery.GroupRestore;
 import io.quorate.runtime.recovery.StateRepair;
+import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.Identity;
@@ -275,7 +276,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// @throws RuntimeException if the directory is in use or damaged; the message says which
   @API(status = INTERNAL)
   public static Optional<Identity> identity(Path directory) {
-    return NodeDirectory.identity(directory);
+    return StoppedNode.identityIn(directory);
   }
 
   /// Makes this node a member of a group, with all nodes of the cluster; to be called before

@@ -9,7 +9,6 @@ import io.quorate.runtime.recovery.NewNode;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
-import io.quorate.wal.Wal;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -148,18 +147,6 @@ final class NodeDirectory implements AutoCloseable {
       Files.writeString(directory.resolve(SECOND_CLUSTER), reason.getMessage() + "\n");
     } catch (IOException e) {
       LOG.warn("cannot write {} in {}: {}", SECOND_CLUSTER, directory, e.getMessage());
-    }
-  }
-
-  /// See [LiveNode#identity].
-  static Optional<Identity> identity(Path directory) {
-    if (!Files.isDirectory(directory)) {
-      return Optional.empty();
-    }
-    try (FileDisk disk = openDisk(directory, true)) {
-      return Wal.identity(disk);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot use the directory " + directory, e);
     }
   }
 

@@ -106,10 +106,9 @@ public final class Inbox {
       case PeerMessage.Protocol(_, var inner) -> replica.deliver(from, inner);
       case PeerMessage.Forward forward -> replica.requests.commands.forwarded(from, forward);
       case PeerMessage.ForwardRefused refusal -> replica.requests.commands.refusedByLeader(refusal);
-      case PeerMessage.SnapshotRequest request -> replica.snapshots.sender().asked(from, request);
-      case PeerMessage.SnapshotBlock block -> replica.snapshots.receiver().arrived(from, block);
-      case PeerMessage.SnapshotUnavailable answer ->
-          replica.snapshots.receiver().unavailable(from, answer);
+      case PeerMessage.SnapshotRequest request -> replica.snapshots.requested(from, request);
+      case PeerMessage.SnapshotBlock block -> replica.snapshots.arrived(from, block);
+      case PeerMessage.SnapshotUnavailable answer -> replica.snapshots.unavailable(from, answer);
       case PeerMessage.StateChecksum checksum -> replica.consistency.receive(from, checksum);
       case PeerMessage.WakeRequest _ -> replica.input(new Input.Connected(from));
       case PeerMessage.ChangeCheckRequest request ->
@@ -117,7 +116,7 @@ public final class Inbox {
       case PeerMessage.ChangeCheckResponse(_, var number, var objection) ->
           replica.requests.leaderRequests.answered(number, objection);
       case PeerMessage.StatePartRequest request ->
-          replica.snapshots.parts().sender().requested(from, request);
+          replica.snapshots.parts().requested(from, request);
       case PeerMessage.StatePart part -> replica.snapshots.parts().arrived(from, part);
       case PeerMessage.RejoinRequest(_, var number) -> replica.rejoinRequested(from, number);
       case PeerMessage.Notice(_, var content) -> replica.notices.received(from, content);

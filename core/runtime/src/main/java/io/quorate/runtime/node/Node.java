@@ -28,6 +28,7 @@ import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
 import io.quorate.runtime.snapshot.FetchRateLimit;
 import io.quorate.runtime.snapshot.SnapshotTurns;
+import io.quorate.runtime.snapshot.TransferPorts;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
@@ -99,7 +100,7 @@ public final class Node {
   public final LeaderPlacement placement;
   public final Outbox outbox;
   public final NodeHeartbeats heartbeats;
-  public final FetchRateLimit fetchRateLimit;
+  public final TransferPorts transfers;
   public final SnapshotTurns snapshotTurns = new SnapshotTurns();
 
   /// All groups of a node see the same slow network, so it warns of one of them at a time.
@@ -158,7 +159,19 @@ public final class Node {
     this.compaction = new LogCompaction(this);
     this.logMemory = new LogMemory(memory, replicas);
     this.coordinatorLog = new NodeCoordinatorLog(this);
-    this.fetchRateLimit = new FetchRateLimit(options.snapshots().fetchBytesPerSecond());
+    this.transfers =
+        new TransferPorts(
+            ports.snapshots(),
+            this::background,
+            (to, message) -> {
+              outbox.send(to, message);
+              return true;
+            },
+            versions,
+            this::now,
+            names,
+            options.engineOptions(),
+            new FetchRateLimit(options.snapshots().fetchBytesPerSecond()));
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }

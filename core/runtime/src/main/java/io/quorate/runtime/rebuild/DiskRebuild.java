@@ -13,18 +13,25 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.DiskRebuildResponse;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.event.LogNames;
 import io.quorate.runtime.node.PeerVersions;
 import io.quorate.runtime.node.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.SalvagedMetadata;
-import io.quorate.runtime.snapshot.SnapshotFetch;
+import io.quorate.runtime.snapshot.FetchRateLimit;
+import io.quorate.runtime.snapshot.SnapshotFetcher;
+import io.quorate.runtime.snapshot.SnapshotSender;
+import io.quorate.runtime.snapshot.TransferPorts;
 import io.quorate.wal.Disk;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.WalOptions;
+import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +51,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// *A snapshot is damaged.* The log is intact, and with it all votes and promises. The node fetches
 /// another snapshot from which the log goes on. That may be older: the others may have no quorum
-/// without this node, and then they take no later one. For the same reason it sends its own
-/// [IntactSnapshots] to peers that rebuild their disks.
+/// without this node, and then they take no later one. For the same reason it sends its own intact
+/// snapshots to peers that rebuild their disks.
 ///
 /// *The log is damaged.* Votes and acknowledged entries may be lost, in every group, and a lost
 /// record leaves no trace. So nothing in the log counts any more, and the node rejoins each group
@@ -64,7 +71,7 @@ import org.slf4j.LoggerFactory;
 /// the proof.
 ///
 /// [RebuildPeers] has the answers of step 1. [RebuildGroups] knows what is still missing in each
-/// group. [SnapshotFetcher] does step 3, and [LogRepair] writes the log.
+/// group. [RebuildSources] chooses the peers of step 3, and [LogRepair] writes the log.
 ///
 /// *The disk is an older copy.* That counts as a damaged log. If so many are that no group can
 /// decide without them, some keep their logs instead ([Resumption]).
@@ -89,10 +96,18 @@ public final class DiskRebuild {
   private final PeerVersions versions;
   private final RebuildPeers peers;
   private final RebuildGroups groups;
-  private final SnapshotFetcher snapshots;
+  private final TransferPorts transfers;
+  private final SnapshotFetcher fetcher;
+  private final RebuildSources sources;
   private final StoredStates states;
-  private final IntactSnapshots intact;
   private final Optional<CopyComparison> comparison;
+
+  /// The senders of the intact snapshots that peers are fetching, by group.
+  private final Map<Long, SnapshotSender> senders = new HashMap<>();
+
+  /// Peers that rebuild their disks, too. They say so each time that no member has sent them a
+  /// snapshot.
+  private final Set<NodeId> rebuildingPeers = new HashSet<>();
 
   /// Questions of other members that wait until the one before is answered: each may load a whole
   /// state. A member asks for one part of a group after the other, so only its last question
@@ -127,6 +142,7 @@ public final class DiskRebuild {
   /// @param disk the damaged one; closed by the caller after the rebuild
   /// @param stateMachines makes an empty state machine for a group, to read what is on the disk
   /// @param number identifies this attempt in messages: random, and another one each time
+  @SuppressWarnings("deprecation") // LogNames is deprecated for users only
   public DiskRebuild(
       NodeId self,
       NodeOptions options,
@@ -152,18 +168,18 @@ public final class DiskRebuild {
     this.versions = new PeerVersions(network, this.peers::clusterVersion);
     this.groups = new RebuildGroups(damage, salvaged, options.engine().name());
     this.states = new StoredStates(store, stateMachines);
-    this.intact =
-        new IntactSnapshots(
-            damage, store, options.engineOptions().maxMessageBytes(), this::send, this::background);
-    this.snapshots =
-        new SnapshotFetcher(
-            groups,
-            states,
+    this.transfers =
+        new TransferPorts(
             store,
-            options,
-            this::send,
             this::background,
-            delay -> askAt = now + delay);
+            this::send,
+            versions,
+            () -> now,
+            new LogNames(),
+            options.engineOptions(),
+            new FetchRateLimit(options.snapshots().fetchBytesPerSecond()));
+    this.fetcher = new SnapshotFetcher(transfers);
+    this.sources = new RebuildSources(groups);
     this.comparison =
         damage
             .olderCopy()
@@ -208,9 +224,9 @@ public final class DiskRebuild {
   public void connected(NodeId peer) {
     versions.connected(peer);
     peers.connected(peer);
-    intact.connected(peer);
+    rebuildingPeers.remove(peer); // it may have completed its rebuild
     comparison.ifPresent(CopyComparison::connected);
-    snapshots.connected(peer);
+    fetcher.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
 
@@ -220,7 +236,7 @@ public final class DiskRebuild {
       for (PeerMessage message : PeerCodec.decode(frame)) {
         switch (message) {
           case PeerMessage.DiskRebuildRequest(var asked) -> {
-            intact.rebuilds(from);
+            rebuildingPeers.add(from);
             send(from, DiskRebuildResponse.rebuilding(asked));
           }
           case DiskRebuildResponse answer when answer.number() == number ->
@@ -231,22 +247,49 @@ public final class DiskRebuild {
               comparison.ifPresent(copies -> copies.requested(from, asked));
           case PeerMessage.InventoryResponse answer when answer.number() == number ->
               comparison.ifPresent(copies -> copies.answered(from, answer.inventory()));
-          case PeerMessage.SnapshotRequest request ->
-              intact.requested(from, versions.of(from), request);
+          case PeerMessage.SnapshotRequest request -> snapshotRequested(from, request);
           case PeerMessage.StatePartRequest request -> {
             questions.put(new Asker(from, request.group()), request);
             answerNext();
           }
           case PeerMessage.Addresses(var byMember) -> peers.locate(byMember);
           case PeerMessage.Version version -> versions.received(from, version);
-          case PeerMessage.SnapshotBlock block -> snapshots.arrived(from, block);
-          case PeerMessage.SnapshotUnavailable answer -> snapshots.unavailable(from, answer);
+          case PeerMessage.SnapshotBlock block -> fetcher.arrived(from, block);
+          case PeerMessage.SnapshotUnavailable answer -> fetcher.unavailable(from, answer);
           default -> {}
         }
       }
     } catch (MalformedException e) {
       LOG.warn("dropped a frame from {}: {}", from, e.getMessage());
     }
+  }
+
+  /// Only peers that rebuild their disks get a snapshot: each may have the one that the other waits
+  /// for. A member that runs would conclude that this node runs.
+  ///
+  /// A node with a damaged log sends none. It says that it lacks a value even if its snapshot is
+  /// older than the command that wrote it. A peer that repeated this command would get a lost
+  /// value.
+  private void snapshotRequested(NodeId from, PeerMessage.SnapshotRequest request) {
+    boolean maySend =
+        rebuildingPeers.contains(from)
+            && versions.of(from) >= PeerMessage.Version.PAGED_KEYS
+            && damage.log().isEmpty()
+            && damage.intactSnapshots().containsKey(request.group());
+    Optional<SnapshotSender> sender = maySend ? openSender(request.group()) : Optional.empty();
+    sender.ifPresentOrElse(
+        open -> open.respond(from, request, false), () -> send(from, request.refusal()));
+  }
+
+  /// Each transfer looks the snapshot up again, since a read error of the disk may pass.
+  private Optional<SnapshotSender> openSender(long group) {
+    if (!senders.containsKey(group)) {
+      Snapshot snapshot = states.listNewest().get(group);
+      if (snapshot != null) {
+        senders.put(group, SnapshotSender.of(snapshot, transfers, () -> senders.remove(group)));
+      }
+    }
+    return Optional.ofNullable(senders.get(group));
   }
 
   /// When the rebuild is complete, nobody needs the answers: the node itself will be asked.
@@ -263,7 +306,7 @@ public final class DiskRebuild {
   /// part with the log that follows, so it does not lack the part for good. Nor does it while it
   /// receives a snapshot: the part may have arrived, and the source can lose it meanwhile.
   private void partRequested(NodeId from, PeerMessage.StatePartRequest request) {
-    boolean mayArrive = damage.log().isEmpty() || snapshots.isReceiving(request.group());
+    boolean mayArrive = damage.log().isEmpty() || isReceiving(request.group());
     background(
         () -> states.part(request.group(), request.question()),
         found -> {
@@ -296,7 +339,7 @@ public final class DiskRebuild {
       resume();
       return Long.MAX_VALUE;
     }
-    snapshots.due(now);
+    fetcher.due(now);
     if (askAt - now <= 0) {
       askAt = now + options.engineOptions().heartbeatInterval().toNanos();
       ask();
@@ -309,13 +352,13 @@ public final class DiskRebuild {
       writeLog();
       return Long.MAX_VALUE;
     }
-    return Math.min(askAt, snapshots.nextDeadline());
+    return Math.min(askAt, fetcher.nextDeadline());
   }
 
   private void ask() {
-    boolean noPeerHadIt = snapshots.hasTriedAll(peers.nodes());
+    boolean noPeerHadIt = !fetcher.isFetching() && sources.hasTriedAll(peers.nodes());
     if (noPeerHadIt) {
-      snapshots.startOver();
+      sources.startOver();
     }
     if (!groups.areKnown()
         || noPeerHadIt
@@ -325,14 +368,53 @@ public final class DiskRebuild {
           .toAsk(
               now,
               options.engineOptions().heartbeatInterval().toNanos(),
-              SnapshotFetch.sourceTimeoutNanos(options))
+              transfers.sourceTimeoutNanos())
           .forEach(peer -> send(peer, new PeerMessage.DiskRebuildRequest(number)));
     }
     askToRejoin();
     if (groups.awaitAllLeaders()) {
       comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
     }
-    snapshots.request(peers.nodes(), now);
+    if (fetcher.canBegin()) {
+      groups.missingSnapshot().ifPresent(this::fetch);
+    } else {
+      fetcher.endIfUnreachable(); // the source may be a former member, and never answer
+      fetcher.endIfStuck();
+      fetcher.repeatRequest();
+    }
+  }
+
+  private void fetch(RebuildGroups.MissingSnapshot missing) {
+    SnapshotFetcher.Target target = sources.chooseNext(missing, peers.nodes());
+    fetcher.begin(
+        target,
+        sources.loaderFor(target),
+        result -> fetchEnded(target.group(), target.source(), result));
+  }
+
+  private void fetchEnded(long group, NodeId source, SnapshotFetcher.Result result) {
+    switch (result) {
+      case SnapshotFetcher.Fetched(var snapshot, var metadata, _, var sourceEpoch) -> {
+        LOG.info(
+            "disk rebuild: got a snapshot of group {} at {} from {}",
+            group,
+            snapshot.index(),
+            source);
+        groups.fetched(group, metadata.head(), sourceEpoch);
+        states.received(snapshot);
+        sources.fetchedFrom(source);
+        askAt = now;
+      }
+      case SnapshotFetcher.Failed(var reason) -> {
+        LOG.warn("disk rebuild: gave up a snapshot of group {} from {}: {}", group, source, reason);
+        askAt = now + transfers.sourceTimeoutNanos(); // the disk may be full for a while
+      }
+    }
+  }
+
+  /// Whether a part of a snapshot of this group has arrived, and the rest may follow.
+  private boolean isReceiving(long group) {
+    return fetcher.arrivingIndex() != 0 && fetcher.target().orElseThrow().group() == group;
   }
 
   /// Only the leader of each group answers. For each request it commits an entry, so one without an
@@ -346,7 +428,7 @@ public final class DiskRebuild {
     if (!left.isEmpty() && rejoinAt - now <= 0) {
       rejoining = left;
       rejoinAt = now + rejoinPause;
-      rejoinPause = Math.min(2 * rejoinPause, SnapshotFetch.sourceTimeoutNanos(options));
+      rejoinPause = Math.min(2 * rejoinPause, transfers.sourceTimeoutNanos());
       List<PeerMessage> requests = new ArrayList<>();
       left.forEach(group -> requests.add(new PeerMessage.RejoinRequest(group, number)));
       peers.nodes().stream().filter(this::letsRejoin).forEach(peer -> send(peer, requests));
@@ -385,7 +467,7 @@ public final class DiskRebuild {
             complete = true;
           } else {
             writingLog = false;
-            endAt = now + SnapshotFetch.sourceTimeoutNanos(options);
+            endAt = now + transfers.sourceTimeoutNanos();
           }
         });
   }
@@ -448,7 +530,12 @@ public final class DiskRebuild {
               groups.objections(),
               peers.nodes().stream().filter(peer -> !letsRejoin(peer)).toList());
     }
-    return snapshots.toString();
+    return fetcher
+        .target()
+        .map(target ->
+            "a snapshot of group %d that reaches %d, from %s"
+                .formatted(target.group(), target.atLeast(), target.source()))
+        .orElse("a peer that has the snapshots");
   }
 
   // ---- network and background

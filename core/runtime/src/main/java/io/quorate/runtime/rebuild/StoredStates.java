@@ -3,7 +3,7 @@ package io.quorate.runtime.rebuild;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.UnavailableStateException;
+import io.quorate.runtime.snapshot.PartSender;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// When another member's snapshot was received, that has an answer, too: the node will start with
 /// it, and the other members may have lost a value since they have sent it.
 ///
-/// Used in the background, except for [#received]. One state at a time is in memory.
+/// Used in the background, except for [#received] and [#listNewest]. One state at a time is in
+/// memory.
 final class StoredStates {
   private static final Logger LOG = LoggerFactory.getLogger(StoredStates.class);
 
@@ -43,7 +44,7 @@ final class StoredStates {
   private final LongFunction<Optional<StateMachine<?>>> stateMachines;
 
   /// The newest ones when the rebuild began, by group.
-  private final Map<Long, Snapshot> newest = new HashMap<>();
+  private final Map<Long, Snapshot> newest;
 
   /// Those that were received since, by group.
   private final Map<Long, Snapshot> received = new ConcurrentHashMap<>();
@@ -54,14 +55,21 @@ final class StoredStates {
   StoredStates(SnapshotStore store, LongFunction<Optional<StateMachine<?>>> stateMachines) {
     this.store = store;
     this.stateMachines = stateMachines;
+    this.newest = listNewest();
+  }
+
+  /// The newest snapshot of each group on the disk.
+  Map<Long, Snapshot> listNewest() {
+    Map<Long, Snapshot> byGroup = new HashMap<>();
     try {
       for (Snapshot snapshot : store.list()) {
-        newest.merge(
+        byGroup.merge(
             snapshot.group(), snapshot, (one, other) -> one.index() > other.index() ? one : other);
       }
     } catch (IOException e) {
       LOG.warn("the snapshots cannot help other members: {}", e.getMessage());
     }
+    return byGroup;
   }
 
   /// A snapshot of another member is complete. May be called by any thread.
@@ -98,9 +106,7 @@ final class StoredStates {
   private Optional<Bytes> part(Snapshot snapshot, Bytes question) {
     try {
       Optional<StateMachine<?>> state = state(snapshot);
-      return state.isPresent() ? Optional.of(state.get().part(question).call()) : Optional.empty();
-    } catch (UnavailableStateException _) {
-      return Optional.empty();
+      return state.isPresent() ? PartSender.reader(state.get(), question).call() : Optional.empty();
     } catch (Exception e) {
       LOG.warn("{} cannot help other members: {}", store.path(snapshot), e.getMessage());
       return Optional.empty();

@@ -7,7 +7,6 @@ import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.runtime.EngineKind;
-import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Lineage;
@@ -23,6 +22,7 @@ import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -157,9 +157,22 @@ public final class StoppedNode implements AutoCloseable {
     };
   }
 
+  /// The identity of the node whose log is in this directory, if there is a log.
+  public static Optional<Identity> identityIn(Path directory) {
+    if (!Files.isDirectory(directory)) {
+      return Optional.empty();
+    }
+    NewNode.requireFinished(directory);
+    try (FileDisk disk = FileDisk.open(directory)) {
+      return Wal.identity(disk);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use the directory " + directory, e);
+    }
+  }
+
   private static Storage storage(Path directory) throws IOException {
     Identity identity =
-        LiveNode.identity(directory)
+        identityIn(directory)
             .orElseThrow(() -> new IOException(directory + " holds no data of a node"));
     FileDisk disk = FileDisk.open(directory);
     try {

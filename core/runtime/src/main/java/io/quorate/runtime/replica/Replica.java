@@ -392,7 +392,7 @@ public final class Replica<S extends StateMachine<R>, R> {
       case Event.ReadConfirmed(var number, var index) -> requests.reads.confirmed(number, index);
       case Event.ReadRefused(var number) -> requests.reads.refused(number);
       case Event.Refused(var contents) -> requests.commands.refusedByEngine(contents);
-      case Event.SnapshotNeeded(var source, var atLeast) -> fetchSnapshot(source, atLeast, now);
+      case Event.SnapshotNeeded(var source, var atLeast) -> fetchSnapshot(source, atLeast);
       case Event.SnapshotInstalled(var head) -> state.install(head, fetched.orElseThrow());
       case Event.MembersInForce(var index, var configuration) -> {
         node.events.accept(new NodeEvent.MembersChanged(group, index, configuration));
@@ -417,9 +417,9 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   /// A replica that has fallen behind because it executes a long command fetches no snapshot
   /// meanwhile. It could not install them, and would hold the state of each one in memory.
-  private void fetchSnapshot(NodeId source, long atLeast, long now) {
+  private void fetchSnapshot(NodeId source, long atLeast) {
     if (!state.isBusy() || !node.logMemory.isFullFor(this)) {
-      snapshots.receiver().needed(source, atLeast, now);
+      snapshots.fetch(source, atLeast);
     }
   }
 
@@ -502,7 +502,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// leader of a quiescent group does not look for new members, and a node without a vote cannot
   /// wake the group by an election. So this sends a request.
   public void connected(NodeId peer) {
-    snapshots.receiver().connected(peer);
+    snapshots.connected(peer);
     if (!leader.isKnown() && !engine.status().configuration().isVoter(node.self)) {
       node.outbox.send(peer, new PeerMessage.WakeRequest(group));
     }

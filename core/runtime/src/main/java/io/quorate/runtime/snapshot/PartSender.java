@@ -2,65 +2,67 @@ package io.quorate.runtime.snapshot;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
-import io.quorate.protocol.repair.PartSearch;
+import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.PeerMessage.StatePartRequest;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// Answers members that miss a part of the state: with the part, that this replica has given it up,
 /// or that it may still get it.
 ///
 /// Owned by the node's thread.
 public final class PartSender {
-  /// A member asks for one part after the other, and again for the first. So it must not be
-  /// forgotten meanwhile.
+  /// A member asks for one part after the other, and again for the first. So the first question
+  /// must not be forgotten meanwhile.
   private static final int QUESTIONS_MAX = 10_000;
 
-  private final Replica<?, ?> replica;
-  private final Node node;
-  private final Snapshots snapshots;
-  private final PartSearch search;
+  private final TransferPorts ports;
 
-  /// What this replica could not answer, and how much it had applied when it was first asked.
-  private final Map<Question, Long> missed = new LinkedHashMap<>();
+  /// For each part that this replica lacks, its applied index when the part was first requested.
+  private final SequencedMap<Question, Long> lackingSince = new LinkedHashMap<>();
 
-  PartSender(Replica<?, ?> replica, Node node, Snapshots snapshots, PartSearch search) {
-    this.replica = replica;
-    this.node = node;
-    this.snapshots = snapshots;
-    this.search = search;
+  PartSender(TransferPorts ports) {
+    this.ports = ports;
   }
 
-  /// The answer says how much was applied when the part was read.
-  public void requested(NodeId from, StatePartRequest request) {
-    replica.betweenCommands(() -> read(from, request));
-  }
-
-  private void read(NodeId from, StatePartRequest request) {
-    Callable<Bytes> reader;
-    try {
-      reader = replica.stateMachine.part(request.question());
-    } catch (UnavailableStateException _) {
-      answer(from, request, 0, Bytes.EMPTY);
-      return;
-    }
-    long applied = replica.state.appliedIndex();
-    long takenBefore = search.partsTaken();
-    node.background(
-        () -> ifAvailable(reader),
+  /// Reads the part in the background. To be called between two commands. The response has the
+  /// applied index 0 if this replica may get the part with its log, or read it after a restart.
+  ///
+  /// @param giveUp gets the index since which the state lacks the part. Begins to make that
+  ///   durable, and returns whether the part is given up for good
+  void respond(
+      NodeId to,
+      StatePartRequest request,
+      StateMachine<?> state,
+      long appliedIndex,
+      LongPredicate giveUp) {
+    Consumer<Optional<Bytes>> send =
         found -> {
+          Bytes part = found.orElse(Bytes.EMPTY);
           boolean isFinal =
               found.isPresent()
-                  && (!found.get().isEmpty()
-                      || (giveUp(request.question(), applied) && search.saysLacking(takenBefore)));
-          answer(from, request, isFinal ? applied : 0, found.orElse(Bytes.EMPTY));
-        });
+                  && (!part.isEmpty() || giveUp.test(recordLack(request.question(), appliedIndex)));
+          ports.respond(
+              to,
+              new StatePart(request.group(), request.number(), isFinal ? appliedIndex : 0, part));
+        };
+    ports.background().run(reader(state, request.question()), send);
+  }
+
+  /// As [StateMachine#part], but the reader returns nothing if the part is unavailable at present.
+  public static Callable<Optional<Bytes>> reader(StateMachine<?> state, Bytes question) {
+    try {
+      Callable<Bytes> part = state.part(question);
+      return () -> ifAvailable(part);
+    } catch (UnavailableStateException _) {
+      return Optional::empty;
+    }
   }
 
   private static Optional<Bytes> ifAvailable(Callable<Bytes> part) throws Exception {
@@ -71,21 +73,12 @@ public final class PartSender {
     }
   }
 
-  /// @param applied 0 if this replica may get the part with its log, or read it after a restart
-  private void answer(NodeId to, StatePartRequest request, long applied, Bytes part) {
-    node.outbox.send(to, new StatePart(replica.group, request.number(), applied, part));
-  }
-
-  /// Begins to make it durable that this replica lacks a part.
-  ///
-  /// @return whether that is durable already
-  private boolean giveUp(Bytes text, long applied) {
+  /// Returns the index since which this replica is known to lack the part.
+  private long recordLack(Bytes text, long appliedIndex) {
     Question question = Question.of(text);
-    if (missed.size() >= QUESTIONS_MAX && !missed.containsKey(question)) {
-      missed.remove(missed.keySet().iterator().next());
+    if (lackingSince.size() >= QUESTIONS_MAX && !lackingSince.containsKey(question)) {
+      lackingSince.pollFirstEntry();
     }
-    long missedAt = missed.computeIfAbsent(question, _ -> applied);
-    snapshots.cover(missedAt);
-    return snapshots.covers(missedAt);
+    return lackingSince.computeIfAbsent(question, _ -> appliedIndex);
   }
 }

@@ -1,8 +1,9 @@
 package io.quorate.runtime.snapshot;
 
-import io.quorate.runtime.node.Node;
+import io.quorate.runtime.node.Ports;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
+import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
 /// Owned by the node's thread, except for [#use].
 final class SnapshotFiles {
   private final long group;
-  private final Node node;
+  private final SnapshotStore store;
+  private final Ports.Background background;
   private final BooleanSupplier isBeingWritten;
   private Optional<Snapshot> newest;
 
@@ -40,6 +42,9 @@ final class SnapshotFiles {
 
   private Optional<Snapshot> previous = Optional.empty();
   private boolean isPreviousKept;
+
+  /// The last snapshot that was taken in the format of an earlier release.
+  private Optional<Snapshot> inFormerFormat = Optional.empty();
 
   /// The number of reads that are under way, by snapshot.
   private final Map<Snapshot, Integer> reads = new HashMap<>();
@@ -67,9 +72,15 @@ final class SnapshotFiles {
 
   /// @param isBeingWritten whether a snapshot is being written or received, which may need any
   ///   state file that was in use when that began
-  SnapshotFiles(long group, Node node, Optional<Snapshot> newest, BooleanSupplier isBeingWritten) {
+  SnapshotFiles(
+      long group,
+      SnapshotStore store,
+      Ports.Background background,
+      Optional<Snapshot> newest,
+      BooleanSupplier isBeingWritten) {
     this.group = group;
-    this.node = node;
+    this.store = store;
+    this.background = background;
     this.newest = newest;
     this.totalBytes = newest.map(Snapshot::totalBytes).orElse(0L);
     this.isBeingWritten = isBeingWritten;
@@ -83,6 +94,14 @@ final class SnapshotFiles {
   /// The length of the newest snapshot with its state files, or 0.
   long totalBytes() {
     return totalBytes;
+  }
+
+  void setInFormerFormat(Optional<Snapshot> snapshot) {
+    inFormerFormat = snapshot;
+  }
+
+  boolean isInFormerFormat(Snapshot snapshot) {
+    return inFormerFormat.isPresent() && inFormerFormat.get().equals(snapshot);
   }
 
   /// Both, the newest first.
@@ -131,7 +150,7 @@ final class SnapshotFiles {
   /// Reads a file in the background.
   <T> void read(Snapshot snapshot, Callable<T> work, Consumer<T> done) {
     reads.merge(snapshot, 1, Integer::sum);
-    node.background(
+    background.run(
         work,
         result -> {
           reads.computeIfPresent(snapshot, (_, count) -> count == 1 ? null : count - 1);
@@ -168,9 +187,9 @@ final class SnapshotFiles {
       superseded.add(snapshot);
     } else {
       superseded.remove(snapshot);
-      node.background(
+      background.run(
           () -> {
-            node.ports.snapshots().delete(snapshot);
+            store.delete(snapshot);
             return true;
           },
           _ -> {
@@ -259,9 +278,9 @@ final class SnapshotFiles {
     }
     for (long file : released) {
       if (!used.containsKey(file) && !needed.containsKey(file)) {
-        node.background(
+        background.run(
             () -> {
-              node.ports.snapshots().deleteFile(StateFile.name(group, file));
+              store.deleteFile(StateFile.name(group, file));
               return true;
             },
             _ -> {});

@@ -4,9 +4,8 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.PeerMessage;
-import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.codec.PeerMessage.SnapshotBlock;
+import io.quorate.runtime.codec.PeerMessage.SnapshotRequest;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
@@ -16,10 +15,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the snapshots of a replica to the members that ask for them, block by block.
+/// Sends the snapshots of one group to the members that request them, block by block, for a running
+/// replica or during the rebuild of a disk.
 ///
 /// Owned by the node's thread.
 public final class SnapshotSender {
@@ -29,177 +31,184 @@ public final class SnapshotSender {
   /// one.
   private static final int BLOCK_TIMES = 4;
 
-  private final Replica<?, ?> replica;
-  private final Node node;
-  private final Snapshots snapshots;
+  /// How the transfer to a member has ended.
+  sealed interface Result {}
+
+  record Sent(NodeId to, Snapshot snapshot) implements Result {}
+
+  /// The snapshot is damaged or cannot be read at the moment, or the member has requested blocks
+  /// that do not exist.
+  ///
+  /// @param file the state file at the requested offset
+  /// @param damage present if that file was verified, and is not intact
+  record Unreadable(Snapshot snapshot, Optional<FileReference> file, Optional<IOException> damage)
+      implements Result, Read {}
+
+  sealed interface Read {}
+
+  private record Blocks(Bytes content) implements Read {}
+
+  private final TransferPorts ports;
   private final SnapshotFiles files;
-  private final GroupStateFiles stateFiles;
+  private final Supplier<Optional<Engine.Epoch>> epoch;
+  private final Consumer<Result> done;
 
-  /// Since when members have asked in vain because they may be unable to read state files.
-  private final Map<NodeId, Long> unreadableSince = new HashMap<>();
+  /// Since when members are refused because they may be unable to read state files.
+  private final Map<NodeId, Long> refusedSince = new HashMap<>();
 
-  /// Until then a member that has requested blocks may request more.
-  private long sendingUntil;
-
-  private Optional<Snapshot> lastSent = Optional.empty();
-
-  /// When members have requested blocks last.
-  private final Map<NodeId, Long> askedAt = new HashMap<>();
+  private final Map<NodeId, Long> lastRequestAt = new HashMap<>();
 
   /// Members for which blocks are being read. They repeat their requests while the disk stalls.
   private final Set<NodeId> readingFor = new HashSet<>();
 
+  /// Until this time a member that has requested blocks may request more.
+  private long sendingUntil;
+
+  private Optional<Snapshot> lastSentSnapshot = Optional.empty();
+
+  /// @param epoch the present epoch of the group's engine, if one runs
   SnapshotSender(
-      Replica<?, ?> replica,
-      Node node,
-      Snapshots snapshots,
+      TransferPorts ports,
       SnapshotFiles files,
-      GroupStateFiles stateFiles) {
-    this.replica = replica;
-    this.node = node;
-    this.snapshots = snapshots;
+      Supplier<Optional<Engine.Epoch>> epoch,
+      Consumer<Result> done) {
+    this.ports = ports;
     this.files = files;
-    this.stateFiles = stateFiles;
+    this.epoch = epoch;
+    this.done = done;
+  }
+
+  /// A sender for one snapshot of a group that is not hosted.
+  ///
+  /// @param ended is called when a transfer is complete or has failed
+  public static SnapshotSender of(Snapshot snapshot, TransferPorts ports, Runnable ended) {
+    SnapshotFiles files =
+        new SnapshotFiles(
+            snapshot.group(),
+            ports.store(),
+            ports.background(),
+            Optional.of(snapshot),
+            () -> false);
+    return new SnapshotSender(ports, files, Optional::empty, _ -> ended.run());
   }
 
   /// Whether a member is fetching a snapshot.
   boolean isSending() {
-    return node.now() < sendingUntil;
+    return ports.now() < sendingUntil;
   }
 
   Optional<Snapshot> beingSent() {
-    return lastSent.filter(_ -> isSending());
+    return lastSentSnapshot.filter(_ -> isSending());
   }
 
-  /// A member requests blocks. One of an earlier release may not be able to read this replica's
-  /// snapshots. Members of its own release can help it: the leader names another source after a
-  /// while.
-  public void asked(NodeId from, PeerMessage.SnapshotRequest request) {
-    replica.requestStep(); // takes a snapshot if one is wanted now
-    if (!replica.consistency.understands(from)) {
-      node.outbox.send(from, request.refusal());
-      return;
-    }
+  /// Responds with the requested blocks, or with a refusal.
+  ///
+  /// @param verifiesFile whether to verify the whole state file if the blocks are unreadable
+  /// @return whether there is a matching snapshot in a format that the member can read
+  public boolean respond(NodeId to, SnapshotRequest request, boolean verifiesFile) {
     Optional<Snapshot> found =
-        files
-            .all()
-            .filter(snapshot -> canRead(from, snapshot))
-            .filter(snapshot ->
-                request.index() == 0
-                    ? snapshot.index() >= request.atLeast()
-                    : snapshot.index() == request.index())
-            .findFirst();
-    if (found.isPresent()) {
-      unreadableSince.remove(from);
-      send(from, found.get(), request.offset());
-    } else {
-      needsCompleteSnapshot(from, request.atLeast());
-      long applied = replica.state.appliedIndex();
-      if (applied >= request.atLeast() && applied > snapshots.index()) {
-        snapshots.requestForMember(Format.PRESENT_FILES);
-      }
-      node.outbox.send(from, request.refusal());
+        files.all().filter(each -> matches(request, each) && canRead(to, each)).findFirst();
+    if (found.isEmpty()) {
+      ports.respond(to, request.refusal());
+      return false;
     }
+    Snapshot snapshot = found.get();
+    refusedSince.remove(to);
+    extendTransfer(to, snapshot, request.offset());
+    if (readingFor.add(to)) {
+      files.read(
+          snapshot,
+          () -> read(snapshot, request.offset(), verifiesFile),
+          read -> send(to, request, snapshot, read));
+    }
+    return true;
+  }
+
+  private static boolean matches(SnapshotRequest request, Snapshot snapshot) {
+    return request.index() == 0
+        ? snapshot.index() >= request.atLeast()
+        : snapshot.index() == request.index();
   }
 
   private boolean canRead(NodeId member, Snapshot snapshot) {
-    int version = node.versions.of(member);
+    int version = ports.versions().of(member);
     return snapshot.files().isEmpty()
         || version >= PeerMessage.Version.PAGED_KEYS
-        || (version >= PeerMessage.Version.STATE_FILES && snapshots.isInFormerFormat(snapshot));
+        || (version >= PeerMessage.Version.STATE_FILES && files.isInFormerFormat(snapshot));
   }
 
-  /// If a member of an earlier release has found no snapshot only because it cannot read state
-  /// files, the next one is complete, or in their former format. A member of the earliest release
-  /// never says so. So one whose release is still unknown after an election timeout counts as old.
-  private void needsCompleteSnapshot(NodeId from, long atLeast) {
-    if (files
-        .all()
-        .noneMatch(snapshot -> snapshot.index() >= atLeast && !canRead(from, snapshot))) {
-      return;
-    }
-    if (node.versions.of(from) >= PeerMessage.Version.STATE_FILES) {
-      snapshots.requestForMember(Format.FORMER_FILES);
-      return;
-    }
-    long firstAskedAt = unreadableSince.computeIfAbsent(from, _ -> node.now());
-    long timeout = node.options.engineOptions().electionTimeout().toNanos();
-    if (node.versions.isBefore(PeerMessage.Version.STATE_FILES, from)
-        || node.now() - firstAskedAt > timeout) {
-      unreadableSince.remove(from);
-      snapshots.requestForMember(Format.COMPLETE);
-    }
-  }
-
-  /// Each block may take a member as long as it needs, for example on a slow network. So the next
-  /// snapshot waits for several times as long as it has taken for the last one.
-  private void send(NodeId to, Snapshot snapshot, long offset) {
-    long now = node.now();
-    long timeout = SnapshotFetch.sourceTimeoutNanos(node.options);
-    long last = offset == 0 ? now : askedAt.getOrDefault(to, now);
-    askedAt.put(to, now);
-    lastSent = Optional.of(snapshot);
-    sendingUntil = Math.max(sendingUntil, now + Math.max(timeout, BLOCK_TIMES * (now - last)));
-    if (!readingFor.add(to)) {
-      return;
-    }
-    files.read(
-        snapshot,
-        () -> read(snapshot, offset),
-        read -> {
-          readingFor.remove(to);
-          read.ifPresentOrElse(
-              blocks -> send(to, snapshot, offset, blocks), () -> cannotSend(to, snapshot, offset));
-        });
-  }
-
-  private void send(NodeId to, Snapshot snapshot, long offset, Bytes blocks) {
-    Optional<Engine.Epoch> epoch =
-        node.versions.of(to) > 0 ? Optional.of(replica.engine.epoch()) : Optional.empty();
-    node.outbox.send(
-        to, new PeerMessage.SnapshotBlock(replica.group, snapshot.index(), offset, blocks, epoch));
-    if (offset + blocks.length() == snapshot.totalBytes()) {
-      node.events.accept(new NodeEvent.SnapshotSent(replica.group, to, snapshot.index()));
-    }
-  }
-
-  /// The snapshot is damaged, and no other member may have one. So this replica takes another. If
-  /// that would need the same damaged state file, it has to be repaired before.
-  private void cannotSend(NodeId to, Snapshot damaged, long offset) {
-    node.outbox.send(to, new PeerMessage.SnapshotUnavailable(replica.group, damaged.index()));
-    Optional<FileReference> file = damaged.fileAt(offset).filter(files::isUsed);
-    if (file.isPresent()) {
-      Optional<String> name = Optional.of(file.get().name());
-      replica.betweenCommands(() -> replica.stateMachine.checkFiles(name));
-    } else if (!snapshots.isTaking() && files.newest().equals(Optional.of(damaged))) {
-      snapshots.requestForMember(Format.PRESENT_FILES);
-    }
-  }
-
-  /// Returns nothing if the snapshot is damaged or cannot be read at the moment. A peer may also
-  /// request blocks that do not exist.
-  private Optional<Bytes> read(Snapshot snapshot, long offset) {
-    try {
-      return Optional.of(
-          node.ports
-              .snapshots()
-              .blocks(snapshot, offset, node.options.engineOptions().maxMessageBytes()));
-    } catch (IOException e) {
-      LOG.warn("cannot send a snapshot of {}: {}", node.names.of(replica.group), e.getMessage());
-      snapshot
-          .fileAt(offset)
-          .filter(_ -> !replica.stateMachine.repairsFiles())
-          .ifPresent(this::verify);
+  /// Records that a member was refused. The earliest release never names its version, so a member
+  /// whose version is still unknown after an election timeout counts as one of that release.
+  ///
+  /// @return the format of the next snapshot, if the member was refused only because its release
+  ///   cannot read the present ones
+  Optional<Format> recordRefusal(NodeId member, long atLeast) {
+    if (files.all().noneMatch(each -> each.index() >= atLeast && !canRead(member, each))) {
       return Optional.empty();
     }
+    if (ports.versions().of(member) >= PeerMessage.Version.STATE_FILES) {
+      return Optional.of(Format.FORMER_FILES);
+    }
+    long firstRefusedAt = refusedSince.computeIfAbsent(member, _ -> ports.now());
+    if (ports.versions().isBefore(PeerMessage.Version.STATE_FILES, member)
+        || ports.now() - firstRefusedAt > ports.electionTimeoutNanos()) {
+      refusedSince.remove(member);
+      return Optional.of(Format.COMPLETE);
+    }
+    return Optional.empty();
   }
 
-  /// The peer may also have requested a wrong offset.
-  private void verify(FileReference file) {
+  /// A block may take any time, for example on a slow network. So a transfer counts as under way
+  /// for several times as long as its last block has taken.
+  private void extendTransfer(NodeId to, Snapshot snapshot, long offset) {
+    long now = ports.now();
+    long blockNanos = offset == 0 ? 0 : now - lastRequestAt.getOrDefault(to, now);
+    lastRequestAt.put(to, now);
+    lastSentSnapshot = Optional.of(snapshot);
+    sendingUntil =
+        Math.max(
+            sendingUntil, now + Math.max(ports.sourceTimeoutNanos(), BLOCK_TIMES * blockNanos));
+  }
+
+  private void send(NodeId to, SnapshotRequest request, Snapshot snapshot, Read read) {
+    readingFor.remove(to);
+    switch (read) {
+      case Blocks(var content) -> {
+        Optional<Engine.Epoch> sourceEpoch = epoch.get().filter(_ -> ports.versions().of(to) > 0);
+        long offset = request.offset();
+        ports.respond(
+            to, new SnapshotBlock(request.group(), snapshot.index(), offset, content, sourceEpoch));
+        if (offset + content.length() == snapshot.totalBytes()) {
+          done.accept(new Sent(to, snapshot));
+        }
+      }
+      case Unreadable unreadable -> {
+        ports.respond(to, request.refusal());
+        done.accept(unreadable);
+      }
+    }
+  }
+
+  // ---- on a background thread
+
+  private Read read(Snapshot snapshot, long offset, boolean verifiesFile) {
     try {
-      node.ports.snapshots().verify(file);
+      return new Blocks(ports.store().blocks(snapshot, offset, ports.options().maxMessageBytes()));
     } catch (IOException e) {
-      var _ = stateFiles.damaged(file.name(), e);
+      LOG.warn(
+          "cannot send a snapshot of {}: {}", ports.names().of(snapshot.group()), e.getMessage());
+      Optional<FileReference> file = snapshot.fileAt(offset);
+      return new Unreadable(
+          snapshot, file, file.filter(_ -> verifiesFile).flatMap(this::findDamage));
+    }
+  }
+
+  private Optional<IOException> findDamage(FileReference file) {
+    try {
+      ports.store().verify(file);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(e);
     }
   }
 }

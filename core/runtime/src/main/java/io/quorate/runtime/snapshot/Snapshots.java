@@ -1,6 +1,7 @@
 package io.quorate.runtime.snapshot;
 
 import io.quorate.protocol.Input;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
@@ -14,6 +15,7 @@ import io.quorate.runtime.snapshot.SnapshotPolicy.Reason;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Taking;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
+import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The snapshots of one replica. This class takes them when the [SnapshotPolicy] says so.
-/// [SnapshotSender] sends them to other members, and [SnapshotReceiver] fetches theirs.
+/// [SnapshotSender] sends them to other members, and [SnapshotFetcher] fetches theirs.
 ///
 /// A snapshot is a view of the state between two commands, which another thread writes to a file.
 /// It is not written before everything that it covers is durable in this node's own log.
@@ -42,33 +44,30 @@ public final class Snapshots {
   private final StateParts parts;
   private final GroupStateFiles stateFiles;
   private final SnapshotSender sender;
-  private final SnapshotReceiver receiver;
-
-  /// The last snapshot that was taken in [Format#FORMER_FILES].
-  private Optional<Snapshot> inFormerFormat = Optional.empty();
+  private final SnapshotFetcher fetcher;
 
   public Snapshots(Replica<?, ?> replica, Node node, Optional<Snapshot> newest) {
     this.replica = replica;
     this.node = node;
     this.options = node.options.snapshots();
     this.policy = new SnapshotPolicy(options);
-    this.files = new SnapshotFiles(replica.group, node, newest, this::isBeingWritten);
+    this.files =
+        new SnapshotFiles(
+            replica.group,
+            node.transfers.store(),
+            node.transfers.background(),
+            newest,
+            this::isBeingWritten);
     this.parts = new StateParts(replica, node, this);
     this.stateFiles = new GroupStateFiles(replica, node, files, parts, this);
-    this.sender = new SnapshotSender(replica, node, this, files, stateFiles);
-    this.receiver = new SnapshotReceiver(replica, node, this, files);
+    this.sender =
+        new SnapshotSender(
+            node.transfers, files, () -> Optional.of(replica.engine.epoch()), this::sendEnded);
+    this.fetcher = new SnapshotFetcher(node.transfers);
   }
 
   private boolean isBeingWritten() {
-    return policy.isTaking() || receiver.isFetching();
-  }
-
-  public SnapshotSender sender() {
-    return sender;
-  }
-
-  public SnapshotReceiver receiver() {
-    return receiver;
+    return policy.isTaking() || fetcher.isFetching();
   }
 
   /// The files of the state machine.
@@ -114,12 +113,111 @@ public final class Snapshots {
 
   /// When [#due] has something to do next.
   public long nextDeadline() {
-    return Math.min(receiver.nextDeadline(), parts.nextDeadline());
+    return Math.min(fetcher.nextDeadline(), parts.nextDeadline());
   }
 
   public void due(long now) {
-    receiver.due(now);
+    fetcher.due(now);
     parts.due(now);
+  }
+
+  // ---- transfers
+
+  /// A member requests blocks. One of an earlier release may not be able to read this replica's
+  /// snapshots. Members of its own release can help it: the leader names another source after a
+  /// while.
+  public void requested(NodeId from, PeerMessage.SnapshotRequest request) {
+    replica.requestStep(); // takes a snapshot if one is wanted now
+    if (!replica.consistency.understands(from)) {
+      node.outbox.send(from, request.refusal());
+    } else if (!sender.respond(from, request, !replica.stateMachine.repairsFiles())) {
+      sender.recordRefusal(from, request.atLeast()).ifPresent(this::requestForMember);
+      long appliedIndex = replica.state.appliedIndex();
+      if (appliedIndex >= request.atLeast() && appliedIndex > index()) {
+        requestForMember(Format.PRESENT_FILES);
+      }
+    }
+  }
+
+  /// No other member may have a snapshot, so this replica replaces a damaged one. If the next
+  /// snapshot would need the same damaged state file, that file is repaired first.
+  private void sendEnded(SnapshotSender.Result result) {
+    switch (result) {
+      case SnapshotSender.Sent(var to, var snapshot) ->
+          node.events.accept(new NodeEvent.SnapshotSent(replica.group, to, snapshot.index()));
+      case SnapshotSender.Unreadable(var snapshot, var file, var damage) -> {
+        Optional<String> name = file.map(FileReference::name);
+        damage.ifPresent(cause -> stateFiles.damaged(name.orElseThrow(), cause));
+        if (file.filter(files::isUsed).isPresent()) {
+          replica.betweenCommands(() -> replica.stateMachine.checkFiles(name));
+        } else if (!isTaking() && files.newest().equals(Optional.of(snapshot))) {
+          requestForMember(Format.PRESENT_FILES);
+        }
+      }
+    }
+  }
+
+  /// The replica needs a snapshot that reaches `atLeast`. The leader names a source with every
+  /// heartbeat.
+  public void fetch(NodeId source, long atLeast) {
+    if (isDropped()) {
+      return;
+    }
+    if (!fetcher.isFetchingFrom(source)) {
+      endStuckFetch();
+    }
+    if (fetcher.canBegin()) {
+      LOG.info(
+          "{}: fetching a snapshot that reaches {} from {}",
+          node.names.of(replica.group),
+          atLeast,
+          node.names.of(source));
+      fetcher.begin(
+          new SnapshotFetcher.Target(replica.group, atLeast, source), this::load, this::fetchEnded);
+    }
+    fetcher.repeatRequest();
+  }
+
+  public void connected(NodeId peer) {
+    fetcher.connected(peer);
+  }
+
+  public void arrived(NodeId from, PeerMessage.SnapshotBlock block) {
+    fetcher.arrived(from, block);
+  }
+
+  public void unavailable(NodeId from, PeerMessage.SnapshotUnavailable refusal) {
+    fetcher.unavailable(from, refusal);
+    files.deleteUnneeded();
+  }
+
+  private void endStuckFetch() {
+    fetcher.endIfStuck();
+    files.deleteUnneeded();
+  }
+
+  private void abandonFetch() {
+    fetcher.abandon();
+    files.deleteUnneeded();
+  }
+
+  private void fetchEnded(SnapshotFetcher.Result result) {
+    switch (result) {
+      case SnapshotFetcher.Fetched(var snapshot, var metadata, var install, var sourceEpoch) -> {
+        if (snapshot.index() >= index()) {
+          policy.received();
+        }
+        add(snapshot);
+        if (!isDropped()) {
+          LOG.info("{}: got a snapshot at {}", node.names.of(replica.group), snapshot.index());
+          replica.fetched(metadata, install, sourceEpoch);
+        }
+      }
+      case SnapshotFetcher.Failed(var reason) -> {
+        LOG.warn("{}: cannot fetch a snapshot: {}", node.names.of(replica.group), reason);
+        files.makeRoom();
+      }
+    }
   }
 
   // ---- reasons for a snapshot
@@ -205,13 +303,13 @@ public final class Snapshots {
   boolean covers(long index) {
     return index() >= index
         && policy.meetsStateMachine()
-        && receiver.arrivingIndex() == 0
+        && fetcher.arrivingIndex() == 0
         && !keepsFirstEntry();
   }
 
   /// Does what is needed for [#covers] to become true soon.
   void cover(long index) {
-    receiver.endStuckFetch();
+    endStuckFetch();
     dropFirstEntry();
     if (index() < index) {
       shortenLog();
@@ -241,7 +339,9 @@ public final class Snapshots {
   ///
   /// @return whether its turn has come; the caller then has to [#take] or [#postpone] the snapshot
   public boolean claimTurn() {
-    receiver.endSupersededFetch();
+    if (fetcher.isSupersededAt(replica.state.appliedIndex())) {
+      abandonFetch(); // the replica could continue by the log after all
+    }
     boolean wasWaiting = policy.isWaiting();
     policy.update(situation);
     if (policy.isWaiting() && !isDropped()) {
@@ -279,10 +379,6 @@ public final class Snapshots {
     return policy.indexBeingTaken();
   }
 
-  boolean isInFormerFormat(Snapshot snapshot) {
-    return inFormerFormat.equals(Optional.of(snapshot));
-  }
-
   public void take(SnapshotMetadata facts, StateMachine.View view) {
     Taking taking = policy.begin(situation);
     node.snapshotTurns.begin(this);
@@ -317,7 +413,7 @@ public final class Snapshots {
   private void ended(Taking taking, Optional<Snapshot> written) {
     node.snapshotTurns.end();
     if (taking.format() == Format.FORMER_FILES) {
-      inFormerFormat = written;
+      files.setInFormerFormat(written);
     }
     if (!taking.overridesFetch()) {
       sender.beingSent().ifPresent(files::keep);
@@ -353,17 +449,6 @@ public final class Snapshots {
     }
   }
 
-  /// Takes over another member's snapshot, which is durable here.
-  ///
-  /// @return whether the replica still needs it
-  boolean received(Snapshot snapshot) {
-    if (snapshot.index() >= index()) {
-      policy.received();
-    }
-    add(snapshot);
-    return !isDropped();
-  }
-
   /// If the group was dropped the snapshot is deleted, but only after the drop is durable: it may
   /// have replaced a snapshot from which the log continues.
   private void add(Snapshot snapshot) {
@@ -380,7 +465,7 @@ public final class Snapshots {
   /// The node has dropped the group and is writing that down. All files of the group are deleted.
   public void drop() {
     postpone();
-    receiver.endFetch();
+    abandonFetch();
     node.writes.whenDurable(files::deleteAll);
   }
 
@@ -417,7 +502,7 @@ public final class Snapshots {
 
     @Override
     public boolean isNewestInFormerFormat() {
-      return inFormerFormat.isPresent() && inFormerFormat.equals(files.newest());
+      return files.newest().isPresent() && files.isInFormerFormat(files.newest().get());
     }
 
     @Override
@@ -432,7 +517,7 @@ public final class Snapshots {
 
     @Override
     public boolean isReceivingAppliedIndex() {
-      return receiver.isFetching() && receiver.arrivingIndex() == appliedIndex();
+      return fetcher.isFetching() && fetcher.arrivingIndex() == appliedIndex();
     }
 
     @Override

@@ -51,14 +51,25 @@ public final class StateParts {
         new PartSearch(
             node.self,
             node.origin,
-            SnapshotFetch.sourceTimeoutNanos(node.options),
+            node.transfers.sourceTimeoutNanos(),
             text -> Question.of(text).digest());
-    this.sender = new PartSender(replica, node, snapshots, search);
+    this.sender = new PartSender(node.transfers);
   }
 
-  /// Answers the questions of other members.
-  public PartSender sender() {
-    return sender;
+  /// Another member misses a part.
+  public void requested(NodeId from, PeerMessage.StatePartRequest request) {
+    replica.betweenCommands(() -> {
+      long partsTaken = search.partsTaken();
+      sender.respond(
+          from,
+          request,
+          replica.stateMachine,
+          replica.state.appliedIndex(),
+          lackingSince -> {
+            snapshots.cover(lackingSince);
+            return snapshots.covers(lackingSince) && search.saysLacking(partsTaken);
+          });
+    });
   }
 
   void fetch(MissingParts parts) {
@@ -127,8 +138,7 @@ public final class StateParts {
             node.outbox.send(
                 member, new PeerMessage.StatePartRequest(replica.group, number, question));
         case SearchEffect.NextQuestion _ -> carryOut(search.ask(question(), situation()));
-        case SearchEffect.FetchState(var member, var atLeast) ->
-            snapshots.receiver().needed(member, atLeast, node.now());
+        case SearchEffect.FetchState(var member, var atLeast) -> snapshots.fetch(member, atLeast);
         case SearchEffect.GiveUp(var index) -> {
           boolean isGivenUp = missing.orElseThrow().isMissingForGood();
           if (isGivenUp) {

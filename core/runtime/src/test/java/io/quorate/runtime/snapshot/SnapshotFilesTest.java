@@ -2,22 +2,16 @@ package io.quorate.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.protocol.NodeId;
-import io.quorate.runtime.NodeOptions;
-import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.Ports;
-import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -33,24 +27,9 @@ class SnapshotFilesTest {
   private final StateFile first = store.createFile(GROUP);
   private final StateFile second = store.createFile(GROUP);
   private final SnapshotFiles files =
-      new SnapshotFiles(GROUP, node(), Optional.empty(), () -> false);
+      new SnapshotFiles(GROUP, store, new InBackground(), Optional.empty(), () -> false);
 
   SnapshotFilesTest() throws IOException {}
-
-  private Node node() {
-    Ports.Log log =
-        (Ports.Log)
-            Proxy.newProxyInstance(
-                Ports.Log.class.getClassLoader(),
-                new Class<?>[] {Ports.Log.class},
-                (_, method, _) -> {
-                  throw new UnsupportedOperationException(method.getName());
-                });
-    Ports ports =
-        new Ports(
-            (_, _) -> false, log, store, new InBackground(), new SplittableRandom(1), () -> {});
-    return new Node(new NodeId(1), NodeOptions.DEFAULT, ports, new RecoveredState());
-  }
 
   private final class InBackground implements Ports.Background {
     @Override

@@ -1,0 +1,45 @@
+package io.quorate.runtime.snapshot;
+
+import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.event.LogNames;
+import io.quorate.runtime.node.PeerVersions;
+import io.quorate.runtime.node.Ports;
+import io.quorate.wal.snapshot.SnapshotStore;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+
+/// The disk, network and clock that all transfers of one node share, whether the node runs or
+/// rebuilds its disk.
+///
+/// @param network sends a message; returns false if it was certainly not sent
+/// @param clock the time of the present run, in nanoseconds
+@SuppressWarnings("deprecation") // LogNames is deprecated for users only
+public record TransferPorts(
+    SnapshotStore store,
+    Ports.Background background,
+    BiPredicate<NodeId, PeerMessage> network,
+    PeerVersions versions,
+    LongSupplier clock,
+    LogNames names,
+    EngineOptions options,
+    FetchRateLimit fetchRate) {
+  /// How long a member waits for one source before it tries another.
+  public long sourceTimeoutNanos() {
+    return 5 * electionTimeoutNanos();
+  }
+
+  long electionTimeoutNanos() {
+    return options.electionTimeout().toNanos();
+  }
+
+  long now() {
+    return clock.getAsLong();
+  }
+
+  /// Sends a response. If it is lost, the peer repeats its request.
+  public void respond(NodeId to, PeerMessage response) {
+    var _ = network.test(to, response);
+  }
+}
