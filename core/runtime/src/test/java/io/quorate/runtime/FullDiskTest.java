@@ -8,7 +8,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
-import io.quorate.protocol.multipaxos.Quorums;
 import io.quorate.protocol.raft.EntryId;
 import io.quorate.protocol.raft.RaftMessage.AppendAccepted;
 import io.quorate.protocol.raft.RaftMessage.AppendEntries;
@@ -24,11 +23,8 @@ import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
 import io.quorate.runtime.node.LeaderPlacement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node with a full disk continues with everything that needs no space, and transfers its
 /// leadership to a node with space.
@@ -179,97 +175,5 @@ class FullDiskTest {
         .spent(false)
         .receive(TWO, new AppendEntries(4, EntryId.NONE, List.of(TestNode.entry(4, 1, NOTE)), 1));
     assertThat(follower.raftSentTo(TWO, AppendAccepted.class)).hasSize(1);
-  }
-
-  // All of them, with either engine
-
-  static List<EngineKind> engines() {
-    return List.of(new EngineKind.Raft(), new EngineKind.MultiPaxos());
-  }
-
-  @ParameterizedTest
-  @MethodSource("engines")
-  void writes_continue_if_only_the_disk_of_the_leader_is_full(EngineKind engine) {
-    Trio trio = new Trio(List.of(engine), 1).pass(TIMEOUT.multipliedBy(3));
-    NodeId full = trio.leader(1).orElseThrow();
-    trio.fill(full);
-    CompletableFuture<Outcome<Integer>> write = submit(trio, full);
-    trio.pass(TIMEOUT.multipliedBy(3));
-    assertThat(trio.leader(1)).isPresent().isNotEqualTo(Optional.of(full));
-    assertThat(write.join()).isInstanceOf(Outcome.Done.class);
-  }
-
-  @ParameterizedTest
-  @MethodSource("engines")
-  void a_follower_catches_up_after_its_disk_was_full(EngineKind engine) {
-    Trio trio = new Trio(List.of(engine), 1).pass(TIMEOUT.multipliedBy(3));
-    NodeId leader = trio.leader(1).orElseThrow();
-    NodeId full = Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
-    trio.spend(full);
-    CompletableFuture<Outcome<Integer>> write = submit(trio, leader);
-    trio.pass(TIMEOUT.multipliedBy(5));
-    assertThat(write.join()).isInstanceOf(Outcome.Done.class);
-    assertThat(trio.leader(1)).hasValue(leader);
-    long applied = trio.groups(leader).getFirst().status().appliedIndex();
-    assertThat(trio.groups(full).getFirst().status().appliedIndex()).isLessThan(applied);
-    trio.free(full);
-    trio.pass(TIMEOUT.multipliedBy(2));
-    assertThat(trio.groups(full).getFirst().status().appliedIndex()).isEqualTo(applied);
-  }
-
-  @ParameterizedTest
-  @MethodSource("engines")
-  void with_all_disks_full_there_is_a_leader_that_refuses_writes(EngineKind engine) {
-    Trio trio = new Trio(List.of(engine), 1).pass(TIMEOUT.multipliedBy(3));
-    NodeId leader = trio.leader(1).orElseThrow();
-    Trio.NODES.forEach(trio::fill);
-    trio.pass(TIMEOUT.multipliedBy(10));
-    assertThat(trio.leader(1)).hasValue(leader);
-    CompletableFuture<Outcome<Integer>> write = submit(trio, leader);
-    trio.pass(Duration.ZERO);
-    assertThat(write).isCompletedWithValue(new Outcome.Refused<>(Reason.LOG_FULL));
-  }
-
-  /// The others can still elect a leader and hold what is decided.
-  @Test
-  void a_single_voter_needs_only_space_of_its_own() {
-    Trio trio = withQuorums(new Quorums(3, 1));
-    NodeId leader = trio.leader(1).orElseThrow();
-    Trio.NODES.stream().filter(id -> !id.equals(leader)).forEach(trio::fill);
-    trio.pass(TIMEOUT.multipliedBy(2));
-    CompletableFuture<Outcome<Integer>> write = submit(trio, leader);
-    trio.pass(TIMEOUT);
-    assertThat(write.join()).isInstanceOf(Outcome.Done.class);
-  }
-
-  @Test
-  void writes_are_refused_if_a_needed_voter_has_a_full_disk() {
-    Trio trio = withQuorums(new Quorums(1, 3));
-    NodeId leader = trio.leader(1).orElseThrow();
-    trio.fill(Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow());
-    trio.pass(TIMEOUT.multipliedBy(2));
-    CompletableFuture<Outcome<Integer>> write = submit(trio, leader);
-    trio.pass(Duration.ZERO);
-    assertThat(write).isCompletedWithValue(new Outcome.Refused<>(Reason.LOG_FULL));
-  }
-
-  private static Trio withQuorums(Quorums quorums) {
-    return new Trio(List.of(new EngineKind.MultiPaxos(quorums)), 1).pass(TIMEOUT.multipliedBy(3));
-  }
-
-  @ParameterizedTest
-  @MethodSource("engines")
-  void the_preferred_node_finally_leads_all_groups(EngineKind engine) {
-    Trio trio =
-        new Trio(
-            List.of(engine), 5, id -> NodeOptions.DEFAULT.withLeaderPriority((int) id.value()));
-    trio.pass(TIMEOUT.multipliedBy(30));
-    for (int group = 1; group <= 5; group++) {
-      assertThat(trio.leader(group)).hasValue(THREE);
-    }
-  }
-
-  private static CompletableFuture<Outcome<Integer>> submit(Trio trio, NodeId at) {
-    return trio.groups(at).getFirst().submit(Bytes.utf8("foo"));
   }
 }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /// does not negotiate.
 class RandomUpgradeTest {
   private static final int STEPS = 400;
+  private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
   private enum Mode {
     OLD,
@@ -55,7 +56,7 @@ class RandomUpgradeTest {
 
     Cluster(long seed) throws IOException {
       random = new SplittableRandom(seed);
-      Trio.NODES.forEach(id -> members.add(new Member(id)));
+      NODES.forEach(id -> members.add(new Member(id)));
       for (Member from : members) {
         members.stream().filter(to -> to != from).forEach(to -> links.add(new Link(from, to)));
         from.restart(Mode.OLD);
@@ -179,7 +180,7 @@ class RandomUpgradeTest {
         SnapshotStore snapshots = SnapshotStore.open(new MemoryDisk());
         Ports ports = new Ports(this, this, snapshots, this, random.split(), () -> {});
         node = new Node(id, NodeOptions.DEFAULT, ports, recovery);
-        var _ = node.host(1, Configuration.of(Trio.NODES), new Notes());
+        var _ = node.host(1, Configuration.of(NODES), new Notes());
         if (mode == Mode.PINNED) {
           node.upgrade.pin(INITIAL);
         }

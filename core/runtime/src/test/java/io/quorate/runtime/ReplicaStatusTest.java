@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Content;
-import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.raft.EntryId;
 import io.quorate.protocol.raft.RaftMessage.AppendEntries;
@@ -13,76 +12,12 @@ import io.quorate.protocol.raft.RaftMessage.Heartbeat;
 import io.quorate.protocol.raft.RaftMessage.HeartbeatReply;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// The lag in the status of a replica.
 class ReplicaStatusTest {
   private static final Duration TIMEOUT = NodeOptions.DEFAULT.engineOptions().electionTimeout();
   private static final Duration TICK = TIMEOUT.dividedBy(10);
-
-  static List<EngineKind> engines() {
-    return List.of(new EngineKind.Raft(), new EngineKind.MultiPaxos());
-  }
-
-  @ParameterizedTest
-  @MethodSource("engines")
-  void a_stuck_replica_lags_until_it_has_caught_up(EngineKind engine) {
-    Trio trio = new Trio(List.of(engine), 1).pass(TIMEOUT.multipliedBy(3));
-    NodeId leader = trio.leader(1).orElseThrow();
-    NodeId full = Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
-    assertThat(lags(trio, full)).isFalse();
-    trio.spend(full);
-    CompletableFuture<Outcome<Integer>> write =
-        trio.groups(leader).getFirst().submit(Bytes.utf8("foo"));
-    trio.pass(TIMEOUT.multipliedBy(2));
-    assertThat(write).isCompleted();
-    assertThat(status(trio, full).lagEntries())
-        .isEqualTo(status(trio, leader).appliedIndex() - status(trio, full).appliedIndex())
-        .isPositive();
-    assertThat(lags(trio, full)).isTrue();
-    assertThat(lags(trio, leader)).isFalse();
-    assertThat(behind(trio, full))
-        .isBetween(TIMEOUT.multipliedBy(2).minus(TICK), TIMEOUT.multipliedBy(3));
-    assertThat(behind(trio, leader)).isZero();
-    trio.free(full);
-    trio.pass(TIMEOUT.multipliedBy(2));
-    assertThat(status(trio, full).lagEntries()).isZero();
-    assertThat(lags(trio, full)).isFalse();
-    assertThat(behind(trio, full)).isZero();
-  }
-
-  /// It has applied all entries that it knows of, but there may be more.
-  @ParameterizedTest
-  @MethodSource("engines")
-  void the_state_of_an_isolated_replica_ages_from_the_last_message_of_its_leader(
-      EngineKind engine) {
-    Trio trio = new Trio(List.of(engine), 1).pass(TIMEOUT.multipliedBy(20));
-    NodeId leader = trio.leader(1).orElseThrow();
-    NodeId lost = Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
-    assertThat(behind(trio, lost)).as("of a quiescent group").isZero();
-    trio.cut(lost);
-    trio.pass(TIMEOUT.multipliedBy(10));
-    assertThat(status(trio, lost).lagEntries()).isZero();
-    assertThat(behind(trio, lost))
-        .isBetween(TIMEOUT.multipliedBy(10), TIMEOUT.multipliedBy(10).plus(TICK.multipliedBy(2)));
-    assertThat(status(trio, lost).leadersLost()).isOne();
-    assertThat(status(trio, leader).leadersLost()).isZero();
-  }
-
-  private static ReplicaStatus status(Trio trio, NodeId node) {
-    return trio.groups(node).getFirst().status();
-  }
-
-  private static Duration behind(Trio trio, NodeId node) {
-    return status(trio, node).behind(trio.now());
-  }
-
-  private static boolean lags(Trio trio, NodeId node) {
-    return status(trio, node).lags(trio.now(), TIMEOUT);
-  }
 
   /// Each entry comes with the word that the next one is committed, too.
   @Test

@@ -1,6 +1,8 @@
 package io.quorate.simulator.world;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +12,11 @@ import java.util.Optional;
 public interface Application {
   /// Called when a node starts, before its first run. The application hosts its groups now.
   void start(NodeProcess node);
+
+  /// The options of a node's next process, for limits that [Settings] do not have.
+  default NodeOptions options(NodeId node, NodeOptions fromSettings) {
+    return fromSettings;
+  }
 
   /// Makes an empty state machine for a group, to read what is on a damaged disk.
   default Optional<StateMachine<?>> stateMachine(long group) {

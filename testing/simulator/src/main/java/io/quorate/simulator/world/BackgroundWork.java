@@ -90,6 +90,10 @@ final class BackgroundWork implements Ports.Background {
     return disk;
   }
 
+  int nodeTaskCount() {
+    return nodeTasks.size();
+  }
+
   /// Whether the node has started any task.
   boolean hasStartedTask() {
     return begun;

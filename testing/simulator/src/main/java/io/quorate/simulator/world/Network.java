@@ -62,6 +62,7 @@ public final class Network {
   private @Nullable Connection[][] byNumbers = {};
 
   private boolean dropFramesOfClosedConnections;
+  private long sentMessages;
 
   Network(EventQueue queue, Trace trace, RandomGenerator random, Observers observer) {
     this.queue = queue;
@@ -86,7 +87,7 @@ public final class Network {
     }
   }
 
-  private Connection connection(Link link) {
+  Connection connection(Link link) {
     return connection(link.from(), link.to());
   }
 
@@ -264,6 +265,10 @@ public final class Network {
 
   // ---- frames
 
+  long sentMessages() {
+    return sentMessages;
+  }
+
   /// Returns false if there is no connection; then nothing was sent.
   boolean send(Machine from, NodeId to, Parcel parcel) {
     Connection connection = connection(from.id(), to);
@@ -271,6 +276,7 @@ public final class Network {
       return false;
     }
     Frame frame = frame(connection.to().process().orElseThrow(), parcel);
+    sentMessages += frame.messages.size();
     frame.messages.forEach(message -> from.memberships().onSend(to, message));
     transport.send(connection, () -> arrive(connection, frame), () -> lose(connection, frame));
     return true;

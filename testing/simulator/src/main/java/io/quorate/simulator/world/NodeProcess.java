@@ -3,6 +3,7 @@ package io.quorate.simulator.world;
 import io.quorate.bytes.Parcel;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
+import io.quorate.memory.MemoryAccounts;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
@@ -11,6 +12,7 @@ import io.quorate.runtime.CoordinatorLog;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
+import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.StoredVersion;
@@ -114,7 +116,9 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     this.alarm =
         new Alarm(
             machine::time, (nanos, ring) -> machine.afterOwnTime(nanos, this, ring), this::run);
-    this.node = new Node(machine.id(), settings.nodeOptions(machine.priority()), ports, recovery);
+    NodeOptions usual = settings.nodeOptions(machine.priority());
+    NodeOptions options = application.map(its -> its.options(machine.id(), usual)).orElse(usual);
+    this.node = new Node(machine.id(), options, ports, recovery);
   }
 
   /// Hosts the first group at once and learns of the others later. An application hosts its own
@@ -338,6 +342,15 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   @Override
   public long incarnation() {
     return wal.identity().incarnation();
+  }
+
+  MemoryAccounts memory() {
+    return node.memory;
+  }
+
+  /// The number of the node's background tasks that have not ended.
+  int backgroundTasks() {
+    return work.nodeTaskCount();
   }
 
   SimulatedLog log() {

@@ -17,6 +17,8 @@ public final class Pace {
   private final Clock clock;
   private final Gate paused;
   private final Gate stalled;
+  private final Gate background;
+  private boolean hasRandomDelays = true;
   private long syncNanosMin;
   private long syncNanosMax = SYNC_NANOS_MAX;
   private long taskNanosMin;
@@ -27,6 +29,7 @@ public final class Pace {
     this.clock = new Clock(queue);
     this.paused = new Gate(queue);
     this.stalled = new Gate(queue);
+    this.background = new Gate(queue);
   }
 
   // ---- faults
@@ -39,6 +42,11 @@ public final class Pace {
   /// Delays the end of all syncs by at least this time.
   public void stallDisk(long nanos) {
     stalled.closeUntil(queue.now() + nanos);
+  }
+
+  /// Suspends background tasks for this time. The log is still written.
+  void stallBackground(long nanos) {
+    background.closeUntil(queue.now() + nanos);
   }
 
   /// @param nanosMax the maximum duration of a sync from now on
@@ -76,6 +84,7 @@ public final class Pace {
     setClockRate(1000);
     restoreSyncs();
     stalled.open();
+    background.open();
     paused.open();
   }
 
@@ -98,6 +107,14 @@ public final class Pace {
 
   // ---- delays
 
+  void removeRandomDelays() {
+    hasRandomDelays = false;
+  }
+
+  private long randomDelay(long nanosMax) {
+    return hasRandomDelays ? random.nextLong(nanosMax) : 0;
+  }
+
   /// Runs an action when the pause has ended.
   void afterPause(Runnable action) {
     paused.whenOpen(action);
@@ -107,18 +124,18 @@ public final class Pace {
     return paused.isClosed();
   }
 
-  void endPause() {
+  public void endPause() {
     paused.open();
   }
 
   /// Runs an action when a waiting thread has woken up.
   void afterWakeUp(Runnable action) {
-    queue.after(random.nextLong(WAKE_UP_NANOS_MAX), action);
+    queue.after(randomDelay(WAKE_UP_NANOS_MAX), action);
   }
 
   /// Runs an action when news from elsewhere in the cluster has arrived.
   void afterPropagation(Runnable action) {
-    queue.after(random.nextLong(PROPAGATION_NANOS_MAX), action);
+    queue.after(randomDelay(PROPAGATION_NANOS_MAX), action);
   }
 
   /// Runs an action after this time on the machine's clock.
@@ -128,11 +145,13 @@ public final class Pace {
 
   /// Runs an action when a sync that begins now is complete.
   void afterSync(Runnable action) {
-    queue.after(syncNanosMin + random.nextLong(syncNanosMax), () -> stalled.whenOpen(action));
+    queue.after(syncNanosMin + randomDelay(syncNanosMax), () -> stalled.whenOpen(action));
   }
 
   /// Runs an action when it is the turn of a background task.
   void inBackground(Runnable action) {
-    queue.after(taskNanosMin + random.nextLong(TASK_NANOS_MAX), () -> stalled.whenOpen(action));
+    queue.after(
+        taskNanosMin + randomDelay(TASK_NANOS_MAX),
+        () -> background.whenOpen(() -> stalled.whenOpen(action)));
   }
 }

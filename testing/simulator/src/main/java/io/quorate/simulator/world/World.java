@@ -13,6 +13,7 @@ import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.simulator.event.EventQueue;
+import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.RandomStreams;
 import io.quorate.simulator.event.Trace;
 import io.quorate.simulator.event.TraceEvent;
@@ -124,6 +125,13 @@ public final class World {
   }
 
   // ---- time and changes
+
+  /// From now on messages, syncs and background tasks take no time, so that a test can count
+  /// messages and compare times exactly.
+  public void removeDelays() {
+    network.setConditions(NetworkConditions.lossless(0, 0, true));
+    machines.forEach(machine -> machine.pace().removeRandomDelays());
+  }
 
   public void start() {
     machines.forEach(Machine::start);

@@ -1,11 +1,16 @@
-package io.quorate.runtime;
+package io.quorate.simulator.world;
 
+import static io.quorate.simulator.world.NoteGroups.UNTIL_HEALED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.SnapshotOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +32,7 @@ class LogMemoryTest {
       NodeOptions.DEFAULT.withSnapshots(
           new SnapshotOptions(1 << 30, Long.MAX_VALUE, 0, 0, 8, 1 << 30, ACCOUNT));
 
-  private final Trio trio;
+  private final NoteGroups nodes;
   private final NodeId leader;
   private final NodeId follower;
 
@@ -36,20 +41,20 @@ class LogMemoryTest {
   }
 
   LogMemoryTest(EngineKind engine) {
-    trio = new Trio(List.of(engine), 2, _ -> OPTIONS).pass(TIMEOUT.multipliedBy(3));
-    leader = trio.leader(1).orElseThrow();
-    follower = Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+    nodes = new NoteGroups(List.of(engine), 2, _ -> OPTIONS).pass(TIMEOUT.multipliedBy(3));
+    leader = nodes.leader(1).orElseThrow();
+    follower = NoteGroups.others(leader).findFirst().orElseThrow();
   }
 
   @Test
   void entries_count_until_a_snapshot_replaces_them_or_their_group_is_dropped() {
     write(leader, 1, 90);
-    assertThat(held(follower)).isBetween(90L * ENTRY_BYTES, ACCOUNT);
+    assertThat(logBytes(follower)).isBetween(90L * ENTRY_BYTES, ACCOUNT);
     write(leader, 1, 30);
-    assertThat(held(follower)).isBetween(10L * ENTRY_BYTES, 30L * ENTRY_BYTES);
-    trio.drop(follower, 1);
-    trio.drop(follower, 2);
-    assertThat(held(follower)).isZero();
+    assertThat(logBytes(follower)).isBetween(10L * ENTRY_BYTES, 30L * ENTRY_BYTES);
+    nodes.process(follower).drop(1);
+    nodes.process(follower).drop(2);
+    assertThat(logBytes(follower)).isZero();
   }
 
   @Test
@@ -57,14 +62,14 @@ class LogMemoryTest {
     long epoch = status(follower).epoch();
     stopApplying(follower);
     assertThat(write(leader, 1, 1000)).allMatch(LogMemoryTest::isDone);
-    trio.pass(TIMEOUT.multipliedBy(20));
-    assertThat(held(follower)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
+    nodes.pass(TIMEOUT.multipliedBy(20));
+    assertThat(logBytes(follower)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
     assertThat(status(follower).leader()).hasValue(leader);
     assertThat(status(follower).epoch()).isEqualTo(epoch);
 
     resumeApplying(follower);
     assertThat(applied(follower)).isEqualTo(applied(leader));
-    assertThat(held(follower)).isLessThanOrEqualTo(ACCOUNT);
+    assertThat(logBytes(follower)).isLessThanOrEqualTo(ACCOUNT);
   }
 
   @Test
@@ -72,11 +77,11 @@ class LogMemoryTest {
     stopApplying(leader);
     List<CompletableFuture<Outcome<Integer>>> writes = write(leader, 1, 150);
     writes.addAll(write(follower, 1, 150));
-    assertThat(held(leader)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
+    assertThat(logBytes(leader)).isBetween(ACCOUNT, ACCOUNT + 5 * ENTRY_BYTES);
 
     resumeApplying(leader);
     assertThat(writes).allMatch(LogMemoryTest::isDone);
-    assertThat(trio.leader(1)).hasValue(leader);
+    assertThat(nodes.leader(1)).hasValue(leader);
   }
 
   @Test
@@ -87,32 +92,32 @@ class LogMemoryTest {
 
     submitLongCommand(2);
     write(leader, 2, 3);
-    assertThat(trio.groups(follower).getLast().status().engine().commitIndex())
+    assertThat(nodes.groups(follower).getLast().status().engine().commitIndex())
         .as("it has little to apply")
-        .isEqualTo(trio.groups(leader).getLast().status().engine().commitIndex());
+        .isEqualTo(nodes.groups(leader).getLast().status().engine().commitIndex());
   }
 
   @Test
   void caches_and_views_lend_the_memory_for_a_member_that_fetches_a_snapshot() {
-    trio.cut(follower);
+    nodes.isolate(follower);
     write(leader, 1, 120);
-    trio.pass(TIMEOUT.multipliedBy(5));
+    nodes.pass(TIMEOUT.multipliedBy(5));
     assertThat(status(leader).baseIndex()).isPositive();
-    trio.occupy(follower); // it cannot store the snapshot
-    trio.heal();
-    trio.pass(TIMEOUT.multipliedBy(2));
+    nodes.pace(follower).stallBackground(UNTIL_HEALED); // it cannot store the snapshot
+    nodes.endIsolation(follower);
+    nodes.pass(TIMEOUT.multipliedBy(2));
     long base = status(leader).baseIndex();
     write(leader, 1, 240);
     assertThat(status(leader).baseIndex()).isEqualTo(base);
-    assertThat(held(leader)).isBetween(2 * ACCOUNT, 3 * ACCOUNT);
-    assertThat(List.of(trio.bytes(leader, Share.CACHES), trio.bytes(leader, Share.VIEWS)))
-        .containsOnly((held(leader) - ACCOUNT) / 2);
+    assertThat(logBytes(leader)).isBetween(2 * ACCOUNT, 3 * ACCOUNT);
+    assertThat(List.of(bytes(leader, Share.CACHES), bytes(leader, Share.VIEWS)))
+        .containsOnly((logBytes(leader) - ACCOUNT) / 2);
 
     resumeApplying(follower);
     assertThat(applied(follower)).isEqualTo(applied(leader));
     write(leader, 1, 10);
-    assertThat(held(leader)).isLessThan(ACCOUNT);
-    assertThat(trio.bytes(leader, Share.CACHES) + trio.bytes(leader, Share.VIEWS)).isZero();
+    assertThat(logBytes(leader)).isLessThan(ACCOUNT);
+    assertThat(bytes(leader, Share.CACHES) + bytes(leader, Share.VIEWS)).isZero();
   }
 
   @Test
@@ -120,31 +125,31 @@ class LogMemoryTest {
     stopApplying(follower);
     write(leader, 1, 1000);
     assertThat(status(leader).baseIndex()).isGreaterThan(status(follower).lastIndex());
-    assertThat(trio.backgroundTasks(follower)).as("only the long command").isOne();
+    assertThat(nodes.process(follower).backgroundTasks()).as("only the long command").isOne();
   }
 
   private void stopApplying(NodeId node) {
-    trio.occupy(node);
+    nodes.pace(node).stallBackground(UNTIL_HEALED);
     submitLongCommand(1);
   }
 
   private void submitLongCommand(int group) {
-    var _ = trio.groups(leader).get(group - 1).submit(Bytes.utf8(Notes.LONG));
-    trio.pass(TIMEOUT.dividedBy(5));
+    var _ = nodes.groups(leader).get(group - 1).submit(Bytes.utf8(Notes.LONG));
+    nodes.pass(TIMEOUT.dividedBy(5));
   }
 
   private void resumeApplying(NodeId node) {
-    trio.relieve(node);
-    trio.pass(TIMEOUT.multipliedBy(10));
+    nodes.pace(node).heal();
+    nodes.pass(TIMEOUT.multipliedBy(10));
   }
 
   private List<CompletableFuture<Outcome<Integer>>> write(NodeId node, int group, int count) {
     List<CompletableFuture<Outcome<Integer>>> outcomes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      outcomes.add(trio.groups(node).get(group - 1).submit(COMMAND));
-      trio.pass(Duration.ofMillis(5));
+      outcomes.add(nodes.groups(node).get(group - 1).submit(COMMAND));
+      nodes.pass(Duration.ofMillis(5));
     }
-    trio.pass(TIMEOUT.dividedBy(5));
+    nodes.pass(TIMEOUT.dividedBy(5));
     return outcomes;
   }
 
@@ -152,15 +157,19 @@ class LogMemoryTest {
     return outcome.isDone() && outcome.join() instanceof Outcome.Done;
   }
 
-  private long held(NodeId node) {
-    return trio.bytes(node, Share.LOG);
+  private long logBytes(NodeId node) {
+    return bytes(node, Share.LOG);
+  }
+
+  private long bytes(NodeId node, Share share) {
+    return nodes.process(node).memory().of(share).bytes();
   }
 
   private Engine.Status status(NodeId node) {
-    return trio.groups(node).getFirst().status().engine();
+    return nodes.groups(node).getFirst().status().engine();
   }
 
   private long applied(NodeId node) {
-    return trio.groups(node).getFirst().status().appliedIndex();
+    return nodes.groups(node).getFirst().status().appliedIndex();
   }
 }

@@ -1,10 +1,17 @@
-package io.quorate.runtime;
+package io.quorate.simulator.world;
 
+import static io.quorate.simulator.world.NoteGroups.SCALED_DOWN;
+import static io.quorate.simulator.world.NoteGroups.UNIT_BYTES;
+import static io.quorate.simulator.world.NoteGroups.UNTIL_HEALED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.runtime.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,23 +36,22 @@ class BusyNeighbourTest {
   @ParameterizedTest
   @MethodSource("engines")
   void a_group_is_served_while_another_one_waits_for_a_slow_member(EngineKind engine) {
-    NodeOptions options = NodeOptions.DEFAULT.withRequestsMax(100, 10 << 20);
-    Trio trio = new Trio(List.of(engine), 1, _ -> options);
-    var stuck = host(trio, 10, engine, SLOW);
-    var other = host(trio, 11, engine, THIRD);
-    trio.pass(TIMEOUT.multipliedBy(3));
+    NoteGroups nodes = NoteGroups.withLargeSegments(engine, 1, SCALED_DOWN);
+    var stuck = host(nodes, 10, engine, SLOW);
+    var other = host(nodes, 11, engine, THIRD);
+    nodes.pass(TIMEOUT.multipliedBy(3));
     var _ = stuck.get(SLOW).transferLeadership(FIRST);
     var _ = other.get(THIRD).transferLeadership(FIRST);
-    trio.pass(TIMEOUT);
+    nodes.pass(TIMEOUT);
     assertThat(stuck.get(FIRST).status().engine().leads()).isTrue();
     assertThat(other.get(FIRST).status().engine().leads()).isTrue();
 
-    trio.stall(SLOW);
-    var large = stuck.get(FIRST).submit(Bytes.wrap(new byte[8 << 20]));
-    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[2 << 20]));
-    trio.pass(Duration.ofMillis(1));
+    nodes.pace(SLOW).stallDisk(UNTIL_HEALED);
+    var large = stuck.get(FIRST).submit(Bytes.wrap(new byte[8 * UNIT_BYTES]));
+    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[2 * UNIT_BYTES]));
+    nodes.pass(Duration.ofMillis(1));
     CompletableFuture<Outcome<Integer>> small = other.get(THIRD).submit(Bytes.utf8("small"));
-    trio.pass(Duration.ofMillis(1));
+    nodes.pass(Duration.ofMillis(1));
     assertThat(large).isNotDone();
     assertThat(small).isDone();
     assertThat(small.join()).isInstanceOf(Outcome.Done.class);
@@ -56,38 +62,37 @@ class BusyNeighbourTest {
   @ParameterizedTest
   @MethodSource("engines")
   void a_group_with_little_undecided_takes_more_while_another_one_has_too_much(EngineKind engine) {
-    NodeOptions options = NodeOptions.DEFAULT.withRequestsMax(100, 10 << 20);
-    Trio trio = new Trio(List.of(engine), 1, _ -> options);
-    var stuck = host(trio, 10, engine, SLOW);
-    var other = host(trio, 11, engine, THIRD);
-    trio.pass(TIMEOUT.multipliedBy(3));
+    NoteGroups nodes = NoteGroups.withLargeSegments(engine, 1, SCALED_DOWN);
+    var stuck = host(nodes, 10, engine, SLOW);
+    var other = host(nodes, 11, engine, THIRD);
+    nodes.pass(TIMEOUT.multipliedBy(3));
     var _ = stuck.get(SLOW).transferLeadership(FIRST);
     var _ = other.get(THIRD).transferLeadership(FIRST);
-    trio.pass(TIMEOUT);
-    trio.stall(SLOW);
-    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[8 << 20]));
-    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[2 << 20]));
-    trio.pass(Duration.ofMillis(1));
+    nodes.pass(TIMEOUT);
+    nodes.pace(SLOW).stallDisk(UNTIL_HEALED);
+    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[8 * UNIT_BYTES]));
+    var _ = stuck.get(FIRST).submit(Bytes.wrap(new byte[2 * UNIT_BYTES]));
+    nodes.pass(Duration.ofMillis(1));
     for (NodeId client : List.of(FIRST, THIRD)) {
-      trio.stall(THIRD);
+      nodes.pace(THIRD).stallDisk(UNTIL_HEALED);
       var last = other.get(FIRST).submit(Bytes.utf8("last"));
-      trio.pass(Duration.ofMillis(1));
+      nodes.pass(Duration.ofMillis(1));
       var next = other.get(client).submit(Bytes.utf8("next"));
-      trio.pass(Duration.ofMillis(1));
+      nodes.pass(Duration.ofMillis(1));
       assertThat(last).as("needs another member").isNotDone();
-      trio.resume(THIRD);
-      trio.pass(Duration.ofMillis(1));
+      nodes.pace(THIRD).heal();
+      nodes.pass(Duration.ofMillis(1));
       assertThat(last).isDone();
       assertThat(next).as("from " + client).isDone();
     }
   }
 
   /// A group of the first node and another one.
-  private static Map<NodeId, Group<Trio.Counted, Integer>> host(
-      Trio trio, long group, EngineKind engine, NodeId other) {
-    Map<NodeId, Group<Trio.Counted, Integer>> replicas = new TreeMap<>();
+  private static Map<NodeId, Group<Notes, Integer>> host(
+      NoteGroups nodes, long group, EngineKind engine, NodeId other) {
+    Map<NodeId, Group<Notes, Integer>> replicas = new TreeMap<>();
     for (NodeId node : List.of(FIRST, other)) {
-      replicas.put(node, trio.host(node, group, engine, Configuration.of(List.of(FIRST, other))));
+      replicas.put(node, nodes.host(node, group, engine, Configuration.of(List.of(FIRST, other))));
     }
     return replicas;
   }

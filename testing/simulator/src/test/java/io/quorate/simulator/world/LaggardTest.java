@@ -1,4 +1,4 @@
-package io.quorate.runtime;
+package io.quorate.simulator.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,10 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.runtime.SnapshotOptions;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,27 +28,27 @@ class LaggardTest {
   @ParameterizedTest
   @EnumSource(EngineName.class)
   void a_follower_catches_up_although_its_snapshot_arrives_slowly(EngineName engine) {
-    Trio trio = new Trio(List.of(EngineKind.of(engine)), 1, _ -> SLOW);
-    trio.pass(Duration.ofSeconds(5));
-    NodeId leader = trio.leader(1).orElseThrow();
-    NodeId laggard = Trio.NODES.stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
-    trio.cut(laggard);
-    write(trio, leader, 2048, Duration.ZERO);
-    trio.heal();
+    NoteGroups nodes = NoteGroups.withLargeSegments(EngineKind.of(engine), 1, SLOW);
+    nodes.pass(Duration.ofSeconds(5));
+    NodeId leader = nodes.leader(1).orElseThrow();
+    NodeId laggard = NoteGroups.others(leader).findFirst().orElseThrow();
+    nodes.isolate(laggard);
+    write(nodes, leader, 2048, Duration.ZERO);
+    nodes.endIsolation(laggard);
 
-    write(trio, leader, 2000, Duration.ofMillis(5));
-    trio.pass(Duration.ofMillis(100));
-    assertThat(applied(trio, laggard)).isEqualTo(applied(trio, leader));
+    write(nodes, leader, 2000, Duration.ofMillis(5));
+    nodes.pass(Duration.ofMillis(100));
+    assertThat(applied(nodes, laggard)).isEqualTo(applied(nodes, leader));
   }
 
-  private static long applied(Trio trio, NodeId id) {
-    return trio.groups(id).getFirst().status().appliedIndex();
+  private static long applied(NoteGroups nodes, NodeId id) {
+    return nodes.groups(id).getFirst().status().appliedIndex();
   }
 
-  private static void write(Trio trio, NodeId leader, int notes, Duration apart) {
+  private static void write(NoteGroups nodes, NodeId leader, int notes, Duration apart) {
     for (int i = 0; i < notes; i++) {
-      var _ = trio.groups(leader).getFirst().submit(NOTE);
-      trio.pass(apart);
+      var _ = nodes.groups(leader).getFirst().submit(NOTE);
+      nodes.pass(apart);
     }
   }
 }
