@@ -73,7 +73,7 @@ public final class KvStore {
   /// @param log an empty one
   @SuppressWarnings("exports") // for the module that keeps the log in files
   public KvStore(ChangeLog log) {
-    this(log.newKeys(), log, new PreparedTransactions(), new Leases(), 1, -1);
+    this(new KeyTree(), log, new PreparedTransactions(), new Leases(), 1, -1);
   }
 
   KvStore(

@@ -44,7 +44,7 @@ final class SnapshotReader {
     this.chunks = new ChunkReader(chunks.iterator());
 
     this.log = log;
-    this.keys = log.newKeys();
+    this.keys = new KeyTree();
   }
 
   <E extends Exception> KvStore read(KvStore.StoredKeys<E> stored)

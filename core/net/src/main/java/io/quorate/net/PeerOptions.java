@@ -56,50 +56,6 @@ public record PeerOptions(
     }
   }
 
-  public PeerOptions withFrameBytesMax(int bytes) {
-    return with(bytes, queueBytesMax, maxPendingHandshakes);
-  }
-
-  public PeerOptions withQueueBytesMax(int bytes) {
-    return with(frameBytesMax, bytes, maxPendingHandshakes);
-  }
-
-  public PeerOptions withMaxPendingHandshakes(int count) {
-    return with(frameBytesMax, queueBytesMax, count);
-  }
-
-  private PeerOptions with(int frameBytes, int queueBytes, int pendingHandshakes) {
-    return new PeerOptions(
-        frameBytes,
-        queueBytes,
-        handshakeTimeout,
-        connectTimeout,
-        stallTimeout,
-        backoffMin,
-        backoffMax,
-        pendingHandshakes);
-  }
-
-  public PeerOptions withHandshakeTimeout(Duration timeout) {
-    return with(timeout, backoffMin, backoffMax);
-  }
-
-  public PeerOptions withBackoff(Duration min, Duration max) {
-    return with(handshakeTimeout, min, max);
-  }
-
-  private PeerOptions with(Duration handshake, Duration pauseMin, Duration pauseMax) {
-    return new PeerOptions(
-        frameBytesMax,
-        queueBytesMax,
-        handshake,
-        connectTimeout,
-        stallTimeout,
-        pauseMin,
-        pauseMax,
-        maxPendingHandshakes);
-  }
-
   private static void requireRange(String name, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(

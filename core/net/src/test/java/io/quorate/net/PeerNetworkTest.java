@@ -80,7 +80,7 @@ class PeerNetworkTest {
 
   @Test
   void a_frame_beyond_the_limit_is_refused_where_it_is_sent() throws Exception {
-    PeerOptions options = PeerOptions.DEFAULTS.withFrameBytesMax(1024);
+    PeerOptions options = TestOptions.withFrameBytesMax(1024);
     try (TestNode one = new TestNode(1, transport, options, TestNode::admitRightIncarnation);
         TestNode two = TestNode.listening(2, transport)) {
       one.connect(two);
@@ -159,7 +159,7 @@ class PeerNetworkTest {
   @Test
   void a_peer_that_closes_each_connection_is_dialed_ever_more_rarely() throws Exception {
     PeerOptions options =
-        PeerOptions.DEFAULTS.withBackoff(Duration.ofMillis(10), Duration.ofSeconds(20));
+        TestOptions.withBackoff(Duration.ofMillis(10), Duration.ofSeconds(20));
     try (TestNode node = new TestNode(1, transport, options, TestNode::admitRightIncarnation);
         ServerSocket peer = RawPeer.listen()) {
       long begun = System.nanoTime();
@@ -184,7 +184,7 @@ class PeerNetworkTest {
       reserved = RawPeer.address(server);
     }
     PeerOptions patient =
-        PeerOptions.DEFAULTS.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+        TestOptions.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
     try (LogLines log = new LogLines();
         TestNode one = new TestNode(1, transport, patient, TestNode::admitRightIncarnation);
         TestNode two =
@@ -356,7 +356,7 @@ class PeerNetworkTest {
 
   @Test
   void an_urgent_frame_is_sent_although_the_queue_is_full() throws Exception {
-    PeerOptions options = PeerOptions.DEFAULTS.withQueueBytesMax(1 << 20);
+    PeerOptions options = TestOptions.withQueueBytesMax(1 << 20);
     try (TestNode one = new TestNode(1, transport, options, TestNode::admitRightIncarnation);
         RawPeer slow = RawPeer.dialed(one, 2)) {
       one.run(() -> {
@@ -371,7 +371,7 @@ class PeerNetworkTest {
   @Test
   void a_full_queue_drops_frames_and_takes_them_again_once_it_has_drained() throws Exception {
     int queueBytesMax = 1 << 20;
-    PeerOptions options = PeerOptions.DEFAULTS.withQueueBytesMax(queueBytesMax);
+    PeerOptions options = TestOptions.withQueueBytesMax(queueBytesMax);
     String content = "x".repeat(100_000);
     long frameBytes = 8L + TestNode.frame(content).encodedLength();
     try (TestNode one = new TestNode(1, transport, options, TestNode::admitRightIncarnation);
@@ -424,7 +424,7 @@ class PeerNetworkTest {
   @Test
   void a_verdict_after_the_time_for_the_handshake_is_void() throws Exception {
     BlockingQueue<Consumer<Optional<String>>> verdicts = new LinkedBlockingQueue<>();
-    PeerOptions hasty = PeerOptions.DEFAULTS.withHandshakeTimeout(Duration.ofMillis(50));
+    PeerOptions hasty = TestOptions.withHandshakeTimeout(Duration.ofMillis(50));
     try (TestNode one =
         new TestNode(1, transport, hasty, (peer, verdict) -> verdicts.add(verdict))) {
       one.listen(0);

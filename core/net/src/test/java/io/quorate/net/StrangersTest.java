@@ -163,7 +163,7 @@ class StrangersTest {
 
   @Test
   void who_does_not_introduce_itself_in_time_is_closed() throws Exception {
-    PeerOptions hasty = PeerOptions.DEFAULTS.withHandshakeTimeout(Duration.ofMillis(50));
+    PeerOptions hasty = TestOptions.withHandshakeTimeout(Duration.ofMillis(50));
     try (LogLines log = new LogLines();
         TestNode node = new TestNode(1, transport, hasty, TestNode::admitRightIncarnation)) {
       node.listen(0);
@@ -182,7 +182,7 @@ class StrangersTest {
   /// Such as those of a port scanner, or of a load balancer that looks whether the port is open.
   @Test
   void connections_that_say_nothing_keep_no_peer_out() throws Exception {
-    PeerOptions narrow = PeerOptions.DEFAULTS.withMaxPendingHandshakes(3);
+    PeerOptions narrow = TestOptions.withMaxPendingHandshakes(3);
     try (LogLines log = new LogLines();
         TestNode node = new TestNode(1, transport, narrow, TestNode::admitRightIncarnation)) {
       node.listen(0);
@@ -426,7 +426,7 @@ class StrangersTest {
 
   @Test
   void a_dialer_waits_only_so_long_for_an_answer_and_dials_again() throws Exception {
-    PeerOptions hasty = PeerOptions.DEFAULTS.withHandshakeTimeout(Duration.ofSeconds(1));
+    PeerOptions hasty = TestOptions.withHandshakeTimeout(Duration.ofSeconds(1));
     try (TestNode node = new TestNode(1, transport, hasty, TestNode::admitRightIncarnation);
         ServerSocket server = RawPeer.listen()) {
       node.dial(2, RawPeer.address(server));

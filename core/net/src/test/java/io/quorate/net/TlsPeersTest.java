@@ -83,7 +83,7 @@ class TlsPeersTest {
 
   @Test
   void a_full_queue_drops_frames() throws Exception {
-    PeerOptions options = PeerOptions.DEFAULTS.withQueueBytesMax(1 << 20);
+    PeerOptions options = TestOptions.withQueueBytesMax(1 << 20);
     String content = "x".repeat(100_000);
     try (TestNode one =
             new TestNode(
@@ -277,7 +277,7 @@ class TlsPeersTest {
 
   @Test
   void a_handshake_that_stalls_is_ended() throws Exception {
-    PeerOptions hasty = PeerOptions.DEFAULTS.withHandshakeTimeout(Duration.ofMillis(100));
+    PeerOptions hasty = TestOptions.withHandshakeTimeout(Duration.ofMillis(100));
     try (LogLines log = new LogLines();
         TestNode two =
             new TestNode(

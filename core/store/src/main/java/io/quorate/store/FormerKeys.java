@@ -80,7 +80,7 @@ record FormerKeys(Optional<KeyCopy> last, Optional<StateFile.Part> before, KeyLo
 
   private Restored readCopy() throws IOException {
     if (last.isEmpty()) {
-      return new Restored(new KeyTree(new KeyPaging()), 0);
+      return new Restored(new KeyTree(), 0);
     }
     try {
       return new Restored(last.get().read(), last.get().revision());

@@ -63,7 +63,7 @@ record KeyCopy(StateFile.Part part, long revision, Place index) {
 
   KeyTree read() throws IOException {
     Decoder<IOException> places = Decoder.of(read(index), IOException::new);
-    KeyTree keys = new KeyTree(new KeyPaging());
+    KeyTree keys = new KeyTree();
     try {
       while (!places.atEnd()) {
         KeyPages.read(read(new Place(places.varint(), Math.toIntExact(places.varint()))), keys);

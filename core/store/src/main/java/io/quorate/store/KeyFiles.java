@@ -83,7 +83,7 @@ final class KeyFiles {
 
   KeyTree restore(Saved stored) {
     saved = stored;
-    return new KeyTree(stored.roots, new KeyPaging());
+    return new KeyTree(stored.roots);
   }
 
   List<Durable> files() {

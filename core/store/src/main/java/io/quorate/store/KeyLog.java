@@ -116,12 +116,12 @@ final class KeyLog {
     }
   }
 
-  static ChangeId id(LoggedChange change) {
+  private static ChangeId id(LoggedChange change) {
     return new ChangeId(change.kv().modRevision(), change.sub());
   }
 
   /// A change as it was written here, with a value of the same length as the original one.
-  static LoggedChange withLength(LoggedChange written) throws IOException {
+  private static LoggedChange withLength(LoggedChange written) throws IOException {
     KeyValue kv = written.kv();
     long length = kv.isDeletion() ? 0 : Decoder.of(kv.value(), IOException::new).varint();
     return withValue(written, Bytes.wrap(new byte[Math.toIntExact(length)]));

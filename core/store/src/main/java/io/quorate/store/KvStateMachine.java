@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
@@ -378,7 +379,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     try {
       StoredChangeLog loadedLog = newLog();
       KvStore.StoredKeys<IOException> keys =
-          parts.isEmpty() ? _ -> loadedLog.newKeys() : SavedLog.read(in, parts, loadedLog);
+          parts.isEmpty() ? _ -> new KeyTree() : SavedLog.read(in, parts, loadedLog);
       KvStore loaded = KvStore.restore(() -> chunks(in).iterator(), keys, loadedLog);
       loadedLog.restored(loaded);
       return () -> {
@@ -417,7 +418,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     StoredChangeLog loadedLog = newLog();
     loadedLog.writeKeysAtOnce(true);
     try {
-      store = history.passTo(new HistoryLoader(loadedLog.newKeys(), loadedLog));
+      store = history.passTo(new HistoryLoader(new KeyTree(), loadedLog));
     } catch (MalformedSnapshotException e) {
       throw new IOException(e.getMessage(), e);
     } catch (UncheckedIOException e) {

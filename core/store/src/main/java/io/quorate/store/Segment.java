@@ -282,8 +282,7 @@ final class Segment {
         changes = page(i).changes();
       } catch (LostValueException | UnavailableValueException e) {
         ChangeId next = i + 1 < count ? first(i + 1) : end;
-        Optional<List<LoggedChange>> known = keys.between(first(i), next);
-        changes = known.isPresent() ? known.get() : formerChangedKeys(i, e);
+        changes = keys.between(first(i), next).orElseThrow(() -> e);
       }
       for (LoggedChange change : changes) {
         if (change.kv().modRevision() >= from) {
@@ -293,26 +292,7 @@ final class Segment {
     }
   }
 
-  /// @throws RuntimeException the given one if the keys are not there
-  private List<LoggedChange> formerChangedKeys(int at, RuntimeException damage) throws IOException {
-    List<LoggedChange> found =
-        FormerChangedKeys.find(Objects.requireNonNull(stored).part, this::isInPage, first(at));
-    if (found.isEmpty()) {
-      throw damage;
-    }
-    return found;
-  }
 
-  /// Whether a block of the file belongs to a page.
-  private boolean isInPage(long block) {
-    for (int i = 0; i < writtenPages(); i++) {
-      long first = index.offset(i);
-      if (block >= first && block <= StateFile.lastBlock(first, index.length(i))) {
-        return true;
-      }
-    }
-    return false;
-  }
 
   /// With what a page begins.
   ChangeId first(int at) {

@@ -215,10 +215,6 @@ final class StoredChangeLog implements ChangeLog {
     return changedPages;
   }
 
-  @Override
-  public KeyTree newKeys() {
-    return new KeyTree(new KeyPaging());
-  }
 
   long unwrittenBytes() {
     return writer.unwrittenBytes() + (open == null ? 0 : open.length());

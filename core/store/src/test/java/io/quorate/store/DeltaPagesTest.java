@@ -23,7 +23,7 @@ class DeltaPagesTest {
   /// A paused command writes its pages between two changes of one revision.
   @Test
   void readsAKeyThatWasCreatedAgainInTheRevisionOfItsBase() {
-    KeyTree keys = new KeyTree(new KeyPaging());
+    KeyTree keys = new KeyTree();
     keys.useNewestPages();
     for (int i = 1; i <= 20; i++) {
       var _ = keys.put(key(i), 1, 0, 2, i);
@@ -34,7 +34,7 @@ class DeltaPagesTest {
     Checkpoint.Roots roots = write(keys);
     assertTrue(roots.keys().node().isDelta());
 
-    Version read = Objects.requireNonNull(new KeyTree(roots, new KeyPaging()).get(key(7)));
+    Version read = Objects.requireNonNull(new KeyTree(roots).get(key(7)));
 
     assertEquals(1, read.version());
     assertEquals(2, read.age());
@@ -43,7 +43,7 @@ class DeltaPagesTest {
   /// Under load nearly every node changes again before its checkpoint is durable.
   @Test
   void nodes_that_change_while_they_are_written_get_deltas_of_those_pages() {
-    KeyTree keys = new KeyTree(new KeyPaging());
+    KeyTree keys = new KeyTree();
     keys.useNewestPages();
     Random random = new Random(1);
     long revision = 1;
@@ -65,7 +65,7 @@ class DeltaPagesTest {
         checkpoint.durable();
         assertEquals(
             KeyPages.encode(checkpoint.keys()).next(),
-            KeyPages.encode(new KeyTree(roots, new KeyPaging()).view()).next());
+            KeyPages.encode(new KeyTree(roots).view()).next());
       }
     }
     assertTrue(writtenBytes.get(1) < writtenBytes.get(0) / 4, writtenBytes::toString);

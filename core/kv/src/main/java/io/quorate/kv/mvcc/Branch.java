@@ -37,7 +37,7 @@ final class Branch extends Node {
 
   /// Returns a branch with one child.
   static Branch above(Node child, long epoch) {
-    Branch branch = empty(epoch, child.ref.another());
+    Branch branch = empty(epoch, new NodeRef());
     branch.add(Bytes.EMPTY, child.ref, child.live(), child.valueBytes());
     return branch;
   }
@@ -182,7 +182,7 @@ final class Branch extends Node {
     Branch copy =
         new Branch(
             epoch,
-            ref.another(),
+            new NodeRef(),
             bounds.copy(),
             children.clone(),
             counts.clone(),
@@ -206,7 +206,7 @@ final class Branch extends Node {
     // The bound of what is now the right branch's first child stands above both.
     bounds.remove(from - 1);
     Branch right =
-        new Branch(epoch, ref.another(), movedBounds, moved, movedCounts, movedBytes, size - from);
+        new Branch(epoch, new NodeRef(), movedBounds, moved, movedCounts, movedBytes, size - from);
     size = from;
     return right;
   }

@@ -43,10 +43,6 @@ public interface ChangeLog {
   /// @return whether earlier views keep something that the log does not need any more
   boolean maintain(KeyTree keys);
 
-  /// An empty tree for the keys of this log.
-  default KeyTree newKeys() {
-    return new KeyTree();
-  }
 
   /// The log up to a moment. Immutable; any thread may read it, and may have to wait for a disk.
   interface View {

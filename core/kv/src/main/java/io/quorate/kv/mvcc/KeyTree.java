@@ -66,7 +66,9 @@ public final class KeyTree extends KeyMap {
   /// The most that a checkpoint under way can hold: the memory of the tree when it began.
   private long memoryAtCheckpoint;
 
-  private final Paging paging;
+  /// The value of `changed` at the last durable [Checkpoint]; negative before the first checkpoint.
+  /// The thread that writes the checkpoint sets it.
+  private volatile long changedAtDurable = -1;
 
   private final HeldViews readers = new HeldViews();
   private final HeldViews copies = new HeldViews();
@@ -85,37 +87,30 @@ public final class KeyTree extends KeyMap {
   /// The last leaf, to which the path leads, while keys are only appended.
   private @Nullable Leaf appended;
 
-  /// A tree that stays in memory.
+  /// An empty tree.
   public KeyTree() {
-    this(new NoPaging());
-  }
-
-  /// @param paging one that no other tree has
-  public KeyTree(Paging paging) {
-    this.paging = paging;
-    root = new Leaf(epoch, paging.newRef()).ref;
+    root = new Leaf(epoch, new NodeRef()).ref;
   }
 
   /// A tree that is in files. Nothing is read yet.
-  public KeyTree(Checkpoint.Roots stored, Paging paging) {
-    this(stored.keys(), paging);
+  public KeyTree(Checkpoint.Roots stored) {
+    this(stored.keys());
     if (hadLeases) {
       KeyTree entries =
           stored
               .leaseIndex()
-              .map(index -> new KeyTree(index, paging.another()))
-              .orElseGet(() -> new KeyTree(paging.another()));
+              .map(KeyTree::new)
+              .orElseGet(KeyTree::new);
       leaseIndex = new LeaseIndex(this, entries, stored.leaseIndex().isPresent());
     }
   }
 
-  private KeyTree(Checkpoint.Root stored, Paging paging) {
-    this.paging = paging;
-    root = paging.newRef().to(stored.node());
+  private KeyTree(Checkpoint.Root stored) {
+    root = new NodeRef(stored.node());
     footprint = stored.footprint();
     memory = stored.memory();
     hadLeases = stored.hadLeases();
-    paging.setWritten(0);
+    changedAtDurable = 0;
   }
 
   @Override
@@ -160,9 +155,9 @@ public final class KeyTree extends KeyMap {
   private Checkpoint checkpoint(boolean writesDeltas) {
     pathLeaf = null;
     Arrays.fill(path, null); // a branch that has left the tree would keep its files open
-    if (paging.written() < 0) {
+    if (changedAtDurable < 0) {
       changed = memory;
-      paging.setWritten(0);
+      changedAtDurable = 0;
     }
     checkpointed = epoch;
     memoryAtCheckpoint = memory;
@@ -172,7 +167,7 @@ public final class KeyTree extends KeyMap {
         this,
         Optional.ofNullable(leaseIndex).map(index -> index.entries().checkpoint(writesDeltas)),
         writesDeltas,
-        () -> paging.setWritten(present));
+        () -> changedAtDurable = present);
   }
 
   /// From now on long lists of versions get pages of their own, and small changes are written as a
@@ -184,7 +179,7 @@ public final class KeyTree extends KeyMap {
   /// About how much memory the pages take that are in no file, also those that only a checkpoint
   /// under way still holds.
   public long unwrittenMemory() {
-    long written = paging.written();
+    long written = changedAtDurable;
     long own = written < 0 ? memory : Math.min(memory + memoryAtCheckpoint, changed - written);
     return leaseIndex == null ? own : own + leaseIndex.entries().unwrittenMemory();
   }
@@ -271,7 +266,7 @@ public final class KeyTree extends KeyMap {
 
   /// Whether a page may be in a file only.
   public boolean hasFiles() {
-    return paging.written() >= 0;
+    return changedAtDurable >= 0;
   }
 
   private @Nullable Leaf leafInMemory(Bytes key) {
@@ -309,7 +304,7 @@ public final class KeyTree extends KeyMap {
   /// The keys by their leases.
   public LeaseIndex leases() {
     if (leaseIndex == null) {
-      leaseIndex = new LeaseIndex(this, new KeyTree(paging.another()), true);
+      leaseIndex = new LeaseIndex(this, new KeyTree(), true);
     }
     return leaseIndex;
   }
@@ -455,7 +450,7 @@ public final class KeyTree extends KeyMap {
     }
     leaf.push(at, revision, place, createRevision, version, lease);
     if (usesNewestPages && leaf.age(at) > VersionRuns.VERSIONS_PER_PAGE) {
-      leaf.older().moveToRuns(at, leaf.ref);
+      leaf.older().moveToRuns(at);
     }
     if (leaseBefore != leaf.livingLease(at)) {
       leases().move(key, leaseBefore, leaf.livingLease(at));
@@ -741,7 +736,7 @@ public final class KeyTree extends KeyMap {
       node = parent;
     }
     while (root.ifInMemory() instanceof Branch top && top.size() <= 1) {
-      root = top.size() == 1 ? top.ref(0) : new Leaf(epoch, paging.newRef()).ref;
+      root = top.size() == 1 ? top.ref(0) : new Leaf(epoch, new NodeRef()).ref;
     }
   }
 

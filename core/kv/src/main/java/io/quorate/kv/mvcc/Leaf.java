@@ -344,7 +344,7 @@ final class Leaf extends Node {
 
   @Override
   Leaf copy(long epoch) {
-    Leaf copy = new Leaf(epoch, ref.another(), keys.copy(), numbers.clone());
+    Leaf copy = new Leaf(epoch, new NodeRef(), keys.copy(), numbers.clone());
     copy.leases = leases == null ? null : leases.clone();
     copy.older = older == null ? null : older.copy();
     copy.delta = deltaOfCopy();
@@ -356,7 +356,7 @@ final class Leaf extends Node {
   @Override
   Leaf split(int from, long epoch) {
     delta = null;
-    Leaf right = new Leaf(epoch, ref.another());
+    Leaf right = new Leaf(epoch, new NodeRef());
     right.append(this, from);
     live -= right.live;
     valueBytes -= right.valueBytes;

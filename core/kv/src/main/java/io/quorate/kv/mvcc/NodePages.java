@@ -148,7 +148,7 @@ final class NodePages {
     int kind = in.u8();
     return switch (kind) {
       case LEAF, LEAF_WITH_RUNS -> leaf(in, kind == LEAF_WITH_RUNS, at.files(), ref);
-      case VERSIONS -> versions(in, at.files(), ref);
+      case VERSIONS -> versions(in, at.files());
       case BRANCH -> branch(in, at.files(), ref);
       case DELTA -> delta(in, at, ref);
       default -> throw in.malformed("unknown kind of node %d".formatted(kind));
@@ -172,7 +172,7 @@ final class NodePages {
           int live = Math.toIntExact(in.varint());
           long valueBytes = in.varint();
           branch.set(
-              position, ref.another().to(StoredNode.decode(in, at.files())), live, valueBytes);
+              position, new NodeRef(StoredNode.decode(in, at.files())), live, valueBytes);
         }
       }
     }
@@ -225,7 +225,7 @@ final class NodePages {
     while (!in.atEnd()) {
       entries.add(KeyPages.decode(in, entries.isEmpty() ? Bytes.EMPTY : entries.getLast().key()));
       if (hasRuns) {
-        runs.add(runs(in, files, ref));
+        runs.add(runs(in, files));
       }
     }
     Leaf leaf = Leaf.of(entries, ref);
@@ -236,9 +236,9 @@ final class NodePages {
   }
 
   private static VersionPage versions(
-      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
+      Decoder<MalformedSnapshotException> in, List<NodeFile> files)
       throws MalformedSnapshotException {
-    VersionRuns runs = runs(in, files, ref);
+    VersionRuns runs = runs(in, files);
     LongStream.Builder versions = LongStream.builder();
     for (long revision = 0; !in.atEnd(); ) {
       revision += in.varint();
@@ -248,7 +248,7 @@ final class NodePages {
   }
 
   private static VersionRuns runs(
-      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
+      Decoder<MalformedSnapshotException> in, List<NodeFile> files)
       throws MalformedSnapshotException {
     List<Run> runs = new ArrayList<>();
     for (int left = in.varintCount(); left > 0; left--) {
@@ -256,7 +256,7 @@ final class NodePages {
       long firstRevision = in.varint();
       int count = Math.toIntExact(in.varint());
       long length = in.varint();
-      NodeRef child = ref.another().to(StoredNode.decode(in, files));
+      NodeRef child = new NodeRef(StoredNode.decode(in, files));
       runs.add(new Run(child, level, count, firstRevision, length));
     }
     return VersionRuns.of(runs);
@@ -271,7 +271,7 @@ final class NodePages {
       bound = branch.size() == 0 ? bound : KeyPages.decodeKey(in, bound);
       int live = Math.toIntExact(in.varint());
       long valueBytes = in.varint();
-      branch.add(bound, ref.another().to(StoredNode.decode(in, files)), live, valueBytes);
+      branch.add(bound, new NodeRef(StoredNode.decode(in, files)), live, valueBytes);
     }
     return branch;
   }

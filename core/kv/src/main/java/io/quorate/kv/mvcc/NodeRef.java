@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// so they all see when the node is written or evicted.
 ///
 /// Only nodes of views are written, and those never change. So any thread may read one again, and
-/// two copies of it in memory do no harm. The [Paging] of a tree makes its references, which hold
-/// the two variables so that all threads see their changes in one order.
-public abstract class NodeRef implements Evictable {
+/// two copies of it in memory do no harm. `page` and `stored` are volatile, so that the
+/// writer, readers, snapshots and the cache see their changes in one order.
+public final class NodeRef implements Evictable {
   /// What refers to a node in a file takes about so much memory.
   static final int MEMORY = 96;
 
@@ -25,24 +25,28 @@ public abstract class NodeRef implements Evictable {
 
   private boolean isReplaced;
 
-  protected NodeRef() {}
+  private volatile @Nullable TreePage page;
+  private volatile @Nullable StoredNode stored;
 
-  protected abstract @Nullable TreePage ifInMemory();
+  /// A reference without a page yet.
+  NodeRef() {}
 
-  protected abstract void setPage(@Nullable TreePage inMemory);
+  /// A reference to a page in a file.
+  NodeRef(StoredNode stored) {
+    this.stored = stored;
+  }
+
+  @Nullable TreePage ifInMemory() {
+    return page;
+  }
+
+  void setPage(@Nullable TreePage inMemory) {
+    page = inMemory;
+  }
 
   /// Null if the node was never written.
-  public abstract @Nullable StoredNode stored();
-
-  protected abstract void setStored(StoredNode at);
-
-  /// A new reference for the same tree, without a node yet.
-  protected abstract NodeRef another();
-
-  /// Lets a new reference refer to a node in a file.
-  NodeRef to(StoredNode at) {
-    setStored(at);
-    return this;
+  public @Nullable StoredNode stored() {
+    return stored;
   }
 
   /// Returns the node, from its file if necessary.
@@ -91,7 +95,7 @@ public abstract class NodeRef implements Evictable {
   ///   no children
   void written(StoredNode at, @Nullable TreePage parent) {
     boolean wasStored = stored() != null;
-    setStored(at);
+    stored = at;
     TreePage known = ifInMemory();
     if (parent != null && known != parent) {
       markStale();

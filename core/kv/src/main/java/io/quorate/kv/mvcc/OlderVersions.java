@@ -250,13 +250,11 @@ final class OlderVersions {
   }
 
   /// Moves the full pages of a key's list into runs, except for the newest version.
-  ///
-  /// @param sibling any reference of the same tree
-  void moveToRuns(int key, NodeRef sibling) {
+  void moveToRuns(int key) {
     int moved = 0;
     for (; listLength(key) - moved > VERSIONS_PER_PAGE; moved += VERSIONS_PER_PAGE) {
       long[] page = copyOfList(key, moved, moved + VERSIONS_PER_PAGE);
-      setRuns(key, runs(key).with(page, sibling));
+      setRuns(key, runs(key).with(page));
     }
     if (moved > 0) {
       set(key, copyOfList(key, moved, listLength(key)));

@@ -50,9 +50,9 @@ final class VersionPage extends TreePage {
   }
 
   /// The same versions without the `count` oldest ones, of which there are more.
-  VersionRuns without(int count, NodeRef sibling) {
+  VersionRuns without(int count) {
     return runs.isEmpty()
-        ? VersionRuns.NONE.with(Arrays.copyOfRange(versions, 2 * count, versions.length), sibling)
+        ? VersionRuns.NONE.with(Arrays.copyOfRange(versions, 2 * count, versions.length))
         : runs.without(count);
   }
 

@@ -31,8 +31,8 @@ record VersionRuns(List<Run> list, int count) {
   ///
   /// @param length of the keys and values of its versions
   record Run(NodeRef ref, int level, int count, long firstRevision, long length) {
-    static Run of(VersionPage page, int level, NodeRef sibling) {
-      NodeRef ref = sibling.another();
+    static Run of(VersionPage page, int level) {
+      NodeRef ref = new NodeRef();
       ref.setPage(page);
       return new Run(ref, level, page.count(), page.firstRevision(), page.length());
     }
@@ -117,18 +117,16 @@ record VersionRuns(List<Run> list, int count) {
   // ---- changing
 
   /// Appends a page of versions.
-  ///
-  /// @param sibling any reference of the same tree
-  VersionRuns with(long[] versions, NodeRef sibling) {
+  VersionRuns with(long[] versions) {
     List<Run> runs = new ArrayList<>(list);
-    runs.add(Run.of(new VersionPage(NONE, versions), 0, sibling));
+    runs.add(Run.of(new VersionPage(NONE, versions), 0));
     while (runs.size() >= FAN_OUT) {
       List<Run> last = runs.subList(runs.size() - FAN_OUT, runs.size());
       int level = last.getLast().level;
       if (last.stream().anyMatch(run -> run.level != level)) {
         break;
       }
-      Run merged = Run.of(new VersionPage(of(last), new long[0]), level + 1, sibling);
+      Run merged = Run.of(new VersionPage(of(last), new long[0]), level + 1);
       last.clear();
       runs.add(merged);
     }
@@ -143,7 +141,7 @@ record VersionRuns(List<Run> list, int count) {
       if (rest <= 0) {
         runs.add(run);
       } else if (rest < run.count) {
-        runs.addAll(run.page().without(rest, run.ref).list);
+        runs.addAll(run.page().without(rest).list);
       }
       rest -= run.count;
     }

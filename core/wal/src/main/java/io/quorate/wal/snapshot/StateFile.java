@@ -346,12 +346,6 @@ public final class StateFile {
     return Bytes.wrap(page.array());
   }
 
-  /// Where the last block of a page begins. A page of more than 256 KiB has several.
-  @API(status = INTERNAL)
-  public static long lastBlock(long offset, int length) {
-    int before = Math.max(0, length - 1) / Block.BODY_BYTES_MAX;
-    return offset + (long) before * Block.BYTES_MAX;
-  }
 
   /// Where the next page begins.
   @API(status = INTERNAL)

@@ -72,19 +72,7 @@ public record CommitScenario(
         protocol, others, resources, faults, randomFaults, messageDelay, diskDelay, seed);
   }
 
-  /// A copy with another vote of one participant.
-  public CommitScenario withVote(int participant, PlannedVote ballot) {
-    List<PlannedVote> others = new ArrayList<>(votes);
-    others.set(participant - 1, ballot);
-    return withVotes(others);
-  }
 
-  public CommitScenario withResource(int participant, ResourceKind kind) {
-    List<ResourceKind> others = new ArrayList<>(resources);
-    others.set(participant - 1, kind);
-    return new CommitScenario(
-        protocol, votes, others, faults, randomFaults, messageDelay, diskDelay, seed);
-  }
 
   public CommitScenario withFaults(List<CommitFault> others) {
     return new CommitScenario(

@@ -19,20 +19,8 @@ public record RandomFaults(
     int cuts,
     int falseSuspicions,
     Duration healAfter) {
-  private static final Duration HEAL_AFTER = Duration.ofSeconds(2);
+  static final Duration HEAL_AFTER = Duration.ofSeconds(2);
 
-  /// Both coordinators take over again and again and all processes crash, while answers are still
-  /// in flight. Each coordinator finds what the other has left half done.
-  static RandomFaults ofDuelingCoordinators(long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
-    return new RandomFaults(
-        network(random.nextDouble() * 0.4, random.nextDouble() * 0.4, pick(random, 30, 60, 150)),
-        4 + random.nextInt(24),
-        random.nextInt(8),
-        random.nextInt(8),
-        4 + random.nextInt(24),
-        HEAL_AFTER);
-  }
 
   /// Draws faults of any severity.
   public static RandomFaults draw(long seed) {
@@ -49,11 +37,11 @@ public record RandomFaults(
         HEAL_AFTER);
   }
 
-  private static NetworkConditions network(double loss, double duplication, int delayMaxMillis) {
+  static NetworkConditions network(double loss, double duplication, int delayMaxMillis) {
     return new NetworkConditions(loss, duplication, 0, 0, 0, 1000 * delayMaxMillis, false);
   }
 
-  private static int pick(SplittableRandom random, int... choices) {
+  static int pick(SplittableRandom random, int... choices) {
     return choices[random.nextInt(choices.length)];
   }
 }

@@ -65,10 +65,6 @@ public record Source(
     return new Source(Optional.empty(), kind, engine, text, Optional.empty(), Optional.empty());
   }
 
-  /// The same text with something that happens in addition.
-  public Source withChange(Change other) {
-    return new Source(scenario, kind, engine, text, Optional.of(other), from);
-  }
 
   /// Reads a request of the console's page.
   ///

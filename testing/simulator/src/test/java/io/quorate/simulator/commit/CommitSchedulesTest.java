@@ -1,5 +1,7 @@
 package io.quorate.simulator.commit;
 
+import static io.quorate.simulator.commit.ScenarioVariants.withVote;
+import static io.quorate.simulator.commit.ScenarioVariants.withResource;
 import static io.quorate.simulator.commit.CommitProtocol.PAXOS;
 import static io.quorate.simulator.commit.CommitProtocol.QUORUM;
 import static io.quorate.simulator.commit.CommitProtocol.REGISTER;
@@ -67,7 +69,7 @@ class CommitSchedulesTest {
 
   @Test
   void three_phase_commit_can_commit_after_an_abort() {
-    CommitScenario late = of(THREE_PHASE).withVote(1, PlannedVote.LATE_NO);
+    CommitScenario late = withVote(of(THREE_PHASE), 1, PlannedVote.LATE_NO);
     CommitVerdict verdict = run(with(late, crash("c1@10"), crash("1@8"))).verdict();
     assertThat(verdict.kind()).isEqualTo(INCONSISTENT);
     assertThat(verdict.reasons()).contains("[c2, 2, 3] committed and [1, c1] aborted");
@@ -76,7 +78,7 @@ class CommitSchedulesTest {
   @ParameterizedTest
   @EnumSource(names = {"TWO_PHASE", "QUORUM", "PAXOS", "REGISTER"})
   void in_the_other_protocols_a_no_vote_aborts(CommitProtocol protocol) {
-    CommitScenario scenario = of(protocol).withVote(1, PlannedVote.LATE_NO);
+    CommitScenario scenario = withVote(of(protocol), 1, PlannedVote.LATE_NO);
     int steps = run(scenario).steps().getOrDefault(CommitProtocol.COORDINATOR, 0);
     for (int step = 1; step <= steps; step++) {
       for (int last = 3; last <= 6; last++) {
@@ -153,7 +155,7 @@ class CommitSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void the_outcome_of_a_commit_without_answer_is_inspected(CommitProtocol protocol) {
-    CommitScenario alone = CommitScenario.of(protocol, 1).withResource(1, ResourceKind.REPLY_LOST);
+    CommitScenario alone = withResource(CommitScenario.of(protocol, 1), 1, ResourceKind.REPLY_LOST);
     CommitResult run = CommitSimulation.runWithTrace(alone);
     assertThat(run.verdict().kind()).isEqualTo(COMMITTED);
     assertThat(run.diagram()).contains("calls its resource: inspect");
@@ -204,7 +206,7 @@ class CommitSchedulesTest {
   }
 
   private static CommitScenario withResource(CommitProtocol protocol, ResourceKind kind) {
-    return of(protocol).withResource(2, kind);
+    return withResource(of(protocol), 2, kind);
   }
 
   private static CommitResult run(CommitScenario scenario) {

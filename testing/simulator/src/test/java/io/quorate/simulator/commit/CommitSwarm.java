@@ -1,5 +1,7 @@
 package io.quorate.simulator.commit;
 
+import static io.quorate.simulator.commit.ScenarioVariants.withVote;
+import static io.quorate.simulator.commit.ScenarioVariants.withResource;
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,18 +40,18 @@ public final class CommitSwarm {
             .withSeed(seed)
             .withRandomFaults(
                 random.nextInt(3) == 0
-                    ? RandomFaults.ofDuelingCoordinators(random.nextLong())
+                    ? duelingCoordinators(random.nextLong())
                     : RandomFaults.draw(random.nextLong()));
     if (random.nextBoolean()) {
       scenario = scenario.withFaults(faults(protocol, participants, random));
     }
     if (random.nextInt(4) == 0) {
       PlannedVote ballot = random.nextBoolean() ? PlannedVote.NO : PlannedVote.LATE_NO;
-      scenario = scenario.withVote(1 + random.nextInt(participants), ballot);
+      scenario = withVote(scenario, 1 + random.nextInt(participants), ballot);
     }
     if (random.nextInt(3) == 0) {
       ResourceKind kind = RESOURCES.get(random.nextInt(RESOURCES.size()));
-      scenario = scenario.withResource(1 + random.nextInt(participants), kind);
+      scenario = withResource(scenario, 1 + random.nextInt(participants), kind);
     }
     return scenario;
   }
@@ -85,5 +87,18 @@ public final class CommitSwarm {
           });
     }
     return faults;
+  }
+
+  /// Both coordinators take over again and again and all processes crash, while answers are still
+  /// in flight. Each coordinator finds what the other has left half done.
+  private static RandomFaults duelingCoordinators(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    return new RandomFaults(
+        RandomFaults.network(random.nextDouble() * 0.4, random.nextDouble() * 0.4, RandomFaults.pick(random, 30, 60, 150)),
+        4 + random.nextInt(24),
+        random.nextInt(8),
+        random.nextInt(8),
+        4 + random.nextInt(24),
+        RandomFaults.HEAL_AFTER);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.simulator.commit;
 
+import static io.quorate.simulator.commit.ScenarioVariants.withVote;
+import static io.quorate.simulator.commit.ScenarioVariants.withResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.NodeId;
@@ -61,7 +63,7 @@ class CrashPointsTest {
     List<String> rows = new ArrayList<>();
     CommitScenario yes = CommitScenario.of(protocol, 3);
     rows.addAll(rows(protocol.word() + " | all yes", yes));
-    rows.addAll(rows(protocol.word() + " | late no", yes.withVote(1, PlannedVote.LATE_NO)));
+    rows.addAll(rows(protocol.word() + " | late no", withVote(yes, 1, PlannedVote.LATE_NO)));
     String page = Files.readString(PAGE);
     List<String> written =
         page.lines()

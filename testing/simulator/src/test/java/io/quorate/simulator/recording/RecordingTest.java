@@ -80,7 +80,7 @@ class RecordingTest {
   }
 
   private static String changed(Source.Change change) throws IOException {
-    return lines(Recording.of(Source.commit("2pc").withChange(change)))
+    return lines(Recording.of(withChange(Source.commit("2pc"), change)))
         .getFirst()
         .at("/source/text")
         .asString();
@@ -127,7 +127,11 @@ class RecordingTest {
     assertThat(lines).anyMatch(line -> line.at("/state/values/role").asString("").equals("leader"));
 
     Source.Change crash = new Source.Change(100, "crash 1 1s", Optional.empty());
-    assertThat(lines(Recording.of(Source.world(text).withChange(crash))))
+    assertThat(lines(Recording.of(withChange(Source.world(text), crash))))
         .anyMatch(line -> line.path("text").asString("").equals("is killed"));
+  }
+
+  private static Source withChange(Source source, Source.Change change) {
+ return new Source(source.scenario(), source.kind(), source.engine(), source.text(), Optional.of(change), source.from());
   }
 }
