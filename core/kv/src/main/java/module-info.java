@@ -25,4 +25,21 @@ module io.quorate.kv {
       io.quorate.server;
   exports io.quorate.kv.mvcc to
       io.quorate.store;
+  exports io.quorate.kv.format to
+      io.quorate.backup,
+      io.quorate.server,
+      io.quorate.simulator,
+      io.quorate.store,
+      io.quorate.transaction;
+  exports io.quorate.kv.plan to
+      io.quorate.server,
+      io.quorate.transaction;
+  exports io.quorate.kv.state to
+      io.quorate.app,
+      io.quorate.migrate,
+      io.quorate.server,
+      io.quorate.simulator,
+      io.quorate.store,
+      io.quorate.transaction,
+      io.quorate.zookeeper;
 }

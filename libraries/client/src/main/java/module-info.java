@@ -34,4 +34,6 @@ module io.quorate.client {
       io.quorate.jta;
   exports io.quorate.client.timer to
       io.quorate.jta;
+  exports io.quorate.client.connection to
+      io.quorate.app;
 }

@@ -15,11 +15,13 @@ module io.quorate.zookeeper {
   requires org.slf4j;
 
   exports io.quorate.zookeeper to
+      io.quorate.serversimulator;
+  exports io.quorate.zookeeper.client to
+      io.quorate.bench,
       io.quorate.migrate,
       io.quorate.serversimulator,
       io.quorate.verify;
-  exports io.quorate.zookeeper.client to
-      io.quorate.bench,
+  exports io.quorate.zookeeper.wire to
       io.quorate.migrate,
       io.quorate.serversimulator,
       io.quorate.verify;

@@ -7,8 +7,22 @@ module io.quorate.bench {
 
   exports io.quorate.bench to
       io.quorate.app;
+  exports io.quorate.bench.load to
+      io.quorate.app;
 
   opens io.quorate.bench to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.bench.load to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.bench.compare to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.bench.experiment to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.bench.histories to
       info.picocli,
       tools.jackson.databind;
 }

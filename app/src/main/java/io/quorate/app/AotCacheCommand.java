@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import io.quorate.bench.KubernetesLoad;
+import io.quorate.bench.load.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.Subcommand;
 import io.quorate.client.Amount;

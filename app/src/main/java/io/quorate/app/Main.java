@@ -3,7 +3,7 @@ package io.quorate.app;
 import io.quorate.check.CheckCommand;
 import io.quorate.cli.Program;
 import io.quorate.cli.StandardOutput;
-import io.quorate.client.CommandThread;
+import io.quorate.client.connection.CommandThread;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import io.quorate.simulate.SimulateCommand;

@@ -11,7 +11,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
 import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.LeaseHold;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.PrintWriter;

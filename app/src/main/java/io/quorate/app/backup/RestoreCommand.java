@@ -7,7 +7,7 @@ import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.LeaseHold;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;

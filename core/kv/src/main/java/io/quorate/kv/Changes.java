@@ -4,14 +4,14 @@ import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import java.util.Iterator;
 
-/// All changes of a [KvStore] since its last compaction, up to one revision. Immutable; any thread
+/// All changes of a `KvStore` since its last compaction, up to one revision. Immutable; any thread
 /// may read them, and may have to wait for a disk.
 public final class Changes {
   private final ChangeLog.View log;
   private final long revision;
   private final long compactRevision;
 
-  Changes(ChangeLog.View log, long revision, long compactRevision) {
+  public Changes(ChangeLog.View log, long revision, long compactRevision) {
     this.log = log;
     this.revision = revision;
     this.compactRevision = compactRevision;

@@ -24,7 +24,7 @@ public sealed interface Command {
       this(key, value, 0, false, false, false);
     }
 
-    Put withoutPrevKv() {
+    public Put withoutPrevKv() {
       return prevKv ? new Put(key, value, lease, false, ignoreValue, ignoreLease) : this;
     }
   }
@@ -55,13 +55,13 @@ public sealed interface Command {
     }
 
     /// Returns true if no operation in either branch, at any depth, can change the store. Such a
-    /// txn is not replicated through the log; [KvView#read] answers it.
+    /// txn is not replicated through the log; `KvView.read` answers it.
     public boolean isReadOnly() {
       return !hasOperation(op -> !isReadOnly(op));
     }
 
     /// Whether an operation of either branch meets a condition.
-    boolean hasOperation(Predicate<KvOperation> condition) {
+    public boolean hasOperation(Predicate<KvOperation> condition) {
       for (int i = 0; i < success.size() + failure.size(); i++) {
         if (condition.test(i < success.size() ? success.get(i) : failure.get(i - success.size()))) {
           return true;
@@ -104,7 +104,7 @@ public sealed interface Command {
   /// Removes all versions that no read at `revision` or later can see.
   ///
   /// @param physical whether the client waits until the memory is freed
-  ///   ([KvStore#isCompactionDone]); the store itself ignores it
+  ///   (`KvStore.isCompactionDone`); the store itself ignores it
   record Compact(long revision, boolean physical) implements Command {}
 
   /// Commits a transaction that concerns only this keyspace, if its read set is unchanged.

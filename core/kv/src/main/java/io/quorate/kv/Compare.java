@@ -54,7 +54,7 @@ public record Compare(Bytes key, Bytes rangeEnd, Relation relation, Operand oper
     }
   }
 
-  boolean holdsFor(KeyValue kv) {
+  public boolean holdsFor(KeyValue kv) {
     return relation.holds(
         switch (operand) {
           case Operand.Version(long version) -> Long.compare(kv.version(), version);
@@ -66,13 +66,13 @@ public record Compare(Bytes key, Bytes rangeEnd, Relation relation, Operand oper
         });
   }
 
-  boolean needsValue() {
+  public boolean needsValue() {
     return operand instanceof Operand.Value;
   }
 
   /// Whether the condition holds for a key that does not exist. All its numbers are zero. A missing
   /// value has no relation to any other; it is not even different.
-  boolean holdsForNothing() {
+  public boolean holdsForNothing() {
     return !(operand instanceof Operand.Value) && holdsFor(KeyValue.deletion(key, 0));
   }
 }

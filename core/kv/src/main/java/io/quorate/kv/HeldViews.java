@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /// Counts the memory that the keys take only because views are held: that of the tree nodes that
 /// were replaced since, and that a view still has.
 ///
-/// A view has a number ([KvView#number]), and a node the number of the first view that has it. A
+/// A view has a number (`KvView.number`), and a node the number of the first view that has it. A
 /// node from 3 on that was replaced after view 6 is in the views 3 to 6. It counts for the newest
 /// of them that is held. When that one is released, it counts for the next older one that has it:
 ///

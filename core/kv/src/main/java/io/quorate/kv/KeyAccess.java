@@ -8,9 +8,9 @@ import java.util.List;
 ///
 /// @param rangeEnd as in requests
 /// @param writes whether the keys may be changed
-record KeyAccess(Bytes key, Bytes rangeEnd, boolean writes) {
+public record KeyAccess(Bytes key, Bytes rangeEnd, boolean writes) {
 
-  static List<KeyAccess> of(TransactionPart part) {
+  public static List<KeyAccess> of(TransactionPart part) {
     List<KeyAccess> accesses = new ArrayList<>();
     part.readSet().forEach(read -> accesses.add(new KeyAccess(read.key(), read.rangeEnd(), false)));
     part.writes().forEach(write -> add(write, accesses));
@@ -19,7 +19,7 @@ record KeyAccess(Bytes key, Bytes rangeEnd, boolean writes) {
 
   /// A txn counts as accessing the keys of both branches: which one will run depends on keys that
   /// may be about to change.
-  static List<KeyAccess> of(KvOperation request) {
+  public static List<KeyAccess> of(KvOperation request) {
     List<KeyAccess> accesses = new ArrayList<>();
     add(request, accesses);
     return accesses;
@@ -44,12 +44,12 @@ record KeyAccess(Bytes key, Bytes rangeEnd, boolean writes) {
     }
   }
 
-  boolean isSingle() {
+  public boolean isSingle() {
     return KeyRange.isSingle(rangeEnd);
   }
 
   /// Two reads never conflict.
-  boolean conflictsWith(KeyAccess other) {
+  public boolean conflictsWith(KeyAccess other) {
     Bytes later = key.compareTo(other.key) > 0 ? key : other.key;
     return (writes || other.writes) && covers(later) && other.covers(later);
   }

@@ -38,7 +38,7 @@ public record KeyValue(
   }
 
   /// The [#footprint()] of a version with this key and value.
-  static long footprint(Bytes key, Bytes value) {
+  public static long footprint(Bytes key, Bytes value) {
     return footprint(key.length() + value.length());
   }
 

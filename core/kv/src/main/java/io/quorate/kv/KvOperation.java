@@ -69,17 +69,17 @@ public sealed interface KvOperation
     }
 
     /// Whether the answer is sorted by key in ascending order.
-    boolean isInKeyOrder() {
+    public boolean isInKeyOrder() {
       return sortTarget == SortTarget.KEY
           && (sortOrder == SortOrder.NONE || sortOrder == SortOrder.ASCEND);
     }
 
-    boolean hasRevisionFilters() {
+    public boolean hasRevisionFilters() {
       return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) != 0;
     }
 
     /// Whether a version passes the filters.
-    boolean admits(KeyValue kv) {
+    public boolean admits(KeyValue kv) {
       return isWithin(kv.modRevision(), minModRevision, maxModRevision)
           && isWithin(kv.createRevision(), minCreateRevision, maxCreateRevision);
     }
@@ -89,7 +89,7 @@ public sealed interface KvOperation
     }
   }
 
-  /// An operation without content. [RequestCheck] refuses it, as etcd does.
+  /// An operation without content. `RequestCheck` refuses it, as etcd does.
   enum Empty implements KvOperation {
     EMPTY
   }

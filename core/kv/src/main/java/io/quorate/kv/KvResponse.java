@@ -28,10 +28,7 @@ public sealed interface KvResponse extends KvResult {
     }
 
     static boolean isInMemory(List<KeyValue> kvs) {
-      return !(kvs instanceof StoredKeyValues
-          || kvs instanceof KeysOnly
-          || kvs instanceof RangeRead.FilteredVersion
-          || kvs instanceof RangeCursor);
+      return !(kvs instanceof LazyKeyValues);
     }
 
     /// Whether the answer contains its key-values. Otherwise they are read from the store on each

@@ -29,7 +29,7 @@ public record ReadSetEntry(Bytes key, Bytes rangeEnd, long revision, long count)
     return new ReadSetEntry(key, Bytes.EMPTY, found.revision(), found.count());
   }
 
-  boolean isUnchangedIn(KeyMap keys) {
+  public boolean isUnchangedIn(KeyMap keys) {
     if (KeyRange.isSingle(rangeEnd)) {
       Version version = keys.living(key);
       return version == null ? count == 0 : count == 1 && version.revision() <= revision;

@@ -6,6 +6,6 @@ public enum SortOrder {
   NONE,
   ASCEND,
   DESCEND,
-  /// A number that the API does not define; [RequestCheck] refuses it.
+  /// A number that the API does not define; `RequestCheck` refuses it.
   UNRECOGNIZED
 }

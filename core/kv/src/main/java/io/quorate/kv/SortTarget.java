@@ -8,11 +8,11 @@ public enum SortTarget {
   MOD,
   VALUE,
 
-  /// A number that the API does not define; [RequestCheck] refuses it.
+  /// A number that the API does not define; `RequestCheck` refuses it.
   UNRECOGNIZED;
 
   /// The property of a key-value if it is a number, otherwise 0.
-  long number(KeyValue kv) {
+  public long number(KeyValue kv) {
     return switch (this) {
       case VERSION -> kv.version();
       case CREATE -> kv.createRevision();

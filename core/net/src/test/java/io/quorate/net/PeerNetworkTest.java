@@ -158,8 +158,7 @@ class PeerNetworkTest {
 
   @Test
   void a_peer_that_closes_each_connection_is_dialed_ever_more_rarely() throws Exception {
-    PeerOptions options =
-        TestOptions.withBackoff(Duration.ofMillis(10), Duration.ofSeconds(20));
+    PeerOptions options = TestOptions.withBackoff(Duration.ofMillis(10), Duration.ofSeconds(20));
     try (TestNode node = new TestNode(1, transport, options, TestNode::admitRightIncarnation);
         ServerSocket peer = RawPeer.listen()) {
       long begun = System.nanoTime();
@@ -183,8 +182,7 @@ class PeerNetworkTest {
     try (ServerSocket server = RawPeer.listen()) {
       reserved = RawPeer.address(server);
     }
-    PeerOptions patient =
-        TestOptions.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+    PeerOptions patient = TestOptions.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
     try (LogLines log = new LogLines();
         TestNode one = new TestNode(1, transport, patient, TestNode::admitRightIncarnation);
         TestNode two =

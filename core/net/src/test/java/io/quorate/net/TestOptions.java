@@ -51,5 +51,4 @@ final class TestOptions {
         pauseMax,
         DEFAULTS.maxPendingHandshakes());
   }
-
 }

@@ -2,9 +2,9 @@ package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;

@@ -1,21 +1,21 @@
 package io.quorate.store;
 
-import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.bytes.Bytes;
-import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
 import io.quorate.kv.Conflict;
-import io.quorate.kv.HistoryLoader;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvResultCodec;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.MalformedCommandException;
 import io.quorate.kv.MalformedSnapshotException;
 import io.quorate.kv.UnavailableValueException;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.format.KvResultCodec;
 import io.quorate.kv.mvcc.ColdNodes;
+import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.kv.state.Cleanup;
+import io.quorate.kv.state.HistoryLoader;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Execution;
 import io.quorate.runtime.StateFiles;

@@ -2,11 +2,11 @@ package io.quorate.store;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.NodeFile;
+import io.quorate.kv.state.KvStore;
 import io.quorate.store.Segment.Place;
 import io.quorate.store.Segment.Stored;
 import io.quorate.wal.snapshot.DamagedSnapshotException;

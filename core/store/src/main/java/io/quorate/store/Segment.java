@@ -292,8 +292,6 @@ final class Segment {
     }
   }
 
-
-
   /// With what a page begins.
   ChangeId first(int at) {
     return new ChangeId(index.revision(at), index.sub(at));

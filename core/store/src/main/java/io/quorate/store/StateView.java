@@ -1,11 +1,11 @@
 package io.quorate.store;
 
-import io.quorate.kv.KvSnapshot;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.LostValueException;
-import io.quorate.kv.SnapshotSink;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.mvcc.Checkpoint;
+import io.quorate.kv.state.KvSnapshot;
+import io.quorate.kv.state.KvStore;
+import io.quorate.kv.state.SnapshotSink;
 import io.quorate.runtime.StateMachine;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.quorate.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.InvariantViolation;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.KeyTree;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.version.Format;
@@ -214,7 +214,6 @@ final class StoredChangeLog implements ChangeLog {
   ChangedPages changedPages() {
     return changedPages;
   }
-
 
   long unwrittenBytes() {
     return writer.unwrittenBytes() + (open == null ? 0 : open.length());

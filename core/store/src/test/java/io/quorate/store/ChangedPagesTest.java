@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.StateMachine;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.Snapshot;

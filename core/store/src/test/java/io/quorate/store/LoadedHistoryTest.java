@@ -6,7 +6,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.KeyValue;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.StateMachine;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.StateFile;

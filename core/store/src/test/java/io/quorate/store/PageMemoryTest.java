@@ -6,7 +6,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.wal.memory.MemoryDisk;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

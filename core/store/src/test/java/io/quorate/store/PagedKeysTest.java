@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
-import io.quorate.kv.KvView;
 import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
+import io.quorate.kv.state.KvView;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;

@@ -3,7 +3,7 @@ package io.quorate.transaction;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.RequestCheck;
+import io.quorate.kv.plan.RequestCheck;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;

@@ -5,7 +5,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitOutcome;

@@ -2,10 +2,10 @@ package io.quorate.transaction;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
+import io.quorate.kv.format.KvCodec;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;

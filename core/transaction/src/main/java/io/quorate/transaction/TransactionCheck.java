@@ -1,11 +1,11 @@
 package io.quorate.transaction;
 
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvError;
-import io.quorate.kv.RequestCheck;
-import io.quorate.kv.StorageGrowth;
 import io.quorate.kv.TransactionPart;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.plan.RequestCheck;
+import io.quorate.kv.state.StorageGrowth;
 import io.quorate.transaction.TransactionResult.AbortReason;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.TransactionPart;
+import io.quorate.kv.format.KvCodec;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.protocol.commit.decisionlog.DecisionLogCommand;

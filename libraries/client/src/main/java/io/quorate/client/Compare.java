@@ -5,6 +5,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 import io.quorate.api.etcd.Compare.CompareResult;
 import io.quorate.api.etcd.Compare.CompareTarget;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import org.apiguardian.api.API;
 
 /// A condition of a [Txn]: it compares a key, as it is when the transaction is executed, with what

@@ -10,6 +10,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.client.connection.Channels;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -40,7 +41,7 @@ final class Connections implements AutoCloseable {
         IntStream.range(0, connections).mapToObj(i -> endpoints.get(i % endpoints.size())).toList();
     try {
       var channels =
-          Channels.toAll(
+          SystemEnvironment.connect(
               each,
               channel ->
                   channel

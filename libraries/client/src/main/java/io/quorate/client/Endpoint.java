@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.grpc.ClientInterceptor;
+import io.quorate.client.connection.HostResolver;
 import io.quorate.net.tls.Tls;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -38,6 +38,9 @@ import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.DescribeResponse;
 import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.callback.CallerFuture;
+import io.quorate.client.connection.Channels;
+import io.quorate.client.wire.ProtoBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -137,7 +140,7 @@ public final class EtcdClient implements AutoCloseable {
   public void awaitConnection(Duration atMost) {
     Nodes nodes = calls.nodes();
     try {
-      Channels.awaitConnection(nodes.environment(), nodes.connection(nodes.preferred()), atMost);
+      nodes.awaitConnection(nodes.connection(nodes.preferred()), atMost);
     } catch (StatusRuntimeException e) {
       Failure reason = Failure.of(e.getStatus());
       throw calls.failure(reason.code(), reason.message());

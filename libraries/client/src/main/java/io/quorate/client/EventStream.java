@@ -8,6 +8,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.quorate.api.observation.ObservationsGrpc;
 import io.quorate.api.observation.WatchObservationsRequest;
 import io.quorate.api.observation.WatchObservationsResponse;
+import io.quorate.client.callback.CallerFuture;
 import java.util.concurrent.CompletableFuture;
 
 /// Passes the events of one node to a listener, on threads that it may block. The node sends the

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.Failure.Reason;
+import io.quorate.client.connection.Login;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -83,6 +84,15 @@ final class FailureReasons {
               "quorate: the request reads too much",
               "quorate: the request was executed, but the answer is too large"),
           texts(Reason.LEARNER, "etcdserver: rpc not supported for learner"));
+
+  static final Login.Errors OF_LOGIN =
+      new Login.Errors(
+          status -> Failure.of(status).reason() == Reason.AUTHENTICATION_DISABLED,
+          status -> Failure.of(status).reason() == Reason.UNAUTHENTICATED,
+          // etcd 3.4 denies the permission to a watcher whose token has expired.
+          text ->
+              List.of(Reason.UNAUTHENTICATED, Reason.PERMISSION_DENIED)
+                  .contains(of("UNKNOWN", text)));
 
   private FailureReasons() {}
 

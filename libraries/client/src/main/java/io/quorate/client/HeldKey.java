@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
+import io.quorate.client.wire.ProtoBytes;
 
 /// Follows the key of a lock that this client holds. If somebody deletes the key, or its keyspace,
 /// others can acquire the lock although the client's lease lives. So the lease counts as lost then.

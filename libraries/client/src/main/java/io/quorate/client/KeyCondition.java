@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import java.util.function.Function;
 
 /// Writes a key only if nobody has changed it since a certain revision.

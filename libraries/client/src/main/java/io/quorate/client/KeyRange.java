@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import org.apiguardian.api.API;
 
 /// The keys that a request is about.

@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.client.callback.CallerFuture;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.client.callback.CallerFuture;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;

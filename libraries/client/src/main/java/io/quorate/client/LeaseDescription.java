@@ -4,6 +4,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.api.etcd.LeaseTimeToLiveResponse;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

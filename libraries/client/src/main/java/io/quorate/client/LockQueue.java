@@ -9,6 +9,8 @@ import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.callback.CallerFuture;
+import io.quorate.client.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

@@ -1,10 +1,13 @@
 package io.quorate.client;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.quorate.client.connection.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The nodes of a cluster, with a connection to each. Requests go to the preferred node. A node
@@ -96,5 +99,29 @@ final class Nodes implements AutoCloseable {
   @Override
   public void close() {
     connections.forEach(ManagedChannel::shutdownNow);
+  }
+
+  /// Waits until requests can be sent to a node. Otherwise the deadline of a request would include
+  /// the time to connect.
+  ///
+  /// @throws io.grpc.StatusRuntimeException if that takes longer
+  void awaitConnection(ManagedChannel channel, Duration atMost) {
+    long end = environment.nanoTime() + atMost.toNanos();
+    ConnectivityState state = channel.getState(true);
+    while (state != ConnectivityState.READY && state != ConnectivityState.TRANSIENT_FAILURE) {
+      CompletableFuture<Void> changed = new CompletableFuture<>();
+      channel.notifyWhenStateChanged(state, () -> changed.complete(null));
+      try {
+        if (!environment.await(changed, end - environment.nanoTime())) {
+          throw Status.UNAVAILABLE
+              .withDescription("no connection within " + Failure.seconds(atMost))
+              .asRuntimeException();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw Status.CANCELLED.withCause(e).asRuntimeException();
+      }
+      state = channel.getState(true);
+    }
   }
 }

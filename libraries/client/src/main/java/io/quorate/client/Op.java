@@ -7,6 +7,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import org.apiguardian.api.API;
 
 /// An operation of a [Txn].

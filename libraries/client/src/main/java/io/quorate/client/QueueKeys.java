@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;

@@ -19,6 +19,8 @@ import io.quorate.api.transaction.ReadAgainResponse;
 import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.connection.Channels;
+import io.quorate.client.wire.ProtoBytes;
 import io.quorate.optimistic.RequestFailure;
 import io.quorate.optimistic.Store;
 import java.time.Duration;
@@ -135,7 +137,7 @@ final class RemoteStore implements Store {
     WriteOutcomeTracer tracer = new WriteOutcomeTracer();
     boolean hasSentWrites = false;
     try {
-      Channels.awaitConnection(nodes.environment(), channel, leftOf(attemptTimeout));
+      nodes.awaitConnection(channel, leftOf(attemptTimeout));
       hasSentWrites = parts.values().stream().anyMatch(part -> !part.writes().isEmpty());
       send(parts, reservation, within(left()).withStreamTracerFactory(tracer));
     } catch (StatusRuntimeException e) {

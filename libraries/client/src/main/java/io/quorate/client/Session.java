@@ -20,6 +20,7 @@ import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.OpenResponse;
 import io.quorate.api.session.SessionGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

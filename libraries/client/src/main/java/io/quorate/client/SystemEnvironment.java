@@ -5,9 +5,13 @@ import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.quorate.client.connection.Channels;
+import io.quorate.client.connection.Login;
 import io.quorate.client.timer.Timers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +20,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// The environment of programs.
 enum SystemEnvironment implements Environment {
@@ -25,7 +32,7 @@ enum SystemEnvironment implements Environment {
 
   @Override
   public List<ManagedChannel> connect(List<Endpoint> endpoints) {
-    return Channels.toAll(endpoints, UnaryOperator.identity());
+    return connect(endpoints, UnaryOperator.identity());
   }
 
   @Override
@@ -68,5 +75,41 @@ enum SystemEnvironment implements Environment {
   @Override
   public RandomGenerator random() {
     return ThreadLocalRandom.current();
+  }
+
+  /// A connection to each endpoint. They share the tokens of users.
+  ///
+  /// @throws EtcdException if the client's certificate cannot be used
+  static List<ManagedChannel> connect(
+      List<Endpoint> endpoints, UnaryOperator<NettyChannelBuilder> options) {
+    List<ManagedChannel> channels = new ArrayList<>();
+    AtomicReference<Login.@Nullable Token> token = new AtomicReference<>();
+    try {
+      for (Endpoint endpoint : endpoints) {
+        NettyChannelBuilder channel = options.apply(channelTo(endpoint));
+        endpoint
+            .credentials()
+            .ifPresent(user ->
+                channel.intercept(
+                    new Login(user.user(), user.password(), FailureReasons.OF_LOGIN, token)));
+        channels.add(channel.intercept(endpoint.interceptors()).build());
+      }
+      return List.copyOf(channels);
+    } catch (RuntimeException e) {
+      channels.forEach(ManagedChannel::shutdownNow);
+      throw e;
+    }
+  }
+
+  static NettyChannelBuilder channelTo(Endpoint endpoint) {
+    NettyChannelBuilder channel = Channels.to(endpoint.target());
+    if (endpoint.tls().isEmpty()) {
+      return channel.usePlaintext();
+    }
+    try {
+      return channel.sslContext(endpoint.tls().get().dialer());
+    } catch (SSLException e) {
+      throw new EtcdException(endpoint, new Failure("UNAVAILABLE", String.valueOf(e.getMessage())));
+    }
   }
 }

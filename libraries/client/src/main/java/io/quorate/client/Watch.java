@@ -7,6 +7,8 @@ import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.mvcc.Event;
+import io.quorate.client.callback.CallerFuture;
+import io.quorate.client.wire.ProtoBytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

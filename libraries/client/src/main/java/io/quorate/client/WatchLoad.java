@@ -15,6 +15,7 @@ import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.mvcc.Event;
+import io.quorate.client.wire.WatchLoadResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.callback.CallerFuture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

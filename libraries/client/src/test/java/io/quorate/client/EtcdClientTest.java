@@ -10,6 +10,7 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.wire.ProtoBytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -61,7 +61,9 @@ class FailoverTest {
   void a_write_does_not_wait_long_for_a_connection() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         EtcdClient client =
-            client(Channels.to(new Endpoint("127.0.0.1", silent.getLocalPort())).build())) {
+            client(
+                SystemEnvironment.channelTo(new Endpoint("127.0.0.1", silent.getLocalPort()))
+                    .build())) {
       assertThat(client.put(KEY, VALUE)).isInstanceOf(Outcome.Done.class);
     }
   }

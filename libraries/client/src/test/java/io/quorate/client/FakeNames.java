@@ -6,6 +6,7 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.quorate.client.connection.HostResolver;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;

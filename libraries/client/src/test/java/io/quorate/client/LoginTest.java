@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.FakeAuthNode.WatchRefusal;
+import io.quorate.client.connection.Login;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +122,10 @@ class LoginTest {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(node.endpoint().host(), node.endpoint().port())
             .usePlaintext()
-            .intercept(exhausted, new Login(ANN, new AtomicReference<>()))
+            .intercept(
+                exhausted,
+                new Login(
+                    ANN.user(), ANN.password(), FailureReasons.OF_LOGIN, new AtomicReference<>()))
             .build();
     try (EtcdClient client =
         new EtcdClient(

@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.protocol.Configuration;

@@ -7,6 +7,7 @@ import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.zookeeper.session.TreeClients;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,6 +7,7 @@ import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import io.quorate.zookeeper.RawTreeClient.Record;
 import io.quorate.zookeeper.RawTreeClient.Session;
+import io.quorate.zookeeper.status.StatusPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -32,7 +32,7 @@ class PackageCyclesTest {
           // A released package has both the types that its implementation uses, and the class that
           // creates the implementation.
           Set.of("jta", "jta.cluster", "jta.commit", "jta.database", "jta.xa"),
-          Set.of("kv", "kv.mvcc", "kv.tree"),
+          Set.of("kv", "kv.mvcc"),
           Set.of(
               "runtime",
               "runtime.node",

@@ -2,7 +2,7 @@ package io.quorate.simulator;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseRevokeRequest;
-import io.quorate.bench.KubernetesLoad;
+import io.quorate.bench.load.KubernetesLoad;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;

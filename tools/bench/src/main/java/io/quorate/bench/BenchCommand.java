@@ -1,5 +1,16 @@
 package io.quorate.bench;
 
+import io.quorate.bench.compare.CompareCommand;
+import io.quorate.bench.compare.FailoverCommand;
+import io.quorate.bench.experiment.CoordinatorCrashCommand;
+import io.quorate.bench.experiment.GroupsCommand;
+import io.quorate.bench.experiment.JoinCommand;
+import io.quorate.bench.experiment.SnapshotsCommand;
+import io.quorate.bench.experiment.TransferCommand;
+import io.quorate.bench.histories.HistoriesCommand;
+import io.quorate.bench.load.LeaseBenchCommand;
+import io.quorate.bench.load.LoadCommand;
+import io.quorate.bench.load.WatchBenchCommand;
 import io.quorate.cli.Subcommand;
 import picocli.CommandLine.Command;
 

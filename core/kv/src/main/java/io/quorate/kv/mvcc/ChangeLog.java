@@ -43,7 +43,6 @@ public interface ChangeLog {
   /// @return whether earlier views keep something that the log does not need any more
   boolean maintain(KeyTree keys);
 
-
   /// The log up to a moment. Immutable; any thread may read it, and may have to wait for a disk.
   interface View {
     /// Returns a version that was needed at the time of the view.

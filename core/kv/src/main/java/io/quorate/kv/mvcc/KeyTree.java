@@ -96,11 +96,7 @@ public final class KeyTree extends KeyMap {
   public KeyTree(Checkpoint.Roots stored) {
     this(stored.keys());
     if (hadLeases) {
-      KeyTree entries =
-          stored
-              .leaseIndex()
-              .map(KeyTree::new)
-              .orElseGet(KeyTree::new);
+      KeyTree entries = stored.leaseIndex().map(KeyTree::new).orElseGet(KeyTree::new);
       leaseIndex = new LeaseIndex(this, entries, stored.leaseIndex().isPresent());
     }
   }

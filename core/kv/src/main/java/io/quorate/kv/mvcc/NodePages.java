@@ -171,8 +171,7 @@ final class NodePages {
         case Branch branch -> {
           int live = Math.toIntExact(in.varint());
           long valueBytes = in.varint();
-          branch.set(
-              position, new NodeRef(StoredNode.decode(in, at.files())), live, valueBytes);
+          branch.set(position, new NodeRef(StoredNode.decode(in, at.files())), live, valueBytes);
         }
       }
     }
@@ -235,8 +234,7 @@ final class NodePages {
     return leaf;
   }
 
-  private static VersionPage versions(
-      Decoder<MalformedSnapshotException> in, List<NodeFile> files)
+  private static VersionPage versions(Decoder<MalformedSnapshotException> in, List<NodeFile> files)
       throws MalformedSnapshotException {
     VersionRuns runs = runs(in, files);
     LongStream.Builder versions = LongStream.builder();
@@ -247,8 +245,7 @@ final class NodePages {
     return new VersionPage(runs, versions.build().toArray());
   }
 
-  private static VersionRuns runs(
-      Decoder<MalformedSnapshotException> in, List<NodeFile> files)
+  private static VersionRuns runs(Decoder<MalformedSnapshotException> in, List<NodeFile> files)
       throws MalformedSnapshotException {
     List<Run> runs = new ArrayList<>();
     for (int left = in.varintCount(); left > 0; left--) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// so they all see when the node is written or evicted.
 ///
 /// Only nodes of views are written, and those never change. So any thread may read one again, and
-/// two copies of it in memory do no harm. `page` and `stored` are volatile, so that the
-/// writer, readers, snapshots and the cache see their changes in one order.
+/// two copies of it in memory do no harm. `page` and `stored` are volatile, so that the writer,
+/// readers, snapshots and the cache see their changes in one order.
 public final class NodeRef implements Evictable {
   /// What refers to a node in a file takes about so much memory.
   static final int MEMORY = 96;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// Encodes the commands that concern trees, and their results; see [io.quorate.kv.KvCodec] and
-/// [io.quorate.kv.KvResultCodec].
+/// Encodes the commands that concern trees, and their results; see [io.quorate.kv.format.KvCodec]
+/// and [io.quorate.kv.format.KvResultCodec].
 ///
 /// ```
 /// attach   = session, whether it is new, password, seconds to live

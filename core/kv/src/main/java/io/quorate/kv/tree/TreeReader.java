@@ -24,7 +24,7 @@ public final class TreeReader {
 
   private final TreeSource store;
 
-  /// See [io.quorate.kv.KvStore#nodes] and [io.quorate.kv.KvView#nodes].
+  /// See [io.quorate.kv.state.KvStore#nodes] and [io.quorate.kv.state.KvView#nodes].
   public TreeReader(TreeSource store) {
     this.store = store;
   }
@@ -98,7 +98,7 @@ public final class TreeReader {
 
   /// Returns the ephemeral nodes of a session whose paths begin with `prefix`.
   ///
-  /// @param keys those of the session's lease ([io.quorate.kv.KvStore#keysOf])
+  /// @param keys those of the session's lease ([io.quorate.kv.state.KvStore#keysOf])
   ///
   /// @return empty if they take more than `bytesMax`
   public static Optional<List<String>> ephemerals(

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.MalformedSnapshotException;
+import io.quorate.kv.format.KvCodec;
 import io.quorate.kv.random.RandomTreeCommands;
+import io.quorate.kv.state.KvStore;
 import io.quorate.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.List;

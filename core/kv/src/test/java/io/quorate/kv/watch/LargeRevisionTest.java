@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.kv.recording.Event;
 import io.quorate.kv.recording.WatchLog;
+import io.quorate.kv.state.KvStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

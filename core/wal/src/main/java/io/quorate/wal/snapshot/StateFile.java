@@ -346,7 +346,6 @@ public final class StateFile {
     return Bytes.wrap(page.array());
   }
 
-
   /// Where the next page begins.
   @API(status = INTERNAL)
   public static long end(long offset, int length) {

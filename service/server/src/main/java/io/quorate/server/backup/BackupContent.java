@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.kv.KvSnapshot;
+import io.quorate.kv.state.KvSnapshot;
 import io.quorate.server.auth.AuthState;
 
 /// What a backup contains: the keys and the users of one moment.

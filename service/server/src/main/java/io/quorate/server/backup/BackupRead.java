@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.backup.KeyspaceBackup.Client;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;

@@ -1,8 +1,8 @@
 package io.quorate.server.backup;
 
 import io.grpc.Status;
-import io.quorate.kv.KvSnapshot;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvSnapshot;
+import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;

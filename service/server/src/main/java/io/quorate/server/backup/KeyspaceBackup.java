@@ -5,7 +5,7 @@ import io.quorate.backup.EtcdBackupWriter;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.kv.HistoryEntry;
-import io.quorate.kv.KvSnapshot;
+import io.quorate.kv.state.KvSnapshot;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.cluster.KeyspaceEntry;

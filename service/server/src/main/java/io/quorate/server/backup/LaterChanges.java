@@ -1,6 +1,6 @@
 package io.quorate.server.backup;
 
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.auth.AuthState;
 import java.io.IOException;
 import java.util.zip.CRC32C;

@@ -29,7 +29,7 @@ import io.quorate.backup.LoggedRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.auth.Access;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthState;

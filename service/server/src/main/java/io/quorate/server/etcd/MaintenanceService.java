@@ -15,7 +15,7 @@ import io.quorate.api.etcd.StatusResponse;
 import io.quorate.kv.HashResult;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvHash;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.ReplicaStatus;

@@ -18,7 +18,7 @@ import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.WatchRequest;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;

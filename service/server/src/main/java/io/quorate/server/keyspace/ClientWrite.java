@@ -1,15 +1,15 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.kv.Command;
-import io.quorate.kv.DecidedWrite;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.KvView;
 import io.quorate.kv.LostValueException;
-import io.quorate.kv.ResponseSize;
-import io.quorate.kv.StorageGrowth;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.plan.DecidedWrite;
+import io.quorate.kv.state.KvView;
+import io.quorate.kv.state.ResponseSize;
+import io.quorate.kv.state.StorageGrowth;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.keyspace.request.ReadOptions;

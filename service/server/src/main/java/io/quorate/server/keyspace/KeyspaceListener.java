@@ -1,7 +1,7 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 
 /// Learns of changes of a keyspace before anybody gets an answer that shows them. Called on the
 /// node's thread.

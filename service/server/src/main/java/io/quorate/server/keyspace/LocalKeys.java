@@ -2,7 +2,7 @@ package io.quorate.server.keyspace;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.KvStateMachine;
 import java.util.function.LongSupplier;

@@ -1,8 +1,8 @@
 package io.quorate.server.keyspace;
 
 import io.grpc.Status;
-import io.quorate.kv.KvStore;
-import io.quorate.kv.KvView;
+import io.quorate.kv.state.KvStore;
+import io.quorate.kv.state.KvView;
 import io.quorate.server.rpc.HeldView;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.ReadEndedException;

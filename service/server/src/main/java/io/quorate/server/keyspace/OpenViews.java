@@ -1,7 +1,7 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.kv.HeldViews;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import java.util.ArrayList;
 import java.util.Comparator;

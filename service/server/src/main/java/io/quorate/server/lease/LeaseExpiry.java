@@ -3,7 +3,7 @@ package io.quorate.server.lease;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.Lease;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.LeaseHold;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
@@ -120,7 +120,7 @@ final class LeaseExpiry {
 
   /// Once the command may be in the log, the lease is not renewed any more, even if its outcome is
   /// unknown. Only if a transaction has prevented its end, it may live on. The session of a tree
-  /// ends in parts: it has ended after the first one ([io.quorate.kv.KvStore#livingLease]).
+  /// ends in parts: it has ended after the first one ([io.quorate.kv.state.KvStore#livingLease]).
   private void end(Lease lease) {
     boolean isFirst = ending.add(lease.number());
     commands++;

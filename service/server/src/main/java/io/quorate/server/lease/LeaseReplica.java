@@ -3,7 +3,7 @@ package io.quorate.server.lease;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import java.util.Optional;

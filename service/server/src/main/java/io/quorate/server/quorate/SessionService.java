@@ -13,7 +13,7 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.RequestCheck;
+import io.quorate.kv.plan.RequestCheck;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.auth.NumberCipher;
 import io.quorate.server.keyspace.ClientWrite;

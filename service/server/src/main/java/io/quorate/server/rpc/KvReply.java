@@ -2,7 +2,7 @@ package io.quorate.server.rpc;
 
 import io.grpc.Status;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.ResponseSize;
+import io.quorate.kv.state.ResponseSize;
 import java.util.function.Function;
 
 /// Sends a response that may contain keys: a short one as a message, a long one through a

@@ -6,7 +6,7 @@ import io.quorate.grpc.LongAnswer;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.ReadCancelledException;
-import io.quorate.kv.ResponseSize;
+import io.quorate.kv.state.ResponseSize;
 import io.quorate.memory.Account;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.TxnResponse;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.ResponseSize;
+import io.quorate.kv.state.ResponseSize;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Function;

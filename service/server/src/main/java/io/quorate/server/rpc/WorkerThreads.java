@@ -2,7 +2,7 @@ package io.quorate.server.rpc;
 
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.quorate.kv.KvOperation;
-import io.quorate.kv.KvView;
+import io.quorate.kv.state.KvView;
 import io.quorate.memory.Account;
 import java.time.Duration;
 import java.util.ArrayList;

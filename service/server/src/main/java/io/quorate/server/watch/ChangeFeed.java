@@ -1,7 +1,7 @@
 package io.quorate.server.watch;
 
 import io.quorate.kv.Changes;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import org.jspecify.annotations.Nullable;
 
 /// Hands the changes of a keyspace from the node's thread, which makes them, to the thread that

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvSnapshot;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvSnapshot;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthState;
 import java.util.ArrayList;

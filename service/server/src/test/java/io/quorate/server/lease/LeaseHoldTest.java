@@ -3,7 +3,7 @@ package io.quorate.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.kv.Command;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.LeaseHold;
 import io.quorate.protocol.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

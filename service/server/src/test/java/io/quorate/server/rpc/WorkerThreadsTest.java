@@ -7,7 +7,7 @@ import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.zookeeper.client;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.TreeError;
-import io.quorate.zookeeper.MalformedRecordException;
-import io.quorate.zookeeper.RecordReader;
+import io.quorate.zookeeper.wire.MalformedRecordException;
+import io.quorate.zookeeper.wire.RecordReader;
 
 /// The answer to a request, or an event of a watch.
 ///

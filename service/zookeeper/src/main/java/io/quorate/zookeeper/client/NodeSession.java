@@ -1,9 +1,9 @@
 package io.quorate.zookeeper.client;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.zookeeper.MalformedRecordException;
-import io.quorate.zookeeper.RecordReader;
-import io.quorate.zookeeper.RecordWriter;
+import io.quorate.zookeeper.wire.MalformedRecordException;
+import io.quorate.zookeeper.wire.RecordReader;
+import io.quorate.zookeeper.wire.RecordWriter;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
-import io.quorate.zookeeper.RecordWriter;
+import io.quorate.zookeeper.wire.RecordWriter;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -47,15 +47,17 @@ final class FormatSurface {
               1,
               "runtime.session.SessionTable",
               "FORMAT"),
-          new Entry(Format.KV_COMMANDS, "key-value commands", 1, "kv.KvCodec", "QUOTA_VERSION"),
-          new Entry(Format.KV_RESULTS, "key-value results", 1, "kv.KvResultCodec", "VERSION"),
+          new Entry(
+              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "QUOTA_VERSION"),
+          new Entry(
+              Format.KV_RESULTS, "key-value results", 1, "kv.format.KvResultCodec", "VERSION"),
           new Entry(
               Format.KEYSPACE_FILES, "keyspace in state files", 1, "store.SavedLog", "FORMAT"),
           new Entry(
               Format.SNAPSHOT_KEYS,
               "keys in a snapshot",
               1,
-              "kv.SnapshotFormat",
+              "kv.state.SnapshotFormat",
               "FORMAT_VERSION_WITH_LEASES"),
           new Entry(
               Format.TRANSACTION_METADATA,

@@ -8,7 +8,7 @@ import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.rpc.WorkerThreads;
-import io.quorate.zookeeper.CommandPages;
+import io.quorate.zookeeper.status.CommandPages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

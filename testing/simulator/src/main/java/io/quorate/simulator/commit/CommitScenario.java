@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -71,8 +70,6 @@ public record CommitScenario(
     return new CommitScenario(
         protocol, others, resources, faults, randomFaults, messageDelay, diskDelay, seed);
   }
-
-
 
   public CommitScenario withFaults(List<CommitFault> others) {
     return new CommitScenario(

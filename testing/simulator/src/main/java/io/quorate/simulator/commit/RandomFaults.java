@@ -21,7 +21,6 @@ public record RandomFaults(
     Duration healAfter) {
   static final Duration HEAL_AFTER = Duration.ofSeconds(2);
 
-
   /// Draws faults of any severity.
   public static RandomFaults draw(long seed) {
     SplittableRandom random = new SplittableRandom(seed);

@@ -65,7 +65,6 @@ public record Source(
     return new Source(Optional.empty(), kind, engine, text, Optional.empty(), Optional.empty());
   }
 
-
   /// Reads a request of the console's page.
   ///
   /// @throws IllegalArgumentException if it is invalid

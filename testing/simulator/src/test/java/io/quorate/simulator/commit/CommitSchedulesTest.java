@@ -1,7 +1,5 @@
 package io.quorate.simulator.commit;
 
-import static io.quorate.simulator.commit.ScenarioVariants.withVote;
-import static io.quorate.simulator.commit.ScenarioVariants.withResource;
 import static io.quorate.simulator.commit.CommitProtocol.PAXOS;
 import static io.quorate.simulator.commit.CommitProtocol.QUORUM;
 import static io.quorate.simulator.commit.CommitProtocol.REGISTER;
@@ -13,6 +11,7 @@ import static io.quorate.simulator.commit.CommitVerdict.Kind.BLOCKED;
 import static io.quorate.simulator.commit.CommitVerdict.Kind.COMMITTED;
 import static io.quorate.simulator.commit.CommitVerdict.Kind.DAMAGED;
 import static io.quorate.simulator.commit.CommitVerdict.Kind.INCONSISTENT;
+import static io.quorate.simulator.commit.ScenarioVariants.withVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.NodeId;
@@ -155,7 +154,8 @@ class CommitSchedulesTest {
   @ParameterizedTest
   @EnumSource
   void the_outcome_of_a_commit_without_answer_is_inspected(CommitProtocol protocol) {
-    CommitScenario alone = withResource(CommitScenario.of(protocol, 1), 1, ResourceKind.REPLY_LOST);
+    CommitScenario alone =
+        ScenarioVariants.withResource(CommitScenario.of(protocol, 1), 1, ResourceKind.REPLY_LOST);
     CommitResult run = CommitSimulation.runWithTrace(alone);
     assertThat(run.verdict().kind()).isEqualTo(COMMITTED);
     assertThat(run.diagram()).contains("calls its resource: inspect");
@@ -206,7 +206,7 @@ class CommitSchedulesTest {
   }
 
   private static CommitScenario withResource(CommitProtocol protocol, ResourceKind kind) {
-    return withResource(of(protocol), 2, kind);
+    return ScenarioVariants.withResource(of(protocol), 2, kind);
   }
 
   private static CommitResult run(CommitScenario scenario) {

@@ -1,7 +1,8 @@
 package io.quorate.simulator.commit;
 
-import static io.quorate.simulator.commit.ScenarioVariants.withVote;
 import static io.quorate.simulator.commit.ScenarioVariants.withResource;
+import static io.quorate.simulator.commit.ScenarioVariants.withVote;
+
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +95,10 @@ public final class CommitSwarm {
   private static RandomFaults duelingCoordinators(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     return new RandomFaults(
-        RandomFaults.network(random.nextDouble() * 0.4, random.nextDouble() * 0.4, RandomFaults.pick(random, 30, 60, 150)),
+        RandomFaults.network(
+            random.nextDouble() * 0.4,
+            random.nextDouble() * 0.4,
+            RandomFaults.pick(random, 30, 60, 150)),
         4 + random.nextInt(24),
         random.nextInt(8),
         random.nextInt(8),

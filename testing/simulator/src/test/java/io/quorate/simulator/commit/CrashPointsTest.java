@@ -1,7 +1,6 @@
 package io.quorate.simulator.commit;
 
 import static io.quorate.simulator.commit.ScenarioVariants.withVote;
-import static io.quorate.simulator.commit.ScenarioVariants.withResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.NodeId;

@@ -16,6 +16,14 @@ final class ScenarioVariants {
   static CommitScenario withResource(CommitScenario base, int participant, ResourceKind kind) {
     List<ResourceKind> resources = new ArrayList<>(base.resources());
     resources.set(participant - 1, kind);
-    return new CommitScenario(base.protocol(), base.votes(), resources, base.faults(), base.randomFaults(), base.messageDelay(), base.diskDelay(), base.seed());
+    return new CommitScenario(
+        base.protocol(),
+        base.votes(),
+        resources,
+        base.faults(),
+        base.randomFaults(),
+        base.messageDelay(),
+        base.diskDelay(),
+        base.seed());
   }
 }

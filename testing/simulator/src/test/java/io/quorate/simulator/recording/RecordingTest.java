@@ -132,6 +132,12 @@ class RecordingTest {
   }
 
   private static Source withChange(Source source, Source.Change change) {
- return new Source(source.scenario(), source.kind(), source.engine(), source.text(), Optional.of(change), source.from());
+    return new Source(
+        source.scenario(),
+        source.kind(),
+        source.engine(),
+        source.text(),
+        Optional.of(change),
+        source.from());
   }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.Violation;

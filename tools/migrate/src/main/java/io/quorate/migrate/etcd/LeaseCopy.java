@@ -16,7 +16,7 @@ import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.WatchEvent;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.LeaseHold;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

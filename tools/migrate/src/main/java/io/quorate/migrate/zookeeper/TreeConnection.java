@@ -2,10 +2,10 @@ package io.quorate.migrate.zookeeper;
 
 import io.quorate.client.Endpoint;
 import io.quorate.kv.tree.TreeError;
-import io.quorate.zookeeper.RecordReader;
 import io.quorate.zookeeper.client.NodeReply;
 import io.quorate.zookeeper.client.NodeRequest;
 import io.quorate.zookeeper.client.ZooKeeperClient;
+import io.quorate.zookeeper.wire.RecordReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.server.keyspace.space;
 
-import io.quorate.kv.Cleanup;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
-import io.quorate.kv.LeaseHold;
+import io.quorate.kv.state.Cleanup;
+import io.quorate.kv.state.KvStore;
+import io.quorate.kv.state.LeaseHold;
 import io.quorate.runtime.Outcome;
 import io.quorate.store.KvGroup;
 

@@ -2,7 +2,7 @@ package io.quorate.server.keyspace.space;
 
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
-import io.quorate.kv.StorageGrowth;
+import io.quorate.kv.state.StorageGrowth;
 import io.quorate.memory.Account;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;

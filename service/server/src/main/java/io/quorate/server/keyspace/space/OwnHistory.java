@@ -5,7 +5,7 @@ import io.quorate.client.DatabaseTransaction;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;

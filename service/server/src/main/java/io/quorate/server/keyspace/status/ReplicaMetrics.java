@@ -1,6 +1,6 @@
 package io.quorate.server.keyspace.status;
 
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
+import io.quorate.kv.format.KvCodec;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.protocol.Configuration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.DatabaseTransaction;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;

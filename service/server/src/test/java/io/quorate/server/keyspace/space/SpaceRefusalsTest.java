@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.LiveNode;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
-import io.quorate.kv.KvCodec;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
-import io.quorate.kv.KvStore;
+import io.quorate.kv.format.KvCodec;
+import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Effect;

@@ -1,6 +1,0 @@
-package io.quorate.zookeeper;
-
-/// A connection that is attached to a session.
-///
-/// @param renewals knows whether the session must be renewed; used on the node's thread
-record AttachedClient(ClientConnection connection, TreeSession session, RenewalClock renewals) {}

@@ -1,0 +1,147 @@
+package io.quorate.zookeeper.login;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.kv.tree.Identity;
+import io.quorate.memory.Account;
+import io.quorate.server.flags.Reason;
+import io.quorate.server.flags.ZooKeeperAccess;
+import java.net.InetAddress;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.security.sasl.SaslException;
+import org.jspecify.annotations.Nullable;
+
+/// What the client of a connection has proved about itself.
+///
+/// Changed on the connection's event loop, and read by any thread.
+public final class ClientIdentities {
+  private static final String IP = "ip";
+  private static final String DIGEST = "digest";
+  private static final String X509 = "x509";
+  private static final String SASL = "sasl";
+  private static final Identity SUPER = new Identity("super", "");
+
+  /// Has the rights of [#SUPER], and is not shown to the client.
+  private static final Identity WITHOUT_ACLS = new Identity("super", "skipACL");
+
+  private static final int COUNT_MAX = 1000;
+
+  /// The memory of an identity besides its name.
+  private static final int IDENTITY_BYTES = 100;
+
+  private final ZooKeeperAccess access;
+  private final Account memory;
+  private volatile List<Identity> all;
+  private @Nullable SaslLogin login;
+
+  /// The client has not proved what it claims.
+  public static final class RefusedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    RefusedException(String reason) {
+      super(reason);
+    }
+  }
+
+  public ClientIdentities(ZooKeeperAccess access, InetAddress client, Account memory) {
+    this.access = access;
+    this.memory = memory;
+    Identity address = new Identity(IP, client.getHostAddress());
+    this.all = access.skipsAcls() ? List.of(address, WITHOUT_ACLS) : List.of(address);
+  }
+
+  /// The same list until the client proves more.
+  public List<Identity> all() {
+    return all;
+  }
+
+  /// Whether the client has an identity of a required scheme, or needs none.
+  public boolean suffice() {
+    return access.requiredSchemes().isEmpty()
+        || all.stream().anyMatch(each -> access.requiredSchemes().contains(each.scheme()));
+  }
+
+  /// Adds the subject of the client's certificate, if it has one.
+  public void addCertificate(SSLSession tls) {
+    try {
+      String subject = tls.getPeerPrincipal().getName();
+      add(new Identity(X509, subject), access.x509Superuser().filter(subject::equals).isPresent());
+    } catch (SSLPeerUnverifiedException _) {
+      // the port does not ask for certificates
+    }
+  }
+
+  public void authenticate(String scheme, Bytes proof) throws RefusedException {
+    requireRoom();
+    if (scheme.equals(DIGEST)) {
+      String digest = digest(proof);
+      add(new Identity(DIGEST, digest), access.superDigest().filter(digest::equals).isPresent());
+    } else if (!(scheme.equals(IP) || scheme.equals(X509))
+        || all.stream().noneMatch(each -> each.scheme().equals(scheme))) {
+      throw new RefusedException("it has proved nothing with the scheme " + scheme);
+    }
+  }
+
+  /// Takes a step of a login with SASL, and returns what the client shall get. If nobody can log
+  /// in, the client goes on without a login, as in ZooKeeper.
+  public Optional<Bytes> logIn(Bytes token) throws RefusedException {
+    if (!access.hasSasl()) {
+      return Optional.empty();
+    }
+    requireRoom();
+    try {
+      SaslLogin current = login == null ? SaslLogin.begin(access, token) : login;
+      Optional<Bytes> next = current.next(token);
+      current
+          .user()
+          .ifPresent(user -> add(new Identity(SASL, user), access.saslSuperusers().contains(user)));
+      login = current.user().isPresent() ? null : current;
+      return next;
+    } catch (SaslException e) {
+      throw new RefusedException("its login with SASL was refused: " + Reason.of(e));
+    }
+  }
+
+  private void requireRoom() throws RefusedException {
+    if (all.size() >= COUNT_MAX) {
+      throw new RefusedException("it has proved %d identities".formatted(COUNT_MAX));
+    }
+  }
+
+  private void add(Identity identity, boolean isSuperuser) {
+    if (!all.contains(identity)) {
+      memory.add(IDENTITY_BYTES + 2L * identity.id().length());
+      all =
+          Stream.concat(
+                  all.stream(), isSuperuser ? Stream.of(SUPER, identity) : Stream.of(identity))
+              .distinct()
+              .toList();
+    }
+  }
+
+  /// The user's name, and the hash of name and password that ACLs contain.
+  private static String digest(Bytes nameAndPassword) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-1").digest(nameAndPassword.toArray());
+      String name = nameAndPassword.toUtf8().split(":", 2)[0];
+      return name + ":" + Base64.getEncoder().encodeToString(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e); // every Java platform has it
+    }
+  }
+
+  /// The identities as clients and the audit log see them: without the hashes of passwords.
+  public static List<Identity> shown(List<Identity> identities) {
+    return identities.stream()
+        .filter(each -> !each.equals(WITHOUT_ACLS))
+        .map(each ->
+            each.scheme().equals(DIGEST) ? new Identity(DIGEST, each.id().split(":", 2)[0]) : each)
+        .toList();
+  }
+}

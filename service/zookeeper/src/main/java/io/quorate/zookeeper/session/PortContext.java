@@ -1,0 +1,29 @@
+package io.quorate.zookeeper.session;
+
+import io.quorate.memory.Share;
+import io.quorate.net.ConnectionLog;
+import io.quorate.server.flags.ZooKeeperOptions;
+import io.quorate.server.process.ServerLimits;
+import io.quorate.transaction.Scheduler;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// What the connections of a port share.
+///
+/// @param clients those of the keyspace with the tree; empty until this server hosts it
+/// @param refusals says why connections have got no session
+/// @param readers executes reads of values that are not in memory
+public record PortContext(
+    ZooKeeperOptions options,
+    ServerLimits bounds,
+    Supplier<Optional<TreeClients>> clients,
+    PortCounters counters,
+    ConnectionLog refusals,
+    Scheduler scheduler,
+    Executor readers) {
+  /// The length of the longest answer to a read: the account for responses.
+  public long answerBytesMax() {
+    return Math.min(bounds.bytes(Share.RESPONSES), 1 << 30);
+  }
+}

@@ -1,0 +1,93 @@
+package io.quorate.zookeeper.session;
+
+import io.quorate.kv.Command;
+import io.quorate.kv.KvError;
+import io.quorate.kv.KvResult;
+import io.quorate.kv.state.KvStore;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.session.SessionResult;
+import io.quorate.store.KvGroup;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Submits the commands of ZooKeeper's clients. While there is no leader, they wait for one for
+/// some seconds, because clients would only come back with the same request.
+///
+/// Thread-safe. Results are delivered on the node's thread.
+record TreeCommands(KvGroup keys, Scheduler scheduler) {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /// The time for the nodes that a command changes.
+  long wallMillis() {
+    return scheduler.wallMillis();
+  }
+
+  /// Executes a command at most once.
+  ///
+  /// @param isWanted whether the command may still be submitted
+  void submit(
+      ClientConnection client,
+      Command command,
+      BooleanSupplier isWanted,
+      Consumer<Outcome<KvResult>> then) {
+    this.<SessionResult<KvResult>>repeat(
+        reply -> keys.group().submit(client, KvGroup.encode(command), reply),
+        isWanted,
+        deadline(),
+        outcome ->
+            then.accept(
+                outcome.map(result -> ((SessionResult.Executed<KvResult>) result).result())));
+  }
+
+  /// Waits until a majority has answered this member.
+  void awaitMajority(BooleanSupplier isWanted, Consumer<Outcome<Long>> then) {
+    repeat(
+        reply -> keys.query(Consistency.LINEARIZABLE, KvStore::revision, reply),
+        isWanted,
+        deadline(),
+        then);
+  }
+
+  private long deadline() {
+    return scheduler.nanoTime() + PATIENCE.toNanos();
+  }
+
+  private <R> void repeat(
+      Consumer<Consumer<Outcome<R>>> attempt,
+      BooleanSupplier isWanted,
+      long until,
+      Consumer<Outcome<R>> then) {
+    attempt.accept(outcome -> {
+      if (outcome instanceof Outcome.Refused(var reason)
+          && reason != Outcome.Reason.STOPPED
+          && scheduler.nanoTime() - until < 0) {
+        scheduler.schedule(
+            PAUSE,
+            () -> {
+              if (isWanted.getAsBoolean()) {
+                repeat(attempt, isWanted, until, then);
+              } else {
+                then.accept(outcome);
+              }
+            });
+      } else {
+        then.accept(outcome);
+      }
+    });
+  }
+
+  /// Says why a client does not get the answer that it expects.
+  static String failure(Outcome<?> outcome) {
+    return switch (outcome) {
+      case Outcome.Done(var result, _) when result == KvError.TREE_SESSION_ENDED ->
+          "its session has ended, or continues on another connection";
+      case Outcome.Done(var result, _) -> "a request has failed: " + result;
+      case Outcome.Refused(var reason) -> "a request was not executed: " + reason;
+      case Outcome.Unknown(var doubt) -> "it is not known whether a request was executed: " + doubt;
+    };
+  }
+}

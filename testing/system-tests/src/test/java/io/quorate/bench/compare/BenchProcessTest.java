@@ -1,0 +1,181 @@
+package io.quorate.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.bench.load.LoadReport;
+import io.quorate.bench.load.Quantiles;
+import io.quorate.cli.Json;
+import io.quorate.cli.process.EtcdBinary;
+import io.quorate.cli.process.Quorate;
+import io.quorate.testkit.ClusterTiming;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.NightlyTest;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// Runs the benchmarks as processes, with sizes that are too small for measurements.
+@SystemTest
+class BenchProcessTest {
+  @TempDir private Path folder;
+
+  @Test
+  void bench_put_measures_a_real_node() throws Exception {
+    try (LocalCluster cluster = Quorate.cluster(folder, 1, List.of())) {
+      cluster.start();
+
+      LoadReport report =
+          Json.read(
+              run(
+                  "bench put --json --total 500 --warm-up 100 --clients 10 --endpoints "
+                      + cluster.endpoints()),
+              LoadReport.class);
+
+      assertThat(report.succeeded()).isEqualTo(500);
+      assertThat(report.failed()).isZero();
+      assertThat(report.connections()).isEqualTo(10);
+      assertThat(report.requestsPerSecond()).isPositive();
+      assertThat(report.latencyMicros().p99()).isGreaterThanOrEqualTo(report.latencyMicros().p50());
+    }
+  }
+
+  @Test
+  @CampaignTest
+  void bench_compare_measures_both_servers_and_deletes_its_files() throws Exception {
+    requireEtcd();
+
+    Comparison comparison =
+        Json.read(
+            run(
+                "bench compare --json --starts 1 --rounds 1 --requests 1000 --warm-up 600"
+                    + " --workloads put --dir "
+                    + folder),
+            Comparison.class);
+
+    Comparison.Result result = comparison.results().getFirst();
+    assertThat(result.ours().keySet())
+        .contains(
+            Metric.requestsPerSecond,
+            Metric.p99Millis,
+            Metric.leaderCpuMicrosPerRequest,
+            Metric.writtenBytesPerRequest);
+    assertThat(result.theirs()).containsKey(Metric.syncsPerRequest);
+    assertThat(result.ratios().get(Metric.requestsPerSecond)).isPositive();
+    assertThat(comparison.startUp().theirs().median()).isPositive();
+    assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @NightlyTest
+  void bench_compare_stores_the_same_data_in_both_servers() throws Exception {
+    requireEtcd();
+
+    Comparison comparison =
+        Json.read(
+            run(
+                "bench compare --json --starts 1 --workloads store --store-puts 2000 --store-keys"
+                    + " 1000 --dir "
+                    + folder),
+            Comparison.class);
+
+    Comparison.Result store = comparison.results().getFirst();
+    assertThat(store.ratios().keySet()).contains(Metric.ownMegabytes, Metric.restartSeconds);
+    assertThat(store.ours().keySet()).isEqualTo(Metric.OF_STORE);
+    assertThat(store.theirs().keySet()).isEqualTo(Metric.OF_STORE);
+    assertThat(store.theirs())
+        .containsEntry(Metric.failedRequests, new Quantiles(0, 0, 0, 0, 0, 0));
+    assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @NightlyTest
+  void bench_failover_measures_both_servers() throws Exception {
+    requireEtcd();
+
+    FailoverReport failover =
+        Json.read(
+            run("bench failover --json --kills 2 " + timing() + " --dir " + folder),
+            FailoverReport.class);
+
+    assertThat(failover.ourGaps()).hasSize(2).allSatisfy(gap -> assertThat(gap).isPositive());
+    assertThat(failover.theirGaps()).hasSize(2);
+    assertThatFolderIsEmpty();
+  }
+
+  /// Like the comparison with etcd, with other servers.
+  @Test
+  @NightlyTest
+  void bench_failover_measures_both_engines() throws Exception {
+    FailoverReport failover =
+        Json.read(
+            run("bench failover --engines --json --kills 1 " + timing() + " --dir " + folder),
+            FailoverReport.class);
+
+    assertThat(failover.setting().ours().name()).isEqualTo("Multi-Paxos");
+    assertThat(failover.setting().theirs().name()).isEqualTo("Raft");
+    assertThat(failover.ourGaps()).hasSize(1).allSatisfy(gap -> assertThat(gap).isPositive());
+    assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @CampaignTest
+  void bench_snapshots_measures_puts() throws Exception {
+    JsonNode reports =
+        Json.read(
+            run("bench snapshots --json --store 4 --rate 200 --every 1 --seconds 4"),
+            JsonNode.class);
+
+    assertThat(reports.findValues("puts").stream().mapToLong(JsonNode::asLong).sum()).isPositive();
+  }
+
+  @Test
+  @NightlyTest
+  void bench_join_measures_puts_while_a_server_joins() throws Exception {
+    JsonNode report =
+        Json.read(run("bench join --json --store 25 --rate 200 --before 2"), JsonNode.class);
+
+    assertThat(report.get("voterSeconds").asDouble()).isPositive();
+    assertThat(report.get("readSeconds").asDouble())
+        .isGreaterThanOrEqualTo(report.get("voterSeconds").asDouble());
+    assertThat(report.get("bytesReceived").asLong()).isGreaterThan(25 << 20);
+    assertThat(report.get("before").get("puts").asLong()).isPositive();
+    assertThat(report.get("joining").get("puts").asLong()).isPositive();
+  }
+
+  /// Clients must be able to write within the deadline, or the load never begins.
+  private static String timing() {
+    long election = ClusterTiming.ofThisMachine().electionTimeout().toMillis();
+    return "--heartbeat %d --election %d --deadline %d"
+        .formatted(election / 10, election, election);
+  }
+
+  private static void requireEtcd() {
+    var _ = EtcdBinary.find(null).orElseThrow(() -> Programs.missing("etcd", "etcd-server"));
+  }
+
+  private void assertThatFolderIsEmpty() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files.filter(file -> !file.endsWith("errors"))).isEmpty();
+    }
+  }
+
+  private String run(String arguments) throws IOException, InterruptedException {
+    Path errors = folder.resolve("errors");
+    Process process =
+        Quorate.process(Quorate.command(List.of(arguments.split(" ", -1))))
+            .redirectError(errors.toFile())
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(Files.readString(errors)).isZero();
+    return output;
+  }
+}

@@ -1,0 +1,116 @@
+package io.quorate.bench.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.app.ReleaseBuild;
+import io.quorate.cli.process.Quorate;
+import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.ListedRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// Compares this build with the previous release, or with the one that `-Dquorate.previous=0.3`
+/// names. It needs an idle machine.
+@CampaignTest
+@Isolated
+class SpeedProcessTest {
+  /// After this warm-up, the JIT compilers take about a tenth of the CPU on both sides. A round of
+  /// puts has about one snapshot, and is short enough that both sides meet the same state of the
+  /// machine.
+  private static final String SIZES = "--starts=1 --warm-up=300000 --rounds=5 --requests=45000";
+
+  /// Variables that change the settings of a server or its JVM. The build sets one of them for
+  /// other tests.
+  private static final Pattern SETTINGS =
+      Pattern.compile("(QUORATE|ETCD)_.*|JDK_JAVA_OPTIONS|JAVA_TOOL_OPTIONS|_JAVA_OPTIONS");
+
+  /// What this build has gained on a release must stay: the highest median of each ratio.
+  private static final Map<String, Map<String, Double>> BUDGETS =
+      Map.of(
+          "0.4",
+          Map.of(
+              "watch: CPU", 0.75,
+              "put: CPU", 0.95,
+              "put: bytes written", 1.0,
+              "range: CPU", 0.75,
+              "txn: CPU", 0.55,
+              "txn: bytes written", 0.7));
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+  @Test
+  void this_build_is_not_clearly_worse_than_the_previous_release(@TempDir Path folder)
+      throws Exception {
+    String given = System.getProperty("quorate.previous", "");
+    String number = given.isEmpty() ? ListedRelease.previous().number() : given;
+    System.out.println("The baseline is release " + number + ".");
+    Path baseline = ReleaseBuild.of(number).launcher();
+    // The launcher creates the AOT caches if they are missing or outdated.
+    assertThat(run("record", List.of("version")).exitCode()).isZero();
+    requireAotCache(Checkout.ROOT);
+    requireAotCache(baseline.getParent());
+
+    List<String> compare = new ArrayList<>(List.of("bench", "compare", "--fail-on-regression"));
+    compare.addAll(List.of("--baseline=" + baseline, "--dir=" + folder));
+    compare.addAll(List.of(SIZES.split(" ", -1)));
+    Ended ended = run("no", compare);
+
+    assertThat(ended.exitCode()).withFailMessage(ended::lastTable).isZero();
+    assertThat(ended.lines().getLast()).startsWith("Passed");
+    BUDGETS
+        .getOrDefault(number, Map.of())
+        .forEach((cost, limit) -> assertThat(ended.medianRatio(cost)).as(cost).isLessThan(limit));
+  }
+
+  private static void requireAotCache(Path checkout) {
+    assertThat(checkout.resolve("app/target/server.aot")).isNotEmptyFile();
+  }
+
+  private record Ended(int exitCode, List<String> lines) {
+    /// From the row of the verdicts that begins with these words.
+    double medianRatio(String cost) {
+      String row = lines.reversed().stream().filter(l -> l.startsWith(cost)).findFirst().get();
+      return Double.parseDouble(row.split(" {2,}", -1)[1]);
+    }
+
+    /// The verdicts, or the error.
+    String lastTable() {
+      return "exit code %d:%n%s"
+          .formatted(
+              exitCode,
+              String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
+    }
+  }
+
+  /// Runs `quorate` with the default settings of users, and prints its output as it comes.
+  ///
+  /// @param build the value of `QUORATE_BUILD`
+  private static Ended run(String build, List<String> arguments)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(Quorate.command(arguments));
+    builder.environment().keySet().removeIf(SETTINGS.asMatchPredicate());
+    builder.environment().put("QUORATE_BUILD", build);
+    Process process = builder.redirectErrorStream(true).start();
+    // After SIGTERM the command stops its servers.
+    CompletableFuture.delayedExecutor(TIMEOUT.toMinutes(), TimeUnit.MINUTES)
+        .execute(process::destroy);
+    try {
+      List<String> lines = process.inputReader(UTF_8).lines().peek(System.out::println).toList();
+      return new Ended(process.waitFor(), lines);
+    } finally {
+      process.destroy();
+    }
+  }
+}

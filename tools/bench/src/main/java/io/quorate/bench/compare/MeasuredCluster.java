@@ -1,0 +1,287 @@
+package io.quorate.bench.compare;
+
+import io.quorate.bench.load.KubernetesLoad;
+import io.quorate.bench.load.LoadProcess;
+import io.quorate.bench.load.LoadReport;
+import io.quorate.bytes.Bytes;
+import io.quorate.cli.MetricsPage;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Found;
+import io.quorate.client.ReadLevel;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// One of the two clusters of a comparison, with measurements from outside of its processes.
+final class MeasuredCluster {
+  /// The default of 2 GiB is too small for long comparisons.
+  private static final String QUOTA = "--quota-backend-bytes=" + (8L << 30);
+
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+  /// Nodes that write less than this in an interval are idle.
+  private static final long IDLE_BYTES = 1 << 16;
+
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+
+  /// A round ends when the nodes have been idle for so long.
+  private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(200);
+
+  private final ComparedServer side;
+  private final Path folder;
+  private final List<String> command;
+  private final List<String> flags;
+  private final Set<String> warmedUp = new HashSet<>();
+  private LocalCluster cluster;
+  private int incarnations;
+
+  /// @param folder an empty directory for this cluster
+  /// @param command the command that starts a server
+  MeasuredCluster(ComparedServer side, Path folder, List<String> command, List<String> flags) {
+    this.side = side;
+    this.folder = folder;
+    this.command = List.copyOf(command);
+    this.flags = Stream.concat(flags.stream(), Stream.of(QUOTA)).toList();
+    this.cluster = next();
+  }
+
+  ComparedServer side() {
+    return side;
+  }
+
+  private LocalCluster next() {
+    incarnations++;
+    Path data = folder.resolve("cluster-" + incarnations);
+    try {
+      Files.createDirectories(data);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new LocalCluster(data, 3, command, flags);
+  }
+
+  /// Replaces the cluster by a new one with empty directories.
+  ///
+  /// @return the time from the start of the three processes until each of them knows its leader
+  Duration startAfresh() {
+    replace();
+    long start = System.nanoTime();
+    cluster.start();
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private void replace() {
+    cluster.close();
+    cluster = next();
+    warmedUp.clear();
+  }
+
+  /// Kills all nodes, so that they do not disturb the other cluster until the next start.
+  void stop() {
+    cluster.close();
+  }
+
+  /// As [#startAfresh]; see [KubernetesLoad#secure].
+  List<Endpoint> startAfreshWithTls() {
+    replace();
+    try {
+      List<Endpoint> endpoints = KubernetesLoad.secure(cluster, folder.resolve("tls"));
+      cluster.start();
+      return endpoints;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Stops all nodes, as a service manager does, and starts them again.
+  ///
+  /// @return the time from the start of the three processes until each of them has answered a
+  ///   linearizable read
+  Duration restart() {
+    cluster.nodes().forEach(node -> node.signal("TERM"));
+    cluster.nodes().forEach(ServerProcess::exitCode);
+    long start = System.nanoTime();
+    cluster.start();
+    for (ServerProcess node : cluster.nodes()) {
+      LocalCluster.await("a read by " + node.name(), () -> read(node));
+    }
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private static Optional<Found> read(ServerProcess node) {
+    try (EtcdClient client = EtcdClient.of(node.endpoint(), READ_TIMEOUT)) {
+      return Optional.of(client.get(Bytes.utf8("k"), ReadLevel.LINEARIZABLE));
+    } catch (EtcdException _) {
+      return Optional.empty();
+    }
+  }
+
+  LocalCluster cluster() {
+    return cluster;
+  }
+
+  /// Starts a load generator and warms up both.
+  ///
+  /// @param warmUp requests of each kind that the cluster gets before the first round
+  /// @param clientWarmUp requests that warm up the load generator, which is a new process each time
+  LoadProcess load(
+      Workload workload, long requests, long warmUp, long clientWarmUp, int valueSize) {
+    long before = warmedUp.add(workload.operation()) ? warmUp : Math.min(warmUp, clientWarmUp);
+    // A follower forwards each request, so one client's latency would depend on the election.
+    String endpoints =
+        workload.single() ? cluster.leader().endpoint().toString() : cluster.endpoints();
+    return LoadProcess.warm(
+        workload.arguments(endpoints, requests, before, valueSize),
+        folder.resolve("load-%s.log".formatted(workload.name())));
+  }
+
+  /// Measures one round of load, with the [BackgroundWork] that it causes.
+  Map<Metric, Double> measure(LoadProcess load) throws InterruptedException {
+    ServerProcess leader = cluster.leader();
+    OptionalDouble syncsBefore = syncs();
+    List<ProcessNumbers> ioBefore = io();
+    List<Duration> before = processorTimes();
+    LoadReport report = load.measure();
+    awaitBackgroundWork();
+    List<Duration> after = processorTimes();
+    OptionalLong written = writtenSince(ioBefore);
+    OptionalDouble syncsAfter = syncs();
+
+    long requests = Math.max(1, report.succeeded() + report.failed());
+    double all = 0;
+    double ofLeader = 0;
+    for (int i = 0; i < before.size(); i++) {
+      double used = after.get(i).minus(before.get(i)).toNanos() / 1e3 / requests;
+      all += used;
+      ofLeader += cluster.nodes().get(i) == leader ? used : 0;
+    }
+    Map<Metric, Double> sample = new EnumMap<>(Metric.class);
+    sample.put(Metric.requestsPerSecond, report.requestsPerSecond());
+    sample.put(Metric.p50Millis, report.latencyMicros().p50() / 1e3);
+    sample.put(Metric.p99Millis, report.latencyMicros().p99() / 1e3);
+    sample.put(Metric.nodesCpuMicrosPerRequest, all);
+    sample.put(Metric.leaderCpuMicrosPerRequest, ofLeader);
+    sample.put(Metric.clientCpuMicrosPerRequest, report.clientCpuMicrosPerRequest());
+    sample.put(Metric.failedRequests, (double) report.failed());
+    sample.putAll(memory());
+    written.ifPresent(
+        bytes -> sample.put(Metric.writtenBytesPerRequest, (double) bytes / requests));
+    if (syncsBefore.isPresent() && syncsAfter.isPresent()) {
+      sample.put(
+          Metric.syncsPerRequest,
+          (syncsAfter.getAsDouble() - syncsBefore.getAsDouble()) / requests);
+    }
+    return sample;
+  }
+
+  private void awaitBackgroundWork() throws InterruptedException {
+    var _ = BackgroundWork.await(this::processorTime, BACKGROUND_INTERVAL);
+  }
+
+  /// Of all nodes since their start.
+  Duration processorTime() {
+    return processorTimes().stream().reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// The sum of the most memory that each node has had; empty on systems that do not tell.
+  OptionalDouble peakMegabytes() {
+    OptionalLong peak = sum(pages("status").stream().map(page -> page.bytes("VmHWM")).toList());
+    return peak.stream().mapToDouble(bytes -> bytes / 1e6).findFirst();
+  }
+
+  private List<Duration> processorTimes() {
+    return cluster.nodes().stream().map(ServerProcess::processorTime).toList();
+  }
+
+  /// The resident memory of all nodes. The system can drop pages of mapped files at any time: etcd
+  /// maps its database, and a JVM its classes.
+  Map<Metric, Double> memory() {
+    Map<Metric, Double> sample = new EnumMap<>(Metric.class);
+    List<ProcessNumbers> status = pages("status");
+    OptionalLong resident = sum(status.stream().map(page -> page.bytes("VmRSS")).toList());
+    OptionalLong mapped = sum(status.stream().map(page -> page.bytes("RssFile")).toList());
+    resident.ifPresent(bytes -> sample.put(Metric.residentMegabytes, bytes / 1e6));
+    if (resident.isPresent() && mapped.isPresent()) {
+      sample.put(Metric.mappedMegabytes, mapped.getAsLong() / 1e6);
+      sample.put(Metric.ownMegabytes, (resident.getAsLong() - mapped.getAsLong()) / 1e6);
+    }
+    return sample;
+  }
+
+  /// The `io` pages of all nodes, for [#writtenSince]; none on systems without them.
+  List<ProcessNumbers> io() {
+    return pages("io");
+  }
+
+  /// At most what all nodes have written to disk since then. They must not have been restarted.
+  OptionalLong writtenSince(List<ProcessNumbers> earlier) {
+    List<ProcessNumbers> now = io();
+    List<OptionalLong> each = new ArrayList<>();
+    for (int i = 0; i < now.size(); i++) {
+      each.add(now.get(i).writtenSince(earlier.get(i)));
+    }
+    return sum(each);
+  }
+
+  /// Waits for the end of work that follows the last request, such as a snapshot.
+  void awaitIdleDisks() throws InterruptedException {
+    long deadline = System.nanoTime() + IDLE_TIMEOUT.toNanos();
+    List<ProcessNumbers> before;
+    do {
+      before = io();
+      Thread.sleep(IDLE_INTERVAL);
+    } while (writtenSince(before).orElse(0) > IDLE_BYTES && System.nanoTime() - deadline < 0);
+  }
+
+  private List<ProcessNumbers> pages(String name) {
+    return cluster.nodes().stream()
+        .flatMap(node -> ProcessNumbers.of(node.pid(), name).stream())
+        .toList();
+  }
+
+  /// Empty if a number is missing.
+  private static OptionalLong sum(List<OptionalLong> each) {
+    return !each.isEmpty() && each.stream().allMatch(OptionalLong::isPresent)
+        ? OptionalLong.of(each.stream().mapToLong(OptionalLong::getAsLong).sum())
+        : OptionalLong.empty();
+  }
+
+  /// The number of log syncs of all nodes, from their metrics; empty if a node does not have the
+  /// metric.
+  private OptionalDouble syncs() {
+    double sum = 0;
+    for (ServerProcess node : cluster.nodes()) {
+      OptionalDouble count = syncs(node);
+      if (count.isEmpty()) {
+        return count;
+      }
+      sum += count.getAsDouble();
+    }
+    return OptionalDouble.of(sum);
+  }
+
+  private static OptionalDouble syncs(ServerProcess node) {
+    try {
+      return MetricsPage.of(node.endpoint()).find("etcd_disk_wal_fsync_duration_seconds_count");
+    } catch (IOException e) {
+      return OptionalDouble.empty();
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.quorate.bench.load;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.ClientTls;
+import io.quorate.client.Compare;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Lease;
+import io.quorate.client.Op;
+import io.quorate.client.Outcome;
+import io.quorate.client.ReadLevel;
+import io.quorate.client.ReadOptions;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchOptions;
+import io.quorate.net.tls.KeyPairFiles;
+import io.quorate.net.tls.SelfSigned;
+import io.quorate.net.tls.Tls;
+import io.quorate.net.tls.TlsFileException;
+import io.quorate.net.tls.TlsOptions.Trust;
+import io.quorate.testkit.CheckFailedException;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+
+/// What kube-apiservers ask of their store: each member has a client with a certificate, which
+/// watches all objects with their previous values, and updates some by compare-and-swap.
+public final class KubernetesLoad implements AutoCloseable {
+  /// The objects that are updated.
+  ///
+  /// @param outstandingMax how many updates may be without an answer
+  /// @param updatesPerRead after so many updates, a client reads an object
+  public record Resource(
+      String prefix, int objects, int objectBytes, int outstandingMax, int updatesPerRead) {
+    static final Resource PODS = new Resource("/registry/pods/default/", 1500, 6000, 64, 4);
+
+    /// Each kubelet renews its lease every ten seconds. The API server has the object in its cache.
+    public static final Resource NODE_LEASES =
+        new Resource("/registry/leases/kube-node-lease/", 130_000, 500, 1000, Integer.MAX_VALUE);
+  }
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int PAGES = 4;
+  private static final int PAGE_OBJECTS = 50;
+
+  private final List<EtcdClient> clients = new CopyOnWriteArrayList<>();
+  private final Resource resource;
+  private final AtomicLongArray revisions;
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  public KubernetesLoad(List<Endpoint> endpoints) {
+    this(endpoints, Resource.PODS);
+  }
+
+  public KubernetesLoad(List<Endpoint> endpoints, Resource resource) {
+    this.resource = resource;
+    this.revisions = new AtomicLongArray(resource.objects());
+    endpoints.forEach(this::connect);
+  }
+
+  /// Adds the client of a member. May be called during updates.
+  public void connect(Endpoint member) {
+    EtcdClient client = EtcdClient.of(member, TIMEOUT);
+    follow(client.watch(objects(), WatchOptions.DEFAULT.withPrevious()));
+    clients.add(client);
+  }
+
+  /// Closes the client of a member. Must not be called during updates.
+  ///
+  /// @param index of the member, in the order in which the members were connected
+  public void disconnect(int index) {
+    clients.remove(index).close();
+  }
+
+  private KeyRange objects() {
+    return KeyRange.prefix(Bytes.utf8(resource.prefix()));
+  }
+
+  private static void follow(Watch watch) {
+    var _ = watch.nextAsync().thenRunAsync(() -> follow(watch));
+  }
+
+  /// Gives the nodes of a cluster that was not started yet mTLS between each other, and on a second
+  /// port for clients.
+  ///
+  /// @param folder for the certificate
+  /// @return these ports
+  public static List<Endpoint> secure(LocalCluster cluster, Path folder) throws IOException {
+    KeyPairFiles files = SelfSigned.in(folder, List.of("127.0.0.1"), 1);
+    Tls tls;
+    try {
+      tls = ClientTls.load(Optional.of(files.certificate()), Optional.of(files), Trust.VERIFIED);
+    } catch (TlsFileException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    String members =
+        cluster.nodes().stream()
+            .map(node -> node.name() + "=" + securePeerUrl(node))
+            .collect(Collectors.joining(","));
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (ServerProcess node : cluster.nodes()) {
+      Endpoint secure =
+          new Endpoint("127.0.0.1", LocalCluster.freePorts(1).getFirst()).withTls(tls);
+      endpoints.add(secure);
+      List<String> flags = new ArrayList<>();
+      flags.add("--listen-client-urls=http://%s,%s".formatted(node.endpoint(), secure));
+      flags.add("--listen-peer-urls=" + securePeerUrl(node));
+      flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
+      flags.add("--initial-cluster=" + members);
+      for (String port : List.of("--", "--peer-")) {
+        flags.add(port + "cert-file=" + files.certificate());
+        flags.add(port + "key-file=" + files.key());
+        flags.add(port + "trusted-ca-file=" + files.certificate());
+        flags.add(port + "client-cert-auth");
+      }
+      cluster.withFlags(node, flags.toArray(String[]::new));
+    }
+    return endpoints;
+  }
+
+  private static String securePeerUrl(ServerProcess node) {
+    return node.peerUrl().replace("http:", "https:");
+  }
+
+  /// Makes so many updates as fast as possible.
+  public void warmUp(int updates) throws InterruptedException {
+    var _ = update(updates, 0);
+  }
+
+  /// Makes updates at a constant rate. The latency of each counts from the time when it was due.
+  ///
+  /// @param intervalNanos 0 for as fast as possible
+  public LoadLoop.Tally update(int updates, long intervalNanos) throws InterruptedException {
+    LoadLoop.Tally tally = new LoadLoop.Tally();
+    start(updates, intervalNanos, tally).await();
+    return tally;
+  }
+
+  /// As [#update(int, long)], but returns at once.
+  public LoadLoop start(long updates, long intervalNanos, LoadLoop.Tally tally) {
+    return LoadLoop.open(
+        new LoadLoop.Rate(intervalNanos, updates, resource.outstandingMax()), this::update, tally);
+  }
+
+  /// Makes the API server's rarer requests at each member: it counts the objects, lists some in
+  /// pages of one revision, and creates and deletes an event with a lease. Then it compacts.
+  public void sendRareRequests() {
+    Bytes event = Bytes.utf8("/registry/events/default/event");
+    for (EtcdClient client : clients) {
+      long revision =
+          client
+              .get(objects(), ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT))
+              .revision();
+      for (int page = 0; page < PAGES; page++) {
+        var _ =
+            client.get(
+                KeyRange.prefix(Bytes.utf8(resource.prefix() + "object-" + page)),
+                ReadOptions.DEFAULT.atRevision(revision).withLimit(PAGE_OBJECTS));
+      }
+      try (Lease lease = client.lease(Duration.ofMinutes(1))) {
+        var _ =
+            client.txn(
+                Txn.when(Compare.modRevision(event, Compare.Relation.EQUAL, 0))
+                    .then(Op.put(event, event, lease)));
+        var _ =
+            client.txn(
+                Txn.when(Compare.modRevision(event, Compare.Relation.GREATER, 0))
+                    .then(Op.delete(event)));
+      }
+    }
+    compact();
+  }
+
+  /// Discards the history, as the API server does every five minutes.
+  public void compact() {
+    EtcdClient client = clients.getFirst();
+    if (!(client.compact(client.status().revision()) instanceof Outcome.Done<?>)) {
+      throw new CheckFailedException("the cluster did not compact its history");
+    }
+  }
+
+  private CompletableFuture<Boolean> update(long sent) {
+    EtcdClient client = clients.get((int) (sent % clients.size()));
+    int number = (int) (sent * 7919 % resource.objects());
+    Bytes key = Bytes.utf8(resource.prefix() + "object-" + number);
+    byte[] value = new byte[resource.objectBytes()];
+    random.nextBytes(value);
+    if (sent % resource.updatesPerRead() == 0) {
+      var _ = client.getAsync(key, ReadLevel.LINEARIZABLE);
+    }
+    Txn txn =
+        Txn.when(Compare.modRevision(key, Compare.Relation.EQUAL, revisions.get(number)))
+            .then(Op.put(key, Bytes.wrap(value)))
+            .otherwise(Op.get(key));
+    return client
+        .txnAsync(txn)
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Done<TxnResult>(var result)) {
+            revisions.set(
+                number, result.first().map(KeyValue::modRevision).orElse(result.revision()));
+          }
+          return outcome instanceof Outcome.Done;
+        });
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(EtcdClient::close);
+  }
+}
