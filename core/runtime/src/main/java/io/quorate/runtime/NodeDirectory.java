@@ -10,6 +10,7 @@ import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,10 @@ final class NodeDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
 
   /// Much faster than most logs grow, and only a part of what disks can do.
-  private static final long SNAPSHOT_KIB_PER_SECOND = 64 << 10;
+  private static final long SNAPSHOT_BYTES_PER_SECOND = 64 << 20;
+
+  /// For all background copying together, unless the options allow a faster fetch.
+  private static final long COPIED_BYTES_PER_SECOND = 128 << 20;
 
   /// The file that keeps the founder of a second cluster from starting again.
   private static final String SECOND_CLUSTER = "second-cluster.txt";
@@ -107,9 +111,11 @@ final class NodeDirectory implements AutoCloseable {
 
   private static Storage read(FileDisk disk, ExecutorService background, LiveNode.Settings settings)
       throws IOException {
+    long fetchRate = settings.options().snapshots().fetchBytesPerSecond();
+    CopyRateLimit rateLimit = new CopyRateLimit(Math.max(COPIED_BYTES_PER_SECOND, fetchRate));
     return Storage.open(
             disk,
-            SnapshotStore.open(disk, SNAPSHOT_KIB_PER_SECOND),
+            SnapshotStore.open(disk, rateLimit, SNAPSHOT_BYTES_PER_SECOND),
             new Identity(
                 settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
             new WalOptions(background),

@@ -5,6 +5,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.util.Collection;
@@ -34,6 +35,13 @@ public interface StateFiles {
   /// replaced the state meanwhile. If the group was dropped meanwhile, `done` is not called. If the
   /// work throws, the node stops.
   <T> void background(Callable<T> work, Consumer<T> done);
+
+  /// The limit that [#background] work shares with all other copying on the node's disk. May be
+  /// called by any thread.
+  @API(status = API.Status.INTERNAL)
+  default CopyRateLimit rateLimit() {
+    return CopyRateLimit.UNSHARED;
+  }
 
   /// As [#background], but `done` may also be called while a command is [paused][#pause].
   @API(status = API.Status.INTERNAL)

@@ -24,6 +24,7 @@ import io.quorate.runtime.observation.Seen;
 import io.quorate.wal.DirectoryInUseException;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.ForeignLogException;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,9 +33,11 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +68,22 @@ class LiveNodeTest {
       assertThat(outcome.join()).isEqualTo(new Done<>(1, 2L));
       assertThat(memory.of(Share.COMMANDS).bytes()).isZero();
     }
+  }
+
+  @Test
+  void all_groups_share_the_rate_limit_of_the_disk() {
+    Set<CopyRateLimit> limits = new HashSet<>();
+    class WithFiles extends Notes {
+      @Override
+      public void useFiles(StateFiles files) {
+        limits.add(files.rateLimit());
+      }
+    }
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
+      var _ = node.host(GROUP, new WithFiles());
+      var _ = node.host(GROUP + 1, new WithFiles());
+    }
+    assertThat(limits).hasSize(1).doesNotContain(CopyRateLimit.UNSHARED);
   }
 
   @Test

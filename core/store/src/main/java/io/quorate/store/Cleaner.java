@@ -12,6 +12,8 @@ import io.quorate.store.DamagedPage.Remnant;
 import io.quorate.store.Segment.Place;
 import io.quorate.store.Segment.Stored;
 import io.quorate.wal.DiskFullException;
+import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -184,7 +186,8 @@ final class Cleaner {
 
     private final KeyTreeView keys;
 
-    private final Pace pace = new Pace(options.copiedBytesPerSecond());
+    private final CopyRateLimit.Copy pace =
+        files.rateLimit().begin(Kind.MAINTENANCE, options.copiedBytesPerSecond());
     private final List<StateFile> unfinished = new ArrayList<>();
 
     /// Segments that are not replaced: those with a damaged page that is not repaired, and those

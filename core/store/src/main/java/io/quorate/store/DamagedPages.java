@@ -6,6 +6,8 @@ import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.KeyTreeView;
 import io.quorate.kv.mvcc.Version;
 import io.quorate.runtime.StateFiles;
+import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -302,7 +304,7 @@ final class DamagedPages implements MissingChanges.Listener {
       LogView log, KeyTreeView keys, Map<DamagedPage.Id, DamagedPage> pages) {
     Map<DamagedPage, List<Version>> needed = new LinkedHashMap<>();
     pages.values().forEach(damage -> needed.put(damage, new ArrayList<>()));
-    Pace pace = new Pace(Long.MAX_VALUE);
+    CopyRateLimit.Copy pace = CopyRateLimit.UNSHARED.begin(Kind.REPAIR, Long.MAX_VALUE);
     keys.visit(
         Bytes.EMPTY,
         Bytes.EMPTY,

@@ -1,6 +1,8 @@
 package io.quorate.store;
 
 import io.quorate.runtime.StateFiles;
+import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -61,7 +63,8 @@ final class FileCheck {
     checkedBytes.set(0);
     files.background(
         () -> {
-          List<Segment> result = check(segments, keys, new Pace(rate()), true);
+          List<Segment> result =
+              check(segments, keys, files.rateLimit().begin(Kind.MAINTENANCE, rate()), true);
           lastCheck = log.isClosed() ? lastCheck : Instant.now();
           return result;
         },
@@ -78,8 +81,7 @@ final class FileCheck {
         log.keyFiles().files().stream()
             .filter(each -> each.parts().stream().anyMatch(it -> it.file().name().equals(file)))
             .toList();
-    files.background(
-        () -> check(segments, keys, new Pace(options.copiedBytesPerSecond()), false), this::ended);
+    files.background(() -> check(segments, keys, beginRepair(), false), this::ended);
   }
 
   /// Reads all pages as fast as files are copied, unless that is under way.
@@ -91,7 +93,7 @@ final class FileCheck {
     List<Segment> segments = log.segments();
     files.background(
         () -> {
-          Pace pace = new Pace(options.copiedBytesPerSecond());
+          CopyRateLimit.Copy pace = beginRepair();
           return check(segments, List.of(), pace, false);
         },
         result -> {
@@ -99,6 +101,10 @@ final class FileCheck {
           ended(result);
           done.run();
         });
+  }
+
+  private CopyRateLimit.Copy beginRepair() {
+    return files.rateLimit().begin(Kind.REPAIR, options.copiedBytesPerSecond());
   }
 
   private long rate() {
@@ -113,7 +119,10 @@ final class FileCheck {
 
   /// Returns the segments of which something else than a page is damaged in the file.
   private List<Segment> check(
-      List<Segment> segments, List<KeyFile.Durable> keys, Pace pace, boolean isCounted) {
+      List<Segment> segments,
+      List<KeyFile.Durable> keys,
+      CopyRateLimit.Copy pace,
+      boolean isCounted) {
     List<Segment> damagedSegments = new ArrayList<>();
     try {
       for (Segment segment : segments) {
@@ -138,7 +147,8 @@ final class FileCheck {
     return damagedSegments;
   }
 
-  private void check(KeyFile keys, StateFile.Part part, Pace pace) throws IOException {
+  private void check(KeyFile keys, StateFile.Part part, CopyRateLimit.Copy pace)
+      throws IOException {
     if (log.isClosed()) {
       return;
     }

@@ -8,6 +8,7 @@ import io.quorate.kv.mvcc.KeyPages;
 import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.KeyTreeView;
 import io.quorate.store.Segment.Place;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -29,7 +30,7 @@ record KeyCopy(StateFile.Part part, long revision, Place index) {
   private static final long MAGIC = 0x514b455953000001L;
   private static final int END_BYTES = 4 * Long.BYTES;
 
-  static KeyCopy write(KeyTreeView keys, long revision, StateFile file, Pace pace)
+  static KeyCopy write(KeyTreeView keys, long revision, StateFile file, CopyRateLimit.Copy pace)
       throws IOException {
     Encoder index = new Encoder();
     for (Iterator<Bytes> pages = KeyPages.encode(keys); pages.hasNext(); ) {

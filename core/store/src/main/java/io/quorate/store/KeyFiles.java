@@ -6,6 +6,8 @@ import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.kv.mvcc.NodeFile;
 import io.quorate.runtime.StateFiles;
 import io.quorate.store.KeyFile.Durable;
+import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -223,7 +225,8 @@ final class KeyFiles {
     private final List<Durable> files = new ArrayList<>(KeyFiles.this.files());
     private List<NodeFile> all = files.stream().<NodeFile>map(Durable::file).toList();
     private final List<StateFile> created = new ArrayList<>();
-    private final Pace pace = new Pace(options.copiedBytesPerSecond());
+    private final CopyRateLimit.Copy pace =
+        stateFiles.rateLimit().begin(Kind.CHECKPOINT, options.copiedBytesPerSecond());
     private @Nullable KeyFile file;
     private boolean isSynced = true;
 
@@ -276,7 +279,10 @@ final class KeyFiles {
       StateFile file = create(new ArrayList<>());
       replaceFormerCopy(file);
       return KeyCopy.write(
-          checkpoint.keys(), revision, file, new Pace(options.copiedBytesPerSecond()));
+          checkpoint.keys(),
+          revision,
+          file,
+          stateFiles.rateLimit().begin(Kind.CHECKPOINT, options.copiedBytesPerSecond()));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } finally {

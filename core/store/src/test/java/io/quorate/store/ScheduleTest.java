@@ -160,25 +160,6 @@ class ScheduleTest {
   }
 
   @Test
-  void a_background_thread_rests_three_times_as_long_as_it_works() {
-    Pace pace = new Pace(Long.MAX_VALUE);
-    long began = System.nanoTime();
-    long work = 5_000_000;
-    while (System.nanoTime() - began < work) {}
-    pace.await(1);
-    assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(4 * work);
-  }
-
-  @Test
-  void a_background_thread_does_not_rest_for_a_stall_of_the_disk() throws InterruptedException {
-    Pace pace = new Pace(Long.MAX_VALUE);
-    Thread.sleep(200);
-    long resumed = System.nanoTime();
-    pace.await(1);
-    assertThat(System.nanoTime() - resumed).isLessThan(300_000_000);
-  }
-
-  @Test
   void files_are_replaced_soon_after_a_full_disk_has_room_again() {
     for (int i = 0; i < 500; i++) {
       Bytes key = Bytes.utf8(i % 5 == 0 ? "key" + i : "key");

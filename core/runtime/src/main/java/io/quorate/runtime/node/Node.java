@@ -26,10 +26,10 @@ import io.quorate.runtime.replica.KnownMembers;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
-import io.quorate.runtime.snapshot.FetchRateLimit;
 import io.quorate.runtime.snapshot.SnapshotTurns;
 import io.quorate.runtime.snapshot.TransferPorts;
 import io.quorate.wal.LogRecord;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import java.io.IOException;
@@ -171,7 +171,10 @@ public final class Node {
             this::now,
             names,
             options.engineOptions(),
-            new FetchRateLimit(options.snapshots().fetchBytesPerSecond()));
+            ports
+                .snapshots()
+                .rateLimit()
+                .begin(CopyRateLimit.Kind.FETCH, options.snapshots().fetchBytesPerSecond()));
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }

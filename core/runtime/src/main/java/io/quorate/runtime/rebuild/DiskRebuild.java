@@ -19,13 +19,13 @@ import io.quorate.runtime.node.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.SalvagedMetadata;
-import io.quorate.runtime.snapshot.FetchRateLimit;
 import io.quorate.runtime.snapshot.SnapshotFetcher;
 import io.quorate.runtime.snapshot.SnapshotSender;
 import io.quorate.runtime.snapshot.TransferPorts;
 import io.quorate.wal.Disk;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.WalOptions;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.time.Duration;
@@ -177,7 +177,9 @@ public final class DiskRebuild {
             () -> now,
             new LogNames(),
             options.engineOptions(),
-            new FetchRateLimit(options.snapshots().fetchBytesPerSecond()));
+            store
+                .rateLimit()
+                .begin(CopyRateLimit.Kind.FETCH, options.snapshots().fetchBytesPerSecond()));
     this.fetcher = new SnapshotFetcher(transfers);
     this.sources = new RebuildSources(groups);
     this.comparison =

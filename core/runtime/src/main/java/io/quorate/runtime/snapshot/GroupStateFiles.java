@@ -4,6 +4,7 @@ import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -50,6 +51,11 @@ final class GroupStateFiles implements StateFiles {
     StateFile file = node.ports.snapshots().createFile(replica.group);
     files.use(file);
     return file;
+  }
+
+  @Override
+  public CopyRateLimit rateLimit() {
+    return node.ports.snapshots().rateLimit();
   }
 
   @Override

@@ -286,7 +286,9 @@ public final class SnapshotFetcher {
           storedBytes = bytes;
           damagedBlocksInARow = 0;
           stage =
-              new Paused(request, ports.fetchRate().next(request.lastAt, block.content().length()));
+              new Paused(
+                  request,
+                  ports.fetchRate().charge(block.content().length(), request.lastAt, ports.now()));
         }
         case IncomingSnapshot.DamagedBlock(var bytes) -> {
           storedBytes = bytes;

@@ -6,6 +6,7 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.event.LogNames;
 import io.quorate.runtime.node.PeerVersions;
 import io.quorate.runtime.node.Ports;
+import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -15,6 +16,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param network sends a message; returns false if it was certainly not sent
 /// @param clock the time of the present run, in nanoseconds
+/// @param fetchRate limits the fetches of all groups together
 @SuppressWarnings("deprecation") // LogNames is deprecated for users only
 public record TransferPorts(
     SnapshotStore store,
@@ -24,7 +26,7 @@ public record TransferPorts(
     LongSupplier clock,
     LogNames names,
     EngineOptions options,
-    FetchRateLimit fetchRate) {
+    CopyRateLimit.Copy fetchRate) {
   /// How long a member waits for one source before it tries another.
   public long sourceTimeoutNanos() {
     return 5 * electionTimeoutNanos();

@@ -11,10 +11,10 @@ final class BlockWriter extends OutputStream {
   private static final int GROWTH = 8;
 
   private final UnfinishedSnapshot target;
-  private final WriteThrottle pace;
+  private final CopyRateLimit.Copy pace;
   private ByteBuffer block = ByteBuffer.allocateDirect(BYTES_FIRST);
 
-  BlockWriter(UnfinishedSnapshot target, WriteThrottle pace) {
+  BlockWriter(UnfinishedSnapshot target, CopyRateLimit.Copy pace) {
     this.target = target;
     this.pace = pace;
     begin();
@@ -51,8 +51,9 @@ final class BlockWriter extends OutputStream {
   }
 
   private void end(Block.Kind kind) throws IOException {
-    target.write(kind, Block.seal(kind, block, target.length()));
-    pace.await(target.length());
+    long offset = target.length();
+    target.write(kind, Block.seal(kind, block, offset));
+    pace.await(target.length() - offset);
     begin();
   }
 

@@ -6,6 +6,7 @@ import io.quorate.wal.DiskFile;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.WriteMeter;
 import io.quorate.wal.WriteStatistics;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -58,7 +59,8 @@ public final class SnapshotStore {
 
   private final DeletedFiles deleted;
 
-  private final long kibPerSecond;
+  private final CopyRateLimit rateLimit;
+  private final long snapshotBytesPerSecond;
 
   /// The number of snapshots that were begun.
   private final AtomicLong begun = new AtomicLong();
@@ -84,23 +86,25 @@ public final class SnapshotStore {
   private final ReusableFiles reusable;
   private final GivenUpStates givenUp;
 
-  private SnapshotStore(Disk disk, long kibPerSecond) {
+  private SnapshotStore(Disk disk, CopyRateLimit rateLimit, long snapshotBytesPerSecond) {
     this.disk = disk;
     this.blockFiles = new BlockFiles(disk);
     this.reusable = new ReusableFiles(this, blockFiles);
     this.deleted = new DeletedFiles(disk);
     this.givenUp = new GivenUpStates(disk);
-    this.kibPerSecond = kibPerSecond;
+    this.rateLimit = rateLimit;
+    this.snapshotBytesPerSecond = snapshotBytesPerSecond;
   }
 
   /// Opens the store of a directory, which may be empty. The store does not close the disk.
   public static SnapshotStore open(Disk disk) throws IOException {
-    return open(disk, 0);
+    return open(disk, CopyRateLimit.UNSHARED, 0);
   }
 
-  /// @param kibPerSecond how fast a snapshot is written at most; 0 for as fast as can be
-  public static SnapshotStore open(Disk disk, long kibPerSecond) throws IOException {
-    SnapshotStore store = new SnapshotStore(disk, kibPerSecond);
+  /// @param snapshotBytesPerSecond how fast a snapshot is written at most; 0 for as fast as can be
+  public static SnapshotStore open(Disk disk, CopyRateLimit rateLimit, long snapshotBytesPerSecond)
+      throws IOException {
+    SnapshotStore store = new SnapshotStore(disk, rateLimit, snapshotBytesPerSecond);
     disk.sync(); // otherwise an older snapshot could return after its files were deleted
     store.restoreMissing();
     for (String name : disk.list()) {
@@ -227,7 +231,8 @@ public final class SnapshotStore {
             group, index, files.stream().map(StateFile.Part::reference).toList(), head);
     long begun = System.nanoTime();
     UnfinishedSnapshot incoming = receive(group, index);
-    try (BlockWriter writer = new BlockWriter(incoming, new WriteThrottle(kibPerSecond))) {
+    try (BlockWriter writer =
+        new BlockWriter(incoming, rateLimit.begin(Kind.SNAPSHOT, snapshotBytesPerSecond))) {
       incoming.begin(header);
       content.writeTo(writer);
       writer.finish();
@@ -238,6 +243,11 @@ public final class SnapshotStore {
       incoming.abandon();
       throw e;
     }
+  }
+
+  /// The limit for all background copying on this disk.
+  public CopyRateLimit rateLimit() {
+    return rateLimit;
   }
 
   /// The syncs of state files since the store was opened.
@@ -283,10 +293,10 @@ public final class SnapshotStore {
   /// file cannot be read at the moment. The snapshot counts in any case. To be called before it has
   /// an owner that may delete it.
   public void copy(Snapshot snapshot) throws IOException {
-    copy(snapshot, new WriteThrottle(kibPerSecond));
+    copy(snapshot, rateLimit.begin(Kind.SNAPSHOT, snapshotBytesPerSecond));
   }
 
-  private void copy(Snapshot snapshot, WriteThrottle throttle) throws IOException {
+  private void copy(Snapshot snapshot, CopyRateLimit.Copy pace) throws IOException {
     if (disk.usable() / 2 < snapshot.bytes()) {
       return; // the log needs the space more
     }
@@ -298,7 +308,7 @@ public final class SnapshotStore {
           int length = (int) Math.min(StateFile.BYTES_PER_SYNC, snapshot.bytes() - at);
           to.write(BlockFiles.read(from, path(snapshot), at, length), at);
           to.sync();
-          throttle.await(at + length);
+          pace.await(length);
         }
       }
       disk.rename(unfinished, snapshot.name() + COPY);
@@ -312,7 +322,7 @@ public final class SnapshotStore {
   /// killed before it had written one. Does not spare the disk, since a starting node waits for it.
   public void renewCopy(Snapshot snapshot) throws IOException {
     if (!hasIntactCopy(snapshot)) {
-      copy(snapshot, new WriteThrottle(0));
+      copy(snapshot, rateLimit.begin(Kind.SNAPSHOT, 0));
     }
   }
 

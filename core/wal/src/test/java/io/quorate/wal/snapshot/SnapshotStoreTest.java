@@ -55,7 +55,8 @@ class SnapshotStoreTest {
   void writing_a_snapshot_respects_the_rate_limit() throws IOException {
     byte[] content = content(1 << 20);
     long beganAt = System.nanoTime();
-    SnapshotStore.open(disk, 10 << 10).write(GROUP, 1, HEAD, out -> out.write(content));
+    SnapshotStore.open(disk, CopyRateLimit.UNSHARED, 10 << 20)
+        .write(GROUP, 1, HEAD, out -> out.write(content));
     assertThat(Duration.ofNanos(System.nanoTime() - beganAt)).isGreaterThan(Duration.ofMillis(99));
   }
 
