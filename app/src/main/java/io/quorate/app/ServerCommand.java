@@ -4,6 +4,7 @@ import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.StandardOutput;
 import io.quorate.server.ServerCommandLine;
 import io.quorate.server.flags.LogOptions;
+import io.quorate.server.process.MarkingTrigger;
 import io.quorate.server.process.OutOfMemoryHandler;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -54,5 +55,6 @@ final class ServerCommand implements Callable<Integer> {
       LOG.error("thread {} failed", thread.getName(), e);
     });
     OutOfMemoryHandler.watchHeap();
+    MarkingTrigger.startIfRequested();
   }
 }
