@@ -21,6 +21,10 @@ final class FileCheck {
   /// Less than for copies, because nobody waits for it.
   private static final int SLOWER_THAN_COPIES = 8;
 
+  /// A store that would be read in less time is read more slowly: at the full rate, a check takes a
+  /// fourteenth of a busy server's processor time.
+  private static final int DURATION_SECONDS = 1800;
+
   private final StoredChangeLog log;
   private final StoreOptions options;
   private final StateFiles files;
@@ -108,7 +112,8 @@ final class FileCheck {
   }
 
   private long rate() {
-    return options.copiedBytesPerSecond() / SLOWER_THAN_COPIES;
+    long fastest = options.copiedBytesPerSecond() / SLOWER_THAN_COPIES;
+    return Math.clamp(bytes / DURATION_SECONDS, fastest / SLOWER_THAN_COPIES, fastest);
   }
 
   private void ended(List<Segment> damaged) {

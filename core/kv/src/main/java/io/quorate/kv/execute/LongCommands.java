@@ -144,7 +144,8 @@ public final class LongCommands {
               : !keys.hasFiles();
       case KvOperation.Range range -> areInMemory(range.key(), range.rangeEnd());
       case Command.Txn txn -> {
-        for (Compare compare : txn.compares()) {
+        for (int i = 0; i < txn.compares().size(); i++) {
+          Compare compare = txn.compares().get(i);
           if (!areInMemory(compare.key(), compare.rangeEnd())) {
             yield false;
           }
@@ -156,7 +157,8 @@ public final class LongCommands {
   }
 
   private boolean areInMemory(List<? extends KvOperation> operations) {
-    for (KvOperation operation : operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      KvOperation operation = operations.get(i);
       if (!areInMemory(operation)) {
         return false;
       }

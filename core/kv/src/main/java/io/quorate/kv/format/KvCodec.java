@@ -453,29 +453,35 @@ public final class KvCodec {
       throw in.malformed("txns nested more than %d deep".formatted(DEPTH_MAX));
     }
     int count = in.varintCount();
-    List<Compare> compares = new ArrayList<>();
+    Compare[] compares = new Compare[count];
     for (int i = 0; i < count; i++) {
-      compares.add(readCompare(in));
+      compares[i] = readCompare(in);
     }
-    return new Command.Txn(compares, readOps(in, depth), readOps(in, depth));
+    return new Command.Txn(List.of(compares), readOps(in, depth), readOps(in, depth));
   }
 
   private static List<KvOperation> readOps(Decoder<MalformedCommandException> in, int depth) {
     int count = in.varintCount();
+    if (count <= 1) {
+      return count == 0 ? List.of() : List.of(readOp(in, depth));
+    }
     List<KvOperation> ops = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      int kind = in.u8();
-      ops.add(
-          switch (kind) {
-            case PUT -> readPut(in);
-            case DELETE_RANGE -> readDeleteRange(in);
-            case RANGE -> readRange(in);
-            case TXN -> readTxn(in, depth + 1);
-            case EMPTY -> KvOperation.Empty.EMPTY;
-            default -> throw in.malformed("unknown kind of operation %d".formatted(kind));
-          });
+      ops.add(readOp(in, depth));
     }
     return ops;
+  }
+
+  private static KvOperation readOp(Decoder<MalformedCommandException> in, int depth) {
+    int kind = in.u8();
+    return switch (kind) {
+      case PUT -> readPut(in);
+      case DELETE_RANGE -> readDeleteRange(in);
+      case RANGE -> readRange(in);
+      case TXN -> readTxn(in, depth + 1);
+      case EMPTY -> KvOperation.Empty.EMPTY;
+      default -> throw in.malformed("unknown kind of operation %d".formatted(kind));
+    };
   }
 
   private static void write(Compare compare, Encoder out) {

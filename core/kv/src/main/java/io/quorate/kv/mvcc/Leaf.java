@@ -26,7 +26,9 @@ final class Leaf extends Node {
   static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128 + Delta.MEMORY;
 
   private PackedKeys keys;
-  private final long[] numbers;
+
+  // A copy has no free places until it gets a key: most copies only get versions.
+  private long[] numbers;
 
   // The lease of each key; null if none has one.
   private long @Nullable [] leases;
@@ -209,7 +211,14 @@ final class Leaf extends Node {
 
   // ---- changing
 
+  private void makeRoomForKeys() {
+    if (numbers.length < CAPACITY * NUMBERS) {
+      numbers = Arrays.copyOf(numbers, CAPACITY * NUMBERS);
+    }
+  }
+
   void insert(int at, Bytes key) {
+    makeRoomForKeys();
     int count = size() - at;
     System.arraycopy(numbers, at * NUMBERS, numbers, (at + 1) * NUMBERS, count * NUMBERS);
     Arrays.fill(numbers, at * NUMBERS, (at + 1) * NUMBERS, 0);
@@ -344,7 +353,8 @@ final class Leaf extends Node {
 
   @Override
   Leaf copy(long epoch) {
-    Leaf copy = new Leaf(epoch, new NodeRef(), keys.copy(), numbers.clone());
+    Leaf copy =
+        new Leaf(epoch, new NodeRef(), keys.copy(), Arrays.copyOf(numbers, size() * NUMBERS));
     copy.leases = leases == null ? null : leases.clone();
     copy.older = older == null ? null : older.copy();
     copy.delta = deltaOfCopy();
@@ -379,6 +389,7 @@ final class Leaf extends Node {
   private void append(Leaf other, int from) {
     int size = size();
     int count = other.size() - from;
+    makeRoomForKeys();
     System.arraycopy(other.numbers, from * NUMBERS, numbers, size * NUMBERS, count * NUMBERS);
     for (int i = 0; i < count; i++) {
       setLease(size + i, other.lease(from + i));

@@ -12,11 +12,11 @@ import java.util.List;
 final class PackedKeys {
   // The common prefix, then the rest of each key. Rest i ends at `ends[i]`.
   private byte[] bytes = new byte[0];
-  private final int[] ends;
+  private int[] ends;
   private int size;
   private int shared;
 
-  /// Whether a copy has the same `bytes`. New versions of keys do not change them, so a deletion of
+  /// Whether a copy has the same arrays. New versions of keys do not change them, so a deletion of
   /// all keys does not double their memory while a view holds the old leaves.
   private boolean isBorrowed;
 
@@ -28,7 +28,7 @@ final class PackedKeys {
     this.bytes = other.bytes;
     this.isBorrowed = true;
     other.isBorrowed = true;
-    this.ends = other.ends.clone();
+    this.ends = other.ends;
     this.size = other.size;
     this.shared = other.shared;
   }
@@ -120,6 +120,7 @@ final class PackedKeys {
     int start = start(at);
     int rest = key.length() - shared;
     int end = end();
+    ownEnds();
     if (isBorrowed || end + rest > bytes.length) {
       // Some more than needed, so that not every insertion copies the array.
       bytes = Arrays.copyOf(bytes, end + rest + end / 8);
@@ -135,7 +136,14 @@ final class PackedKeys {
     }
   }
 
+  private void ownEnds() {
+    if (isBorrowed) {
+      ends = ends.clone();
+    }
+  }
+
   void remove(int at) {
+    ownEnds();
     if (isBorrowed) {
       bytes = Arrays.copyOf(bytes, end());
       isBorrowed = false;
@@ -173,6 +181,7 @@ final class PackedKeys {
     for (Bytes key : keys) {
       length += key.length() - shared;
     }
+    ownEnds();
     bytes = new byte[length];
     isBorrowed = false;
     if (size > 0) {

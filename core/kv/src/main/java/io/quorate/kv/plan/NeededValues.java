@@ -35,7 +35,37 @@ public final class NeededValues {
 
   /// If the compares of a txn need values, both branches count.
   public boolean allMatch(KvOperation request) {
-    return allMatch(request, deletedMax(request));
+    return !mayNeedValues(request) || allMatch(request, deletedMax(request));
+  }
+
+  /// Decides from the request alone, which costs less than its compares.
+  private static boolean mayNeedValues(KvOperation request) {
+    return switch (request) {
+      case Command.Put put -> put.ignoreValue() || put.prevKv();
+      case Command.DeleteRange delete -> delete.prevKv();
+      case KvOperation.Range _ -> true;
+      case Command.Txn txn ->
+          comparesValues(txn) || mayNeedValues(txn.success()) || mayNeedValues(txn.failure());
+      case KvOperation.Empty _ -> false;
+    };
+  }
+
+  private static boolean mayNeedValues(List<KvOperation> ops) {
+    for (int i = 0; i < ops.size(); i++) {
+      if (mayNeedValues(ops.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean comparesValues(Command.Txn txn) {
+    for (int i = 0; i < txn.compares().size(); i++) {
+      if (txn.compares().get(i).needsValue()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Only the operations that will run count, and no compares.
@@ -81,15 +111,13 @@ public final class NeededValues {
     if (!TxnPlan.holdWithoutValues(txn, keys, log.get())) {
       return allMatch(txn.failure(), deletedMax);
     }
-    boolean comparesValues = false;
     for (Compare compare : txn.compares()) {
-      comparesValues |= compare.needsValue();
       if (compare.needsValue() && !allMatch(compare.key(), compare.rangeEnd())) {
         return false;
       }
     }
     return allMatch(txn.success(), deletedMax)
-        && (!comparesValues || allMatch(txn.failure(), deletedMax));
+        && (!comparesValues(txn) || allMatch(txn.failure(), deletedMax));
   }
 
   private boolean allMatch(List<KvOperation> ops, long deletedMax) {

@@ -69,7 +69,7 @@ public final class RequestCheck {
     if (refused.isPresent()) {
       return refused;
     }
-    boolean unique = Writes.of(txn.success()).isPresent() && Writes.of(txn.failure()).isPresent();
+    boolean unique = writesKeysOnce(txn.success()) && writesKeysOnce(txn.failure());
     return unique ? VALID : Optional.of(KvError.DUPLICATE_KEY);
   }
 
@@ -84,6 +84,12 @@ public final class RequestCheck {
       return Optional.of(KvError.EMPTY_KEY);
     }
     return check(new Command.Txn(List.of(), List.copyOf(part.writes()), List.of()), opsMax);
+  }
+
+  private static boolean writesKeysOnce(List<KvOperation> ops) {
+    return ops.isEmpty()
+        || (ops.size() == 1 && !(ops.getFirst() instanceof Command.Txn))
+        || Writes.of(ops).isPresent();
   }
 
   private static Optional<KvError> checkOps(Command.Txn txn, int opsMax, int depth) {

@@ -14,7 +14,6 @@ import io.quorate.kv.mvcc.KeyMap;
 import io.quorate.kv.mvcc.Version;
 import io.quorate.kv.range.KeysOnly;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,8 @@ public record TxnPlan(boolean succeeded, List<KvOperation> ops, List<TxnPlan> ne
     boolean succeeded = holdWithoutValues(txn, keys, log) && hold(txn.compares(), true, keys, log);
     List<KvOperation> ops = succeeded ? txn.success() : txn.failure();
     List<TxnPlan> nested = List.of();
-    for (KvOperation op : ops) {
+    for (int i = 0; i < ops.size(); i++) {
+      KvOperation op = ops.get(i);
       if (op instanceof Command.Txn inner) {
         nested = nested.isEmpty() ? new ArrayList<>() : nested;
         nested.add(of(inner, keys, log));
@@ -64,7 +64,8 @@ public record TxnPlan(boolean succeeded, List<KvOperation> ops, List<TxnPlan> ne
 
   private static boolean hold(
       List<Compare> compares, boolean needValue, KeyMap keys, ChangeLog.View log) {
-    for (Compare compare : compares) {
+    for (int i = 0; i < compares.size(); i++) {
+      Compare compare = compares.get(i);
       if (compare.needsValue() == needValue && !holds(compare, keys, log)) {
         return false;
       }
@@ -101,14 +102,15 @@ public record TxnPlan(boolean succeeded, List<KvOperation> ops, List<TxnPlan> ne
   /// @param current the revision before the txn
   public @Nullable KvError refusal(
       KeyMap keys, LongPredicate leases, long current, long compacted) {
-    Iterator<TxnPlan> inner = nested.iterator();
-    for (KvOperation op : ops) {
+    int inner = 0;
+    for (int i = 0; i < ops.size(); i++) {
+      KvOperation op = ops.get(i);
       KvError refusal =
           switch (op) {
             case KvOperation.Range range -> refusal(range, current, compacted);
             case Command.Put put -> refusal(put, keys, leases);
             case Command.DeleteRange _ -> null;
-            case Command.Txn _ -> inner.next().refusal(keys, leases, current, compacted);
+            case Command.Txn _ -> nested.get(inner++).refusal(keys, leases, current, compacted);
             case KvOperation.Empty _ -> KvError.KEY_NOT_FOUND;
           };
       if (refusal != null) {
@@ -144,26 +146,28 @@ public record TxnPlan(boolean succeeded, List<KvOperation> ops, List<TxnPlan> ne
     if (nested.isEmpty()) {
       return ops;
     }
-    Iterator<TxnPlan> inner = nested.iterator();
+    int inner = 0;
     List<KvOperation> flat = new ArrayList<>();
-    for (KvOperation op : ops) {
-      flat.addAll(op instanceof Command.Txn ? inner.next().flat() : List.of(op));
+    for (int i = 0; i < ops.size(); i++) {
+      KvOperation op = ops.get(i);
+      flat.addAll(op instanceof Command.Txn ? nested.get(inner++).flat() : List.of(op));
     }
     return flat;
   }
 
   /// Runs the operations in order.
   public List<KvResponse.OfOperation> run(Target target) {
-    Iterator<TxnPlan> inner = nested.iterator();
+    int inner = 0;
     List<KvResponse.OfOperation> responses = new ArrayList<>(ops.size());
-    for (KvOperation op : ops) {
+    for (int i = 0; i < ops.size(); i++) {
+      KvOperation op = ops.get(i);
       responses.add(
           switch (op) {
             case KvOperation.Range range -> expectSuccess(target.range(range));
             case Command.Put put -> target.put(put);
             case Command.DeleteRange delete -> target.delete(delete);
             case Command.Txn _ -> {
-              TxnPlan plan = inner.next();
+              TxnPlan plan = nested.get(inner++);
               yield new KvResponse.Txn(0, plan.succeeded, plan.run(target));
             }
             case KvOperation.Empty _ ->

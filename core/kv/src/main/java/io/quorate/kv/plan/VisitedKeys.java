@@ -27,7 +27,8 @@ public final class VisitedKeys {
       case KvOperation.Range range -> of(range);
       case Command.Txn txn -> {
         long count = 0;
-        for (Compare compare : txn.compares()) {
+        for (int i = 0; i < txn.compares().size(); i++) {
+          Compare compare = txn.compares().get(i);
           count += in(compare.key(), compare.rangeEnd());
         }
         for (KvOperation op : txn.success()) {

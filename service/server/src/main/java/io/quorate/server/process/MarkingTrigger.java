@@ -61,8 +61,11 @@ public final class MarkingTrigger {
   private static void awaitCollection() throws InterruptedException {
     ReferenceQueue<Object> cleared = new ReferenceQueue<>();
     WeakReference<Object> sentinel = new WeakReference<>(new Object(), cleared);
-    var _ = cleared.remove(WAIT_MILLIS_MAX);
-    Reference.reachabilityFence(sentinel);
+    try {
+      var _ = cleared.remove(WAIT_MILLIS_MAX);
+    } finally {
+      Reference.reachabilityFence(sentinel);
+    }
   }
 
   /// Records the size of the old generation. Near the heap's limit, garbage may only take a quarter
