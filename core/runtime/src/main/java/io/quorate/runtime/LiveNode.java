@@ -371,7 +371,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   ///   node may be a learner or a voter of some groups by then
   public void addNode(NodeId added, HostPort address, Duration timeout)
       throws InterruptedException, TimeoutException {
-    new NodeChange(driver, added, timeout).add(address);
+    new MemberCall(driver, added, timeout).add(address);
   }
 
   /// Removes another node from all groups that this node hosts, and blocks until that is committed.
@@ -386,7 +386,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   ///   remaining members are running
   public void removeNode(NodeId removed, Duration timeout)
       throws InterruptedException, TimeoutException {
-    new NodeChange(driver, removed, timeout).remove();
+    new MemberCall(driver, removed, timeout).remove();
   }
 
   /// Takes a snapshot of this node's replica of a group, and blocks until it is durable. The next

@@ -2,7 +2,7 @@ package io.quorate.server.cluster;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
-import java.util.ArrayList;
+import io.quorate.runtime.MemberSteps;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ record MemberChange(
     NodeId added = new NodeId(member.id());
     return new MemberChange(
         basis -> new MemberCommand.Add(basis, member, rules.learnersMax(), rules.strict()),
-        current -> Optional.of(current.isMember(added) ? current : with(current, added)),
+        current -> Optional.of(MemberSteps.withMember(current, added)),
         now -> now.isMember(added));
   }
 
@@ -32,7 +32,7 @@ record MemberChange(
     NodeId removed = new NodeId(id);
     return new MemberChange(
         basis -> new MemberCommand.Remove(basis, id, rules.strict()),
-        current -> without(current, removed),
+        current -> MemberSteps.without(current, removed),
         now -> !now.isMember(removed));
   }
 
@@ -46,25 +46,7 @@ record MemberChange(
     NodeId promoted = new NodeId(id);
     return new MemberChange(
         basis -> new MemberCommand.Promote(basis, id, rules.strict()),
-        current ->
-            Optional.of(
-                current.isVoter(promoted) ? current : GroupReconciler.withVoter(current, promoted)),
+        current -> Optional.of(MemberSteps.withVoter(current, promoted)),
         now -> now.isVoter(promoted));
-  }
-
-  private static Configuration with(Configuration current, NodeId learner) {
-    List<NodeId> learners = new ArrayList<>(current.learners());
-    learners.add(learner);
-    return current.withLearners(learners);
-  }
-
-  private static Optional<Configuration> without(Configuration current, NodeId node) {
-    List<NodeId> voters = new ArrayList<>(current.voters());
-    List<NodeId> learners = new ArrayList<>(current.learners());
-    voters.remove(node);
-    learners.remove(node);
-    return voters.isEmpty()
-        ? Optional.empty()
-        : Optional.of(Configuration.of(voters).withLearners(learners));
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
+import io.quorate.runtime.MemberDriver;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.transaction.Scheduler;
@@ -94,7 +95,7 @@ final class MemberChangeAttempt {
       askGroup(
           group,
           answer -> {
-            if (!GroupReconciler.isNone(answer)) {
+            if (!MemberDriver.permits(answer)) {
               objections.put(group, answer);
             }
             if (--unanswered[0] == 0) {

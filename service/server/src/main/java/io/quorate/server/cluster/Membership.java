@@ -8,6 +8,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
+import io.quorate.runtime.MemberDriver;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.ReplicaStatus;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
 ///
 /// 1. Check: ask the leader of each group whether it accepts the change ([MemberChangeAttempt]).
 /// 2. Decide: replicate a [MemberCommand] in the group `cluster`.
-/// 3. Follow: the leader of each group changes its configuration ([GroupReconciler]).
+/// 3. Follow: the leader of each group changes its configuration ([MemberDriver]).
 ///
 /// Example: servers 1, 2 and 3 host the groups `cluster` and `default`, and a client asks server 1
 /// to add member 4 as a voter:
@@ -74,9 +75,9 @@ public final class Membership {
 
   /// Groups other than `cluster` that have not adopted the current members, as far as this server
   /// knows.
-  private final Map<Group<?, ?>, GroupReconciler> pendingGroups = new LinkedHashMap<>();
+  private final Map<Group<?, ?>, PendingGroup> pendingGroups = new LinkedHashMap<>();
 
-  private final GroupReconciler clusterReconciliation;
+  private final MemberDriver clusterDriver;
   private final GroupHost node;
   private final Scheduler scheduler;
   private final LongSupplier newIds;
@@ -98,6 +99,47 @@ public final class Membership {
   /// @param electionTimeout how long the leader of a group has to object before a change is refused
   public record Rules(
       boolean strict, int learnersMax, Duration timeout, Duration electionTimeout) {}
+
+  private static final class PendingGroup {
+    private final Group<?, ?> group;
+    private final MemberDriver driver;
+
+    /// The version of the member list after which this replica was known to be up to date.
+    private long caughtUpVersion = -1;
+
+    private boolean isCatchingUp;
+
+    PendingGroup(Group<?, ?> group) {
+      this.group = group;
+      this.driver = new MemberDriver(group);
+    }
+
+    /// Whether this replica knows the group's configuration of a time after the list's removals. A
+    /// replica that is behind may still have the members from before the removed one was added, and
+    /// these can be the same as now. A server that the group has removed cannot catch up any more,
+    /// and does not need to.
+    boolean isNewerThan(MemberList memberList) {
+      Engine.Status status = group.status().engine();
+      return memberList.removed().isEmpty()
+          || caughtUpVersion >= memberList.version()
+          || !status.configuration().isMember(status.self());
+    }
+
+    void catchUp(MemberList memberList) {
+      if (!isCatchingUp) {
+        isCatchingUp = true;
+        group.query(
+            Consistency.LINEARIZABLE,
+            _ -> true,
+            outcome -> {
+              isCatchingUp = false;
+              if (outcome instanceof Outcome.Done<?>) {
+                caughtUpVersion = memberList.version();
+              }
+            });
+      }
+    }
+  }
 
   /// An answer that is sent when the committed configuration of every group satisfies `reached`.
   private static final class PendingAnswer {
@@ -129,7 +171,7 @@ public final class Membership {
     this.keyspaces = keyspaces;
     this.rules = rules;
     this.self = cluster.status().engine().self();
-    this.clusterReconciliation = new GroupReconciler(cluster, cluster);
+    this.clusterDriver = new MemberDriver(cluster);
     this.node = node;
     this.scheduler = scheduler;
     this.newIds = newIds;
@@ -289,30 +331,12 @@ public final class Membership {
       pendingGroups.keySet().retainAll(groups);
       groups.stream()
           .filter(group -> !unchanged.contains(group))
-          .forEach(group ->
-              pendingGroups.computeIfAbsent(group, each -> new GroupReconciler(cluster, each)));
+          .forEach(group -> pendingGroups.computeIfAbsent(group, PendingGroup::new));
       memberList.members().forEach(this::locate);
     }
-    List<Member> members = memberList.members();
-    pendingGroups.values().forEach(each -> each.advance(members));
-    List<Group<?, ?>> behind =
-        pendingGroups.entrySet().stream()
-            .filter(each ->
-                !hasOnlyMembers(memberList, each.getKey())
-                    || !each.getValue().isCurrent(memberList))
-            .<Group<?, ?>>map(Map.Entry::getKey)
-            .toList();
-    if (behind.isEmpty()) {
-      clusterReconciliation.advance(members);
-    } else if (!memberList.byId().containsKey(self.value())
-        && behind.stream().allMatch(group -> group.status().engine().leader().isEmpty())) {
-      handOver(memberList);
+    if (!memberList.members().isEmpty()) {
+      advanceGroups(memberList);
     }
-    pendingGroups
-        .entrySet()
-        .removeIf(each ->
-            GroupReconciler.isReconciled(each.getKey(), members)
-                && each.getValue().isCurrent(memberList));
     List<PendingAnswer> done =
         pendingAnswers.stream()
             .filter(each ->
@@ -321,6 +345,29 @@ public final class Membership {
             .toList();
     pendingAnswers.removeAll(done);
     done.forEach(each -> each.answer.run());
+  }
+
+  private void advanceGroups(MemberList memberList) {
+    ListedMembers goal = new ListedMembers(cluster, memberList.members());
+    List<Group<?, ?>> behind = new ArrayList<>();
+    pendingGroups.forEach((group, pending) -> {
+      pending.driver.advance(goal);
+      if (!hasOnlyMembers(memberList, group)) {
+        behind.add(group);
+      } else if (!pending.isNewerThan(memberList)) {
+        behind.add(group);
+        pending.catchUp(memberList);
+      }
+    });
+    if (behind.isEmpty()) {
+      clusterDriver.advance(goal);
+    } else if (!memberList.byId().containsKey(self.value())
+        && behind.stream().allMatch(group -> group.status().engine().leader().isEmpty())) {
+      handOver(memberList);
+    }
+    pendingGroups
+        .values()
+        .removeIf(each -> each.driver.hasReached(goal) && each.isNewerThan(memberList));
   }
 
   /// A removed server that was cut off never learns that a group has removed it: the leader of that
@@ -362,7 +409,7 @@ public final class Membership {
   private static boolean hasReached(Group<?, ?> group, Predicate<Configuration> reached) {
     ReplicaStatus replica = group.status();
     Engine.Status status = replica.engine();
-    return GroupReconciler.isSettled(status)
+    return MemberDriver.isSettled(status)
         && status.configurationIndex() <= replica.appliedIndex()
         && reached.test(status.configuration());
   }

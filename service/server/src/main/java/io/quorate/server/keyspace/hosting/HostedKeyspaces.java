@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The catalogue names the founders of a keyspace's group. When a founder sees the new entry, it
 /// starts the group with exactly these members. Every other server hosts an empty replica, and the
-/// leader of the group adds it ([io.quorate.server.cluster.GroupReconciler]). When an entry
-/// disappears, each server deletes its replica on its own.
+/// leader of the group adds it ([io.quorate.runtime.MemberDriver]). When an entry disappears, each
+/// server deletes its replica on its own.
 ///
 /// Thread-safe, except for [#reconcile], which runs on the node's thread.
 public final class HostedKeyspaces implements Keyspaces {
