@@ -1,7 +1,6 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.api.etcd.ResponseHeader;
-import io.quorate.kv.Command;
 import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
@@ -16,10 +15,8 @@ import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.request.KeyspaceHistory;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.keyspace.request.SessionIds;
-import io.quorate.server.keyspace.space.AutoCompactor;
-import io.quorate.server.keyspace.space.KeptDeletions;
+import io.quorate.server.keyspace.space.Compactor;
 import io.quorate.server.keyspace.space.KeyspaceSize;
-import io.quorate.server.keyspace.space.OwnHistory;
 import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
@@ -28,21 +25,15 @@ import io.quorate.store.KvStateMachine;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.ReadReservations;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One keyspace on this server: its group, what the server needs to serve it, and its regular
 /// maintenance.
 ///
 /// Thread-safe, where methods do not say otherwise.
 public final class Keyspace {
-  private static final Logger LOG = LoggerFactory.getLogger(Keyspace.class);
-
   private final KeyspaceEntry entry;
   private final long clusterId;
   private final KvGroup keys;
@@ -53,11 +44,9 @@ public final class Keyspace {
   private final Participant participant;
   private final KeyspaceLeases leases;
   private final KeyspaceHistory history;
-  private final KeptDeletions deletions;
 
-  private final OwnHistory ownHistory;
+  private final Compactor compactor;
   private final KeyspaceRequests requests;
-  private @Nullable AutoCompactor compactor;
   private final LongSupplier now;
 
   /// When a leader was last known. Before the first one, when this node began to host the keyspace.
@@ -75,8 +64,7 @@ public final class Keyspace {
     this.entry = entry;
     this.clusterId = clusterId;
     this.keys = keys;
-    this.deletions = new KeptDeletions(keys);
-    this.ownHistory = new OwnHistory(keys, entry.quota(), memory.resident());
+    this.compactor = new Compactor(keys, entry.quota(), memory.resident(), now.getAsLong());
     this.local = local;
     this.responses = memory.accounts().of(Share.RESPONSES);
     this.views = views;
@@ -217,27 +205,7 @@ public final class Keyspace {
     }
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
-    compactIfDue(compaction);
-    if (status().engine().leads()) {
-      deletions.free(size.isNearLimit());
-      ownHistory.limit();
-    }
-  }
-
-  private void compactIfDue(AutoCompaction compaction) {
-    AutoCompactor known = compactor;
-    if (known == null) {
-      known = new AutoCompactor(compaction, now.getAsLong());
-      compactor = known;
-    }
-    OptionalLong due = known.due(now.getAsLong(), keys.replica().store().revision());
-    if (due.isPresent() && status().engine().leads()) {
-      long revision = due.getAsLong();
-      keys.submit(
-          new Command.Compact(revision, false),
-          outcome ->
-              LOG.info("compacted group {} at revision {}: {}", entry.group(), revision, outcome));
-    }
+    compactor.maintain(compaction, now.getAsLong());
   }
 
   /// Whether there was ever a lease, as applied by this node. Called on the node's thread.

@@ -48,7 +48,7 @@ final class SpaceRefusals {
     long growth = unconfirmed.getAndSet(0);
     keys.query(
         Consistency.LINEARIZABLE,
-        store -> store.isCompactionDone() && !KeptDeletions.areLarge(store),
+        store -> store.isCompactionDone() && !CompactionPolicy.willFreeDeletions(store),
         outcome -> {
           isConfirming = false;
           if (!(outcome instanceof Outcome.Done<Boolean>(var isCompactionDone, _))

@@ -11,6 +11,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.LiveNode;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.LoneNode;
 import io.quorate.store.KvGroup;
 import io.quorate.store.KvStateMachine;
@@ -25,13 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A keyspace that has reached its quota, and has a log of transactions over databases.
-class OwnHistoryTest {
+class CompactorTest {
   private static final Bytes LOG = Bytes.utf8(DatabaseTransaction.KEYS + "log");
 
   @TempDir private Path folder;
   private LiveNode node;
   private KvGroup keys;
-  private OwnHistory history;
+  private Compactor compactor;
   private volatile boolean limitsDuringCommand;
 
   @BeforeEach
@@ -45,7 +46,8 @@ class OwnHistoryTest {
               return false;
             }
             limitsDuringCommand = false;
-            node.handle().loop().execute(history::limit); // precedes the command's completion
+            // This precedes the command's completion.
+            node.handle().loop().execute(() -> compactor.maintain(new AutoCompaction.Off(), 0));
             return true;
           }
         };
@@ -54,7 +56,7 @@ class OwnHistoryTest {
             new KvStateMachine(StoreOptions.DEFAULT, PageMemory.withCaches(1 << 20), listener)
                 .withSessions(),
             sessions -> node.host(1, Configuration.of(List.of(LoneNode.SELF)), sessions));
-    history = new OwnHistory(keys, new Quota(1000), new Account(1 << 20));
+    compactor = new Compactor(keys, new Quota(1000), new Account(1 << 20), 0);
     node.start();
     execute(new Command.Put(Bytes.utf8("a"), Bytes.wrap(new byte[2000])));
   }

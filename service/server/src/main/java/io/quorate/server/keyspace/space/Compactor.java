@@ -1,0 +1,90 @@
+package io.quorate.server.keyspace.space;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.DatabaseTransaction;
+import io.quorate.kv.state.Cleanup;
+import io.quorate.kv.Command;
+import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResponse;
+import io.quorate.kv.state.KvStore;
+import io.quorate.memory.Account;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.flags.AutoCompaction;
+import io.quorate.server.keyspace.space.CompactionPolicy.AddRevision;
+import io.quorate.server.keyspace.space.CompactionPolicy.Compact;
+import io.quorate.server.keyspace.space.CompactionPolicy.Reason;
+import io.quorate.server.keyspace.space.CompactionPolicy.Step;
+import io.quorate.store.KvGroup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Submits the steps of a keyspace's [CompactionPolicy] while this node leads. Used on the node's
+/// thread.
+public final class Compactor {
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  private static final KvOperation.Range DECISION_LOG =
+      new KvOperation.Range(Bytes.utf8(DatabaseTransaction.KEYS + "log"), Bytes.EMPTY);
+
+  private final KvGroup keys;
+  private final CompactionPolicy policy;
+  private boolean isStepUnderWay;
+
+  public Compactor(KvGroup keys, Quota quota, Account resident, long nowNanos) {
+    this.keys = keys;
+    this.policy = new CompactionPolicy(quota, resident, nowNanos);
+  }
+
+  /// Begins a step if one is due. To be called regularly on every member.
+  public void maintain(AutoCompaction retention, long nowNanos) {
+    KvStore store = keys.replica().store();
+    boolean leads = keys.group().status().engine().leads();
+    policy.observe(store, retention, leads, nowNanos);
+    if (leads && !isStepUnderWay) {
+      policy.next(store).ifPresent(this::submitIfApplicable);
+    }
+  }
+
+  /// Only a query may look for the decision log: another thread may be changing the keys now.
+  private void submitIfApplicable(Step step) {
+    if (!(step instanceof Compact compact && compact.reason() == Reason.DECISION_HISTORY)) {
+      submit(step);
+      return;
+    }
+    isStepUnderWay = true;
+    keys.query(
+        Consistency.SERIALIZABLE,
+        store ->
+            store.range(DECISION_LOG) instanceof KvResponse.Range found && !found.kvs().isEmpty(),
+        outcome -> {
+          isStepUnderWay = false;
+          if (outcome instanceof Outcome.Done<Boolean>(var hasDecisionLog, _) && hasDecisionLog) {
+            policy.next(keys.replica().store()).ifPresent(this::submit);
+          }
+        });
+  }
+
+  private void submit(Step step) {
+    KvStore store = keys.replica().store();
+    Command command =
+        switch (step) {
+          case AddRevision() -> Cleanup.nextRevision(store);
+          case Compact(var revision, _) -> new Command.Compact(revision, false);
+        };
+    isStepUnderWay = true;
+    policy.begin(step, store);
+    keys.submit(
+        command,
+        outcome -> {
+          isStepUnderWay = false;
+          if (!(outcome instanceof Outcome.Done)) {
+            policy.fail(step);
+          }
+          if (step instanceof Compact(var revision, var reason) && reason == Reason.RETENTION) {
+            LOG.info(
+                "compacted group {} at revision {}: {}", keys.group().number(), revision, outcome);
+          }
+        });
+  }
+}
