@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.transaction.TransactionsGrpc;
-import io.quorate.server.auth.Logins;
 import io.quorate.server.etcd.HealthService;
 import io.quorate.server.etcd.WatchService;
 import io.quorate.server.guard.MethodGuard;
@@ -14,6 +13,7 @@ import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +26,7 @@ final class ClientServices {
   private final WatchService watches;
   private final OpenStreams streams = new OpenStreams();
   private final int requestBytesMax;
-  private final Logins logins;
+  private final WorkerThreads workers;
 
   /// @param methods those of all services, without checks
   ClientServices(
@@ -35,12 +35,12 @@ final class ClientServices {
       NodeEventService events,
       WatchService watches,
       int requestBytesMax,
-      Logins logins) {
+      WorkerThreads workers) {
     this.methods = methods.stream().map(this::closeable).map(guard::guard).toList();
     this.events = events;
     this.watches = watches;
     this.requestBytesMax = requestBytesMax;
-    this.logins = logins;
+    this.workers = workers;
   }
 
   private ApiMethod closeable(ApiMethod method) {
@@ -65,7 +65,7 @@ final class ClientServices {
     events.close();
     streams.stop();
     watches.stop();
-    logins.close();
+    workers.stopPasswords();
   }
 
   /// All methods.

@@ -14,6 +14,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.node.NodeHandle;
 import io.quorate.server.auth.Logins;
+import io.quorate.server.auth.Tokens;
 import io.quorate.server.backup.KeyspaceBackup;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.cluster.MemberInquiry;
@@ -98,7 +99,7 @@ public final class EtcdServer implements AutoCloseable {
       ServerLimits bounds,
       MemoryAccounts accounts,
       ServerTls tls,
-      Logins logins,
+      Tokens tokens,
       ServerNode node)
       throws IOException {
     this.options = options;
@@ -168,7 +169,7 @@ public final class EtcdServer implements AutoCloseable {
             live.events(),
             alarms,
             node::diskBytes,
-            logins,
+            new Logins(options.logins().bcryptCost(), tokens, workers.passwords()),
             workers);
     try {
       awaitReplay();
@@ -292,7 +293,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private static EtcdServer start(ServerOptions options, ServerLimits bounds, boolean synced) {
     ServerTls tls = ServerTls.load(options);
-    Logins logins = new Logins(options.logins());
+    Tokens tokens = Logins.loadTokens(options.logins());
     if (EtcdImport.hasSource(options) || !ServerNode.hasData(options)) {
       requireFreePorts(options);
     }
@@ -302,7 +303,7 @@ public final class EtcdServer implements AutoCloseable {
     try {
       ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
-      EtcdServer server = new EtcdServer(options, bounds, accounts, tls, logins, node);
+      EtcdServer server = new EtcdServer(options, bounds, accounts, tls, tokens, node);
       server.core.publish(founders(options, node.localMember()), server::completeReady);
       return server;
     } catch (IOException e) {

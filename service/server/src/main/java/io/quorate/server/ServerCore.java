@@ -224,7 +224,7 @@ public final class ServerCore {
             events,
             alarms(List::of),
             () -> 0,
-            new Logins(options.logins()),
+            new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
             WorkerThreads.of(readers))
         .overGrpc(Integer.MAX_VALUE)
         .stream()
@@ -319,7 +319,7 @@ public final class ServerCore {
         new NodeEventService(events, access, workers.answers()),
         etcd.watches(),
         limits.requestBytesMax(),
-        logins);
+        workers);
   }
 
   /// What a port for another protocol needs of this server.

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.server.rpc.WorkerPool;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +28,7 @@ class PhysicalCompactionTest {
       for (int i = 0; i < 40; i++) {
         revision = server.kv().txn(manyPuts()).getHeader().getRevision();
       }
-      ((ExecutorService) server.server().workers().answers()).shutdown();
+      server.server().workers().pools().forEach(WorkerPool::stop);
       CompactionRequest request =
           CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
       assertThat(server.kv().compact(request).getHeader().getRevision()).isEqualTo(revision);

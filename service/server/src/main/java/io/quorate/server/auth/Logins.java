@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// Logs users in and recognizes them afterwards.
 ///
@@ -14,29 +15,22 @@ import java.util.concurrent.CompletableFuture;
 /// caller refreshes it before it refuses a request for good.
 ///
 /// Futures fail with a [io.grpc.StatusRuntimeException].
-public final class Logins implements AutoCloseable {
+public final class Logins {
   private static final Status WITHOUT_PASSWORD =
       Status.UNKNOWN.withDescription(
           "auth: authentication failed, password was given for no password user");
 
-  /// The other processors serve requests meanwhile.
-  private static final int HASHING_THREADS =
-      Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-
   private final Passwords passwords;
   private final Tokens tokens;
 
-  /// @throws io.quorate.server.flags.FlagException if the keys for tokens cannot be used
-  public Logins(LoginOptions options) {
-    this(new Passwords(options.bcryptCost(), HASHING_THREADS), tokens(options));
-  }
-
-  Logins(Passwords passwords, Tokens tokens) {
-    this.passwords = passwords;
+  /// @param workers hash and check passwords
+  public Logins(int bcryptCost, Tokens tokens, Executor workers) {
+    this.passwords = new Passwords(bcryptCost, workers);
     this.tokens = tokens;
   }
 
-  private static Tokens tokens(LoginOptions options) {
+  /// @throws io.quorate.server.flags.FlagException if the keys for tokens cannot be used
+  public static Tokens loadTokens(LoginOptions options) {
     return switch (options.tokens()) {
       case LoginOptions.NoTokens() -> new Tokens.None();
       case LoginOptions.Simple(Duration lifetime) ->
@@ -90,11 +84,5 @@ public final class Logins implements AutoCloseable {
   /// Creates the hash to store for a new password.
   public CompletableFuture<String> hash(String password) {
     return passwords.hash(password);
-  }
-
-  /// Refuses logins that wait.
-  @Override
-  public void close() {
-    passwords.close();
   }
 }

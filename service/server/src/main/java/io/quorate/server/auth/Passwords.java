@@ -6,30 +6,26 @@ import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.rpc.ClientTask;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.WorkerThreads;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Hashes and checks passwords with bcrypt, as etcd does.
 ///
-/// bcrypt takes tens of milliseconds on purpose. So threads of its own do that, and refuse work
-/// when much is waiting. The last correct password of each user is remembered, as a code that is
+/// bcrypt takes tens of milliseconds on purpose. So worker threads do that, and refuse work when
+/// much is waiting. The last correct password of each user is remembered, as a code that is
 /// worthless without a key of this process: the next check of the same password takes microseconds.
 /// Equal checks that arrive at the same time are done once.
 ///
 /// Futures fail with a [io.grpc.StatusRuntimeException].
-final class Passwords implements AutoCloseable {
+final class Passwords {
   /// A login succeeds if the first 72 bytes of the password are right.
   private static final BCrypt.Verifyer VERIFIER =
       BCrypt.verifyer(
@@ -38,19 +34,15 @@ final class Passwords implements AutoCloseable {
   private static final Status TOO_LONG =
       Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
 
-  /// With the usual cost, the last one waits for about as long as clients do.
-  private static final int WAITING_MAX = 64;
-
   /// With several wrong passwords at the same time, a client would keep out all other users.
-  private static final int OF_USER_MAX = WAITING_MAX / 8;
+  private static final int OF_USER_MAX = WorkerThreads.PASSWORDS_WAITING_MAX / 8;
 
   private static final int REMEMBERED_MAX = 10_000;
 
   private record Check(String user, CompletableFuture<Boolean> result) {}
 
   private final int cost;
-  private final BlockingQueue<Runnable> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
-  private final ThreadPoolExecutor threads;
+  private final Executor workers;
   private final Bytes key = Hmac.newKey();
 
   /// By user, the code of the password that was correct.
@@ -60,15 +52,9 @@ final class Passwords implements AutoCloseable {
   private final Map<Bytes, Check> checks = new ConcurrentHashMap<>();
 
   /// @param cost bcrypt's cost factor for new hashes, from 4 to 31
-  /// @param count how many passwords are hashed at the same time
-  Passwords(int cost, int count) {
-    this(cost, count, Thread.ofPlatform().name("passwords-", 0).daemon(true).factory());
-  }
-
-  Passwords(int cost, int count, ThreadFactory factory) {
+  Passwords(int cost, Executor workers) {
     this.cost = cost;
-    this.threads = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, waiting, factory);
-    threads.allowCoreThreadTimeOut(true);
+    this.workers = workers;
   }
 
   /// Creates the hash to store for a new password. As in etcd, a password must not be longer than
@@ -127,18 +113,16 @@ final class Passwords implements AutoCloseable {
     }
   }
 
-  /// If the system allows no more threads, the task is refused. Otherwise it would never end, and
-  /// nor would later checks of the same password.
   private <T> CompletableFuture<T> start(Task<T> task) {
     try {
-      threads.execute(task);
-    } catch (RejectedExecutionException | OutOfMemoryError _) {
-      task.refuse(threads.isShutdown() ? Reason.STOPPED : Reason.OVERLOADED);
+      workers.execute(task);
+    } catch (RejectedExecutionException _) {
+      task.refuse(Reason.STOPPED);
     }
     return task.result;
   }
 
-  private record Task<T>(Supplier<T> work, CompletableFuture<T> result) implements Runnable {
+  private record Task<T>(Supplier<T> work, CompletableFuture<T> result) implements ClientTask {
     Task(Supplier<T> work) {
       this(work, new CompletableFuture<>());
     }
@@ -152,17 +136,20 @@ final class Passwords implements AutoCloseable {
       }
     }
 
-    void refuse(Reason reason) {
+    /// Tasks begin in the order of their arrival, since a check can be for several clients.
+    @Override
+    public Object client() {
+      return this;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return false;
+    }
+
+    @Override
+    public void refuse(Reason reason) {
       result.completeExceptionally(Errors.of(reason).asRuntimeException());
     }
-  }
-
-  /// Refuses what waits.
-  @Override
-  public void close() {
-    threads.shutdown();
-    List<Runnable> rest = new ArrayList<>();
-    waiting.drainTo(rest);
-    rest.forEach(task -> ((Task<?>) task).refuse(Reason.STOPPED));
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.server.rpc.Errors;
 import java.util.Optional;
 
 /// Texts with which clients prove that they have logged in. Every member accepts them.
-sealed interface Tokens permits SimpleTokens, JsonWebTokens, Tokens.None {
+public sealed interface Tokens permits SimpleTokens, JsonWebTokens, Tokens.None {
   /// Creates a token for a user whose password was correct in this state.
   ///
   /// @throws io.grpc.StatusRuntimeException if this server issues none

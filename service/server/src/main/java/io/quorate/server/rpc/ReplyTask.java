@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// A task that answers a call on a worker thread. If the task throws, even an [OutOfMemoryError],
 /// the client receives an error; otherwise it would wait for ever. If the client has cancelled the
 /// call, the task is skipped.
-public final class ReplyTask implements Runnable {
+public final class ReplyTask implements ClientTask {
   private static final Logger LOG = LoggerFactory.getLogger(ReplyTask.class);
 
   private final OpenCall reply;
@@ -23,15 +23,17 @@ public final class ReplyTask implements Runnable {
     this.task = task;
   }
 
-  /// See [Reply#client].
+  @Override
   public Object client() {
     return reply.client();
   }
 
+  @Override
   public boolean isAbandoned() {
     return reply.isAbandoned();
   }
 
+  @Override
   public void refuse(Reason reason) {
     reply.fail(Errors.ofRepeatable(reason));
   }

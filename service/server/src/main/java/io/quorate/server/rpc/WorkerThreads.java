@@ -5,40 +5,39 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.state.KvView;
 import io.quorate.memory.Account;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Worker threads for tasks that would block the node's thread or the clients' event loops.
-/// Separate pools ensure that long reads never delay large answers or monitoring requests.
+/// The queues for tasks that would block the node's thread or the clients' event loops. Three
+/// [WorkerPool]s serve them: `short`, `disk` and `long`.
 ///
-/// @param reads executes long reads. Its queue is bounded: further reads are refused, and so are
-///   waiting ones when the server stops
-/// @param longReads executes reads of many keys, so they do not delay other reads
-/// @param hashes computes hashes of all keys, one after the other, since each takes long
-/// @param answers converts short JSON, and runs other short tasks
-/// @param large encodes the parts of long responses, and converts long JSON
-/// @param responses the account in which these tasks wait for their memory
-/// @param monitoring answers requests for the state of the server
-/// @param watches deliver changes to watchers
+/// @param answers short: converts short JSON, and runs other short tasks
+/// @param monitoring short: answers requests for the state of the server
+/// @param watches short: delivers changes to watchers
+/// @param reads disk: reads ranges, and values from files
+/// @param large disk: encodes the parts of long responses, and converts long JSON
+/// @param longReads long: reads many keys
+/// @param hashes long: computes hashes of all keys, one after the other
+/// @param passwords long: hashes and checks passwords, on at most half of the processors
+/// @param responses the account in which tasks wait for their memory
 public record WorkerThreads(
+    Executor answers,
+    Executor monitoring,
+    Executor watches,
     Executor reads,
+    Executor large,
     Executor longReads,
     Executor hashes,
-    Executor answers,
-    Executor large,
+    Executor passwords,
     Account responses,
-    Executor monitoring,
-    Executor watches)
+    List<WorkerPool> pools)
     implements AutoCloseable {
   /// Limited, because each waiting read holds a view of the keys.
   private static final int READS_WAITING_MAX = 1000;
+
+  /// With bcrypt's usual cost, the last password waits for about as long as clients do.
+  public static final int PASSWORDS_WAITING_MAX = 64;
 
   private static final Duration LAST_TASKS = Duration.ofSeconds(1);
 
@@ -48,42 +47,35 @@ public record WorkerThreads(
   /// @param cores number of processor cores
   /// @param clients the event loops of the clients' connections
   public static WorkerThreads start(int cores, Account responses, EventExecutorGroup clients) {
-    int readers = readers(cores);
-    Executor answers = pool(cores, "answers-");
-    Executor large = pool(cores, "large-answers-");
+    WorkerPool shortPool = new WorkerPool("short", cores - 1);
+    WorkerPool diskPool = new WorkerPool("disk", cores);
+    WorkerPool longPool = new WorkerPool("long", Math.max(readers(cores) - 1, cores / 2));
     return new WorkerThreads(
-        new Readers("readers-", readers, READS_WAITING_MAX),
-        new Readers("long-readers-", readers, READS_WAITING_MAX),
-        new Readers("hashes-", 1, READS_WAITING_MAX),
-        answers,
-        large,
+        /* answers= */ shortPool.fifoQueue(cores),
+        /* monitoring= */ shortPool.fairQueue(1, READS_WAITING_MAX),
+        /* watches= */ new PacedDeliveries(clients, shortPool.fifoQueue(cores)),
+        /* reads= */ diskPool.fairQueue(readers(cores), READS_WAITING_MAX),
+        /* large= */ diskPool.fifoQueue(cores),
+        /* longReads= */ longPool.fairQueue(readers(cores), READS_WAITING_MAX),
+        /* hashes= */ longPool.fairQueue(1, READS_WAITING_MAX),
+        /* passwords= */ longPool.fairQueue(Math.max(1, cores / 2), PASSWORDS_WAITING_MAX),
         responses,
-        new Readers("monitoring-", 1, READS_WAITING_MAX),
-        new DeliveryThreads(cores, clients, named("watches-")));
+        List.of(shortPool, diskPool, longPool));
   }
 
-  /// The number of threads for reads. One client occupies all but one of them.
+  /// How many reads of one queue run at the same time. One client gets one less.
   public static int readers(int cores) {
     return Math.min(cores, READERS_MAX) + 1;
   }
 
   /// Uses one executor for everything, without a memory limit.
   public static WorkerThreads of(Executor all) {
-    return new WorkerThreads(all, all, all, all, all, new Account(Long.MAX_VALUE), all, all);
+    return of(all, new Account(Long.MAX_VALUE));
   }
 
-  /// Starts all threads at once. If the system allowed no more of them later, a task that needs a
-  /// new one would be lost.
-  static ThreadPoolExecutor pool(int count, String prefix) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(prefix));
-    pool.prestartAllCoreThreads();
-    return pool;
-  }
-
-  static ThreadFactory named(String prefix) {
-    return Thread.ofPlatform().name(prefix, 0).daemon(true).factory();
+  /// Uses one executor for everything.
+  public static WorkerThreads of(Executor all, Account responses) {
+    return new WorkerThreads(all, all, all, all, all, all, all, all, responses, List.of());
   }
 
   /// Executes a read. One of many keys has other threads, or a client that reads everything again
@@ -104,34 +96,32 @@ public record WorkerThreads(
 
   /// Finishes running reads, and refuses waiting and new ones.
   public void stopReads() {
-    for (Executor each : List.of(reads, longReads, hashes)) {
-      if (each instanceof Readers readers) {
-        readers.stop();
-      }
+    List.of(reads, longReads, hashes).forEach(WorkerThreads::stop);
+  }
+
+  /// Refuses the logins that wait for bcrypt, and new ones.
+  public void stopPasswords() {
+    stop(passwords);
+  }
+
+  private static void stop(Executor executor) {
+    if (executor instanceof FairQueue queue) {
+      queue.stop();
     }
   }
 
-  /// Stops all threads. Waits for running tasks, since they still use the event loops of their
-  /// clients, but only for a limited time.
+  /// Stops all threads, after the deliveries that have begun. Waits for running tasks, since they
+  /// still use the event loops of their clients, but only for a limited time.
   @Override
   public void close() {
-    List<ExecutorService> pools = new ArrayList<>();
-    for (Executor each : List.of(reads, longReads, hashes, answers, large, monitoring, watches)) {
-      if (each instanceof Readers readers) {
-        readers.stop();
-        pools.add(readers.threads());
-      } else if (each instanceof ExecutorService pool) {
-        pool.shutdown();
-        pools.add(pool);
-      }
+    if (watches instanceof PacedDeliveries deliveries) {
+      deliveries.afterWrites(() -> pools.forEach(WorkerPool::stop));
     }
     long deadline = System.nanoTime() + LAST_TASKS.toNanos();
-    pools.forEach(pool -> awaitEnd(pool, deadline - System.nanoTime()));
-  }
-
-  private static void awaitEnd(ExecutorService pool, long nanos) {
     try {
-      var _ = pool.awaitTermination(nanos, TimeUnit.NANOSECONDS);
+      for (WorkerPool pool : pools) {
+        pool.awaitEnd(deadline);
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

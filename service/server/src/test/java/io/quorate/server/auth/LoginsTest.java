@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.server.flags.LoginOptions;
 import java.time.Duration;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LoginsTest {
@@ -17,12 +15,9 @@ class LoginsTest {
 
   private final Logins logins =
       new Logins(
-          new LoginOptions(new LoginOptions.Simple(Duration.ofMinutes(1)), COST, false, List.of()));
-
-  @AfterEach
-  void close() {
-    logins.close();
-  }
+          COST,
+          new SimpleTokens(Duration.ofMinutes(1), InstantSource.system(), System::nanoTime),
+          Runnable::run);
 
   /// Clients repeat the login after this error.
   @Test

@@ -3,13 +3,14 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.rpc.FairQueue;
+import io.quorate.server.rpc.WorkerPool;
+import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.testsupport.SlowTest;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,11 +23,13 @@ class PasswordsTest {
   /// Keeps the thread busy for about a quarter of a second.
   private static final String SLOW = "$2a$12$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga";
 
-  private final Passwords passwords = new Passwords(COST, 1);
+  private final WorkerPool pool = new WorkerPool("long", 1);
+  private final FairQueue queue = pool.fairQueue(1, WorkerThreads.PASSWORDS_WAITING_MAX);
+  private final Passwords passwords = new Passwords(COST, queue);
 
   @AfterEach
   void close() {
-    passwords.close();
+    pool.stop();
   }
 
   @Test
@@ -84,7 +87,7 @@ class PasswordsTest {
     String old = passwords.hash("old").join();
     String changed = passwords.hash("new").join();
     assertThat(passwords.matches("ann", old, "old").join()).isTrue();
-    passwords.close(); // now, only what is remembered can be answered
+    pool.stop(); // now, only what is remembered can be answered
     assertThat(passwords.matches("ann", old, "old").join()).isTrue();
     for (CompletableFuture<Boolean> other :
         List.of(
@@ -108,33 +111,22 @@ class PasswordsTest {
   }
 
   @Test
-  void a_login_is_refused_and_can_be_repeated_if_no_thread_can_be_started() {
-    AtomicBoolean isLimited = new AtomicBoolean(true);
-    ThreadFactory threads =
-        task -> {
-          if (isLimited.get()) {
-            throw new OutOfMemoryError("unable to create native thread");
-          }
-          return new Thread(task);
-        };
-    String hash = passwords.hash("secret").join();
-    try (Passwords limited = new Passwords(COST, 1, threads)) {
-      assertThatThrownBy(() -> limited.matches("ann", hash, "secret").join())
-          .hasRootCauseMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
-      isLimited.set(false);
-      assertThat(limited.matches("ann", hash, "secret").orTimeout(20, TimeUnit.SECONDS).join())
-          .isTrue();
-    }
+  void a_login_does_not_wait_for_another_one_if_there_are_processors() {
+    Passwords two = new Passwords(COST, pool.fairQueue(2, WorkerThreads.PASSWORDS_WAITING_MAX));
+    String hash = two.hash("secret").join();
+    var other = two.matches("bob", SLOW.replace("$12$", "$13$"), "x");
+    assertThat(two.matches("ann", hash, "secret").join()).isTrue();
+    assertThat(other).isNotDone();
   }
 
   @Test
-  void a_login_does_not_wait_for_another_one_if_there_are_processors() {
-    try (Passwords two = new Passwords(COST, 2)) {
-      String hash = two.hash("secret").join();
-      var other = two.matches("bob", SLOW.replace("$12$", "$13$"), "x");
-      assertThat(two.matches("ann", hash, "secret").join()).isTrue();
-      assertThat(other).isNotDone();
-    }
+  void a_login_that_finds_the_queue_full_is_refused_and_can_be_repeated() {
+    String hash = passwords.hash("secret").join();
+    Iterator<FairQueue> queues = List.of(pool.fairQueue(1, 0), queue).iterator();
+    Passwords limited = new Passwords(COST, task -> queues.next().execute(task));
+    assertThatThrownBy(() -> limited.matches("ann", hash, "secret").join())
+        .hasRootCauseMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+    assertThat(limited.matches("ann", hash, "secret").join()).isTrue();
   }
 
   @Test
@@ -164,11 +156,9 @@ class PasswordsTest {
 
   @Test
   void checks_that_wait_fail_when_the_server_stops() {
-    var running = passwords.matches("bob", SLOW, "x");
-    var waiting = passwords.matches("ann", SLOW, "y");
-    passwords.close();
+    var waiting = new Passwords(COST, pool.fairQueue(0, 1)).matches("ann", SLOW, "y");
+    pool.stop();
     assertThatThrownBy(waiting::join)
         .hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
-    assertThat(running.join()).isFalse();
   }
 }

@@ -38,7 +38,7 @@ class JsonGatewayTest {
                   List.of(
                       new UnaryMethod<>(
                           KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply))),
-                  new WorkerThreads(later, later, later, later, later, account, later, later),
+                  WorkerThreads.of(later, account),
                   1,
                   () -> requiresUsers)
               .pages());

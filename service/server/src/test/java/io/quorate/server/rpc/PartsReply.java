@@ -8,7 +8,6 @@ import io.quorate.grpc.LongAnswer;
 import io.quorate.memory.Account;
 import java.io.ByteArrayOutputStream;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// A call that gets every response in parts, and takes each part when the test says so.
@@ -24,11 +23,10 @@ public final class PartsReply implements Reply<Message> {
   public PartsReply(
       RandomResponses.Sample sample, PartEncoder encoder, HeldView view, Account account) {
     this.encoder = encoder;
-    Executor now = Runnable::run;
     new KvReply<>(
             this,
             sample.message(),
-            new WorkerThreads(now, now, now, now, now, account, now, now),
+            WorkerThreads.of(Runnable::run, account),
             new RequestLimits(128, 1 << 20, 1 << 30))
         .sendRead(sample.response(), view);
   }

@@ -9,15 +9,36 @@ import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WorkerThreadsTest {
+  private static final int CORES = 4;
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private final DefaultEventExecutorGroup clients = new DefaultEventExecutorGroup(1);
+  private final WorkerThreads workers = WorkerThreads.start(CORES, new Account(1), clients);
+  private final CompletableFuture<?> released = new CompletableFuture<>();
+
+  @AfterEach
+  void stop() {
+    released.complete(null);
+    workers.close();
+    var _ = clients.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+
   private static final class Call implements Reply<String> {
     private final CompletableFuture<String> end = new CompletableFuture<>();
 
@@ -38,43 +59,78 @@ class WorkerThreadsTest {
     for (int i = 0; i < 10_000; i++) {
       var _ = store.apply(new Command.Put(Bytes.utf8("%04d".formatted(i)), Bytes.EMPTY));
     }
-    List<Runnable> waiting = new ArrayList<>();
-    Executor atOnce = Runnable::run;
-    WorkerThreads workers =
-        new WorkerThreads(
-            atOnce, waiting::add, atOnce, atOnce, atOnce, new Account(1), atOnce, atOnce);
+    occupy(workers.longReads(), WorkerThreads.readers(CORES));
     Call all = new Call();
     workers.read(range("0", "a"), store::view, all, () -> all.answer("all"));
     Call some = new Call();
     workers.read(range("1", "2"), store::view, some, () -> some.answer("some"));
-    assertThat(some.end).isCompletedWithValue("some");
+    assertThat(some.end).succeedsWithin(PATIENCE);
     assertThat(all.end).isNotDone();
-    waiting.forEach(Runnable::run);
-    assertThat(all.end).isCompletedWithValue("all");
+    released.complete(null);
+    assertThat(all.end).succeedsWithin(PATIENCE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+  void a_task_runs_while_the_tasks_of_all_other_queues_are_stuck(int index) {
+    List<Executor> queues =
+        new ArrayList<>(
+            List.of(
+                workers.answers(),
+                workers.monitoring(),
+                workers.watches(),
+                workers.reads(),
+                workers.large(),
+                workers.longReads(),
+                workers.hashes(),
+                workers.passwords()));
+    Executor free = queues.remove(index);
+    queues.forEach(queue -> occupy(queue, 1));
+    for (int i = 0; i < 20; i++) {
+      Call call = new Call();
+      call.answerBy(free, () -> call.answer("done"));
+      assertThat(call.end).succeedsWithin(PATIENCE);
+    }
   }
 
   /// If the system allows no more threads later, no task is lost: watchers would wait for good.
   @Test
-  void all_threads_are_started_at_once() {
-    DefaultEventExecutorGroup clients = new DefaultEventExecutorGroup(1);
-    try (WorkerThreads workers = WorkerThreads.start(3, new Account(1 << 20), clients)) {
-      List<Executor> all =
-          List.of(
-              ((Readers) workers.reads()).threads(),
-              ((Readers) workers.longReads()).threads(),
-              ((Readers) workers.hashes()).threads(),
-              workers.answers(),
-              workers.large(),
-              ((Readers) workers.monitoring()).threads(),
-              workers.watches());
-      assertThat(all)
-          .allSatisfy(each -> {
-            ThreadPoolExecutor pool = (ThreadPoolExecutor) each;
-            assertThat(pool.getPoolSize()).isEqualTo(pool.getMaximumPoolSize());
+  void threads_are_started_at_once_and_survive_failures() {
+    WorkerPool pool = new WorkerPool("lone", 0);
+    Executor queue = pool.fifoQueue(1);
+    Set<Thread> started = Thread.getAllStackTraces().keySet();
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
+    queue.execute(() -> {
+      Thread.currentThread().setUncaughtExceptionHandler((_, e) -> reported.complete(e));
+      Thread.currentThread().interrupt();
+      throw new StackOverflowError();
+    });
+    assertThat(
+            CompletableFuture.supplyAsync(
+                () -> started.contains(Thread.currentThread()) && !Thread.interrupted(), queue))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(true);
+    assertThat(reported).isDone();
+    pool.stop();
+  }
+
+  /// Adds more stuck tasks than there are threads, and waits until so many of them run.
+  private void occupy(Executor queue, int running) {
+    Semaphore begun = new Semaphore(0);
+    for (int i = 0; i < 20; i++) {
+      OpenCall ofAnotherClient =
+          new OpenCall() {
+            @Override
+            public void fail(Status status) {}
+          };
+      ofAnotherClient.answerBy(
+          queue,
+          () -> {
+            begun.release();
+            released.join();
           });
-    } finally {
-      var _ = clients.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
+    begun.acquireUninterruptibly(running);
   }
 
   private static KvOperation.Range range(String from, String end) {

@@ -2,10 +2,10 @@ package io.quorate.server.keyspace.space;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.client.DatabaseTransaction;
-import io.quorate.kv.state.Cleanup;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
+import io.quorate.kv.state.Cleanup;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Consistency;

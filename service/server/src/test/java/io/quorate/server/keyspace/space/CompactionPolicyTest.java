@@ -3,8 +3,8 @@ package io.quorate.server.keyspace.space;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
-import io.quorate.kv.state.Cleanup;
 import io.quorate.kv.Command;
+import io.quorate.kv.state.Cleanup;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.server.cluster.Quota;

@@ -12,14 +12,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// One thread for long reads, and a queue for two more.
-class ReadersTest {
-  private final Readers readers = new Readers("readers-", 1, 2);
+class FairQueueTest {
+  private final WorkerPool pool = new WorkerPool("long", 2);
+  private final FairQueue readers = pool.fairQueue(1, 2);
   private final CompletableFuture<?> released = new CompletableFuture<>();
 
   @AfterEach
   void stop() {
     released.complete(null);
-    readers.stop();
+    pool.stop();
   }
 
   /// Receives the name of the thread that has executed the read.
@@ -154,8 +155,7 @@ class ReadersTest {
   /// Otherwise each of the clients would wait for all reads of those before it.
   @Test
   void clients_take_turns() throws Exception {
-    readers.stop();
-    Readers one = new Readers("readers-", 1, 100);
+    FairQueue one = pool.fairQueue(1, 100);
     List<String> order = new CopyOnWriteArrayList<>();
     CompletableFuture<?> submitted = new CompletableFuture<>();
     List<Call> calls = new ArrayList<>();
@@ -175,12 +175,11 @@ class ReadersTest {
       assertThat(call.end()).isEqualTo("done");
     }
     assertThat(order).containsExactly("a", "b", "c", "a", "b", "a", "a");
-    one.stop();
   }
 
   @Test
   void a_client_does_not_occupy_all_threads() throws Exception {
-    Readers three = new Readers("readers-", 3, 100);
+    FairQueue three = pool.fairQueue(3, 100);
     List<Call> blocked = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       Call call = new Call("a");
@@ -199,7 +198,6 @@ class ReadersTest {
     for (Call call : blocked) {
       assertThat(call.end()).isEqualTo("done");
     }
-    three.stop();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
+import io.quorate.memory.Account;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -12,15 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(20)
-class DeliveryThreadsTest {
+class PacedDeliveriesTest {
   private final DefaultEventExecutorGroup clients = new DefaultEventExecutorGroup(2);
-  private final DeliveryThreads threads =
-      new DeliveryThreads(1, clients, Thread.ofPlatform().factory());
+  private final WorkerThreads threads = WorkerThreads.start(1, new Account(1), clients);
   private final List<String> done = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stop() {
-    threads.shutdown();
+    threads.close();
     var _ = clients.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
@@ -33,20 +33,20 @@ class DeliveryThreadsTest {
           awaitUninterruptibly(written);
           done.add("written");
         });
-    threads.execute(() -> done.add("delivered"));
+    threads.watches().execute(() -> done.add("delivered"));
     TimeUnit.MILLISECONDS.sleep(20);
     written.countDown();
-    threads.shutdown();
-    assertThat(threads.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+    threads.close();
+    threads.pools().getFirst().awaitEnd(System.nanoTime() + TimeUnit.SECONDS.toNanos(10));
     assertThat(done).containsExactly("written", "delivered");
   }
 
   @Test
   void events_are_delivered_although_the_connections_have_ended() throws Exception {
     clients.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
-    threads.execute(() -> done.add("delivered"));
-    threads.shutdown();
-    assertThat(threads.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+    threads.watches().execute(() -> done.add("delivered"));
+    threads.close();
+    threads.pools().getFirst().awaitEnd(System.nanoTime() + TimeUnit.SECONDS.toNanos(10));
     assertThat(done).containsExactly("delivered");
   }
 

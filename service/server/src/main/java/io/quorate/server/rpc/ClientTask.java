@@ -1,0 +1,14 @@
+package io.quorate.server.rpc;
+
+import io.quorate.runtime.Outcome.Reason;
+
+/// A task for a [FairQueue]. It is run or refused once, or dropped if it is abandoned.
+public interface ClientTask extends Runnable {
+  /// Equal for all tasks of one of the clients that take turns.
+  Object client();
+
+  /// Whether the client does not need the result any more.
+  boolean isAbandoned();
+
+  void refuse(Reason reason);
+}
