@@ -14,7 +14,7 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.FilterReply;
-import io.quorate.bytes.ControlCharacters;
+import io.quorate.bytes.JsonText;
 import io.quorate.cli.LineWriter;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LogOptions;
@@ -206,31 +206,20 @@ final class LogbackSetup {
   private static final class Json extends LayoutBase<ILoggingEvent> {
     @Override
     public String doLayout(ILoggingEvent event) {
-      StringBuilder line = new StringBuilder(200);
-      line.append("{\"level\":\"").append(event.getLevel().toString().toLowerCase(Locale.ROOT));
-      line.append("\",\"ts\":\"").append(event.getInstant());
-      line.append("\",\"logger\":\"").append(simpleName(event)).append("\",\"msg\":");
-      quote(event.getFormattedMessage(), line);
+      JsonText line =
+          JsonText.object()
+              .with("level", event.getLevel().toString().toLowerCase(Locale.ROOT))
+              .with("ts", event.getInstant())
+              .with("logger", simpleName(event))
+              .with("msg", event.getFormattedMessage());
       for (KeyValuePair field : fields(event)) {
-        line.append(',');
-        quote(field.key, line);
-        line.append(':');
-        if (field.value instanceof Number) {
-          line.append(field.value);
-        } else {
-          quote(String.valueOf(field.value), line);
-        }
+        line.with(
+            field.key, field.value instanceof Number ? field.value : String.valueOf(field.value));
       }
       if (event.getThrowableProxy() != null) {
-        line.append(",\"stacktrace\":");
-        quote(ThrowableProxyUtil.asString(event.getThrowableProxy()), line);
+        line.with("stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       }
-      return line.append("}\n").toString();
-    }
-
-    private static void quote(String text, StringBuilder line) {
-      String quoted = text.replace("\\", "\\\\").replace("\"", "\\\"");
-      line.append('"').append(ControlCharacters.escape(quoted)).append('"');
+      return line + "\n";
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.bytes.JsonText;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.process.Quorate;
 import io.quorate.server.ServerCommandLine;
@@ -25,22 +26,23 @@ final class VersionCommand extends Subcommand {
       out().println("API version: " + EtcdVersion.MINOR);
       return 0;
     }
-    String text =
-        json
-            ? text("{\"quorate\":\"%s\",\"commit\":\"%s\",\"etcd\":\"%s\",\"jdk\":\"%s\"}")
-            : text();
+    String text = json ? asJson() : text();
     text.lines().forEach(out()::println);
     return 0;
   }
 
   static String text() {
-    return text("quorate %s%ncommit  %s%netcd    %s%njdk     %s%n");
+    return "quorate %s%ncommit  %s%netcd    %s%njdk     %s%n"
+        .formatted(Quorate.version(), commit(), ServerCommandLine.etcdVersion(), Runtime.version());
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
-  private static String text(String format) {
-    return format.formatted(
-        Quorate.version(), commit(), ServerCommandLine.etcdVersion(), Runtime.version().toString());
+  private static String asJson() {
+    return JsonText.object()
+        .with("quorate", Quorate.version())
+        .with("commit", commit())
+        .with("etcd", ServerCommandLine.etcdVersion())
+        .with("jdk", Runtime.version())
+        .toString();
   }
 
   /// The script `src/build/write-commit` writes the resource. It belongs to this module, so that a

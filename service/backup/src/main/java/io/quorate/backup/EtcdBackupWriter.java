@@ -8,6 +8,7 @@ import io.quorate.backup.bbolt.BoltFileWriter;
 import io.quorate.backup.bbolt.BucketWriter;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
+import io.quorate.bytes.JsonText;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
 import io.quorate.kv.format.EtcdRecord;
@@ -140,7 +141,8 @@ public final class EtcdBackupWriter implements Closeable {
     SortedMap<Bytes, Bytes> meta = new TreeMap<>();
     // A restored cluster has a log and members of its own. But etcd 3.6 recognizes the format of
     // 3.5 by these entries, and has to before it can use its own.
-    meta.put(Buckets.LOG_MEMBERS, Bytes.utf8("{\"voters\":[1],\"auto_leave\":false}"));
+    JsonText members = JsonText.object().with("voters", List.of(1)).with("auto_leave", false);
+    meta.put(Buckets.LOG_MEMBERS, Bytes.utf8(members.toString()));
     meta.put(Buckets.LOG_INDEX, number(1));
     meta.put(Buckets.LOG_TERM, number(1));
     if (compactRevision >= 0) {

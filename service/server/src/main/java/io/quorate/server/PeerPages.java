@@ -8,7 +8,6 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.flags.EtcdVersion;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// The pages that etcd serves at the address for peers: `/members` and `/version`.
 final class PeerPages {
@@ -26,11 +25,8 @@ final class PeerPages {
       case "/version" -> response("200 OK", EtcdVersion.PAGE);
       case "/members" ->
           response(
-              "200 OK",
-              members.get().stream()
-                  .map(PeerPages::json)
-                  .collect(Collectors.joining(",", "[", "]\n")));
-      default -> response("404 Not Found", "{\"message\":\"not found\"}\n");
+              "200 OK", JsonText.of(members.get().stream().map(PeerPages::json).toList()) + "\n");
+      default -> response("404 Not Found", JsonText.object().with("message", "not found") + "\n");
     };
   }
 
@@ -48,17 +44,14 @@ final class PeerPages {
             .formatted(status, json.getBytes(UTF_8).length, clusterId, json));
   }
 
-  private static String json(Member member) {
-    return "{\"id\":%s,\"peerURLs\":%s%s,\"name\":%s,\"clientURLs\":%s}"
-        .formatted(
-            Long.toUnsignedString(member.id()),
-            json(member.peerUrls()),
-            member.learner() ? ",\"isLearner\":true" : "",
-            JsonText.quote(member.name()),
-            json(member.clientUrls()));
-  }
-
-  private static String json(List<String> texts) {
-    return texts.stream().map(JsonText::quote).collect(Collectors.joining(",", "[", "]"));
+  private static JsonText json(Member member) {
+    JsonText json =
+        JsonText.object()
+            .with("id", new JsonText.Raw(Long.toUnsignedString(member.id())))
+            .with("peerURLs", member.peerUrls());
+    if (member.learner()) {
+      json.with("isLearner", true);
+    }
+    return json.with("name", member.name()).with("clientURLs", member.clientUrls());
   }
 }

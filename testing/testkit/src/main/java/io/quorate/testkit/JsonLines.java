@@ -1,12 +1,12 @@
 package io.quorate.testkit;
 
+import io.quorate.bytes.JsonText;
 import io.quorate.checker.History;
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// Formats a history for `quorate check`: one JSON object for each call and each answer.
 final class JsonLines {
@@ -24,30 +24,20 @@ final class JsonLines {
   }
 
   private static String line(Operation operation, String type, Object value) {
-    return "{\"process\": %d, \"type\": \"%s\", \"f\": \"%s\", \"value\": %s}"
-        .formatted(operation.process(), type, operation.name(), json(value));
+    return JsonText.object()
+        .with("process", operation.process())
+        .with("type", type)
+        .with("f", operation.name())
+        .with("value", json(value))
+        .toString();
   }
 
-  private static String json(Object value) {
+  private static Object json(Object value) {
     if (value instanceof Nil) {
-      return "null";
+      return new JsonText.Raw("null");
     }
     return value instanceof List<?> list
-        ? list.stream().map(JsonLines::json).collect(Collectors.joining(", ", "[", "]"))
-        : quoted(value.toString());
-  }
-
-  /// A damaged store may return any text.
-  private static String quoted(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
-    for (int i = 0; i < text.length(); i++) {
-      char each = text.charAt(i);
-      if (each < ' ' || each == '"' || each == '\\') {
-        quoted.append("\\u%04x".formatted((int) each));
-      } else {
-        quoted.append(each);
-      }
-    }
-    return quoted.append('"').toString();
+        ? list.stream().map(JsonLines::json).toList()
+        : value.toString();
   }
 }

@@ -25,7 +25,7 @@ public record Answer(int status, String contentType, Bytes body) {
 
   /// @param reason a sentence that the page can show
   static Answer error(int status, String reason) {
-    return of(status, "application/json", "{\"error\":%s}".formatted(JsonText.quote(reason)));
+    return of(status, "application/json", JsonText.object().with("error", reason).toString());
   }
 
   private static Answer of(int status, String contentType, String text) {

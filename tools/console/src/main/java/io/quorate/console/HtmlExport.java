@@ -1,10 +1,10 @@
 package io.quorate.console;
 
+import io.quorate.bytes.JsonText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Matcher;
-import java.util.stream.Collectors;
 
 /// Makes one file of the pages and one result. It opens in any browser, without a server and
 /// without a network.
@@ -47,10 +47,9 @@ public final class HtmlExport {
 
   /// `index.html` with all that it loads.
   private static String page() {
-    String imports =
-        PageFiles.modules().entrySet().stream()
-            .map(module -> "\"%s\":\"%s\"".formatted(module.getKey(), data(module.getValue())))
-            .collect(Collectors.joining(",\n", "{\"imports\":{\n", "}}"));
+    JsonText modules = JsonText.object();
+    PageFiles.modules().forEach((name, module) -> modules.with(name, data(module)));
+    String imports = JsonText.object().with("imports", modules).toString();
     String linked =
         PageFiles.LINK
             .matcher(PageFiles.index())

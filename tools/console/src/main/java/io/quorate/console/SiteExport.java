@@ -35,11 +35,13 @@ public final class SiteExport {
     }
 
     /// The entry of the list.
-    String json(String file) {
-      String path = JsonText.quote(route.path() + (query.isEmpty() ? "" : "?" + query));
-      String value = route.bodyType().equals("application/json") ? body : JsonText.quote(body);
-      return "{\"file\":%s,\"path\":%s%s}"
-          .formatted(JsonText.quote(file), path, body.isEmpty() ? "" : ",\"body\":" + value);
+    JsonText json(String file) {
+      JsonText entry =
+          JsonText.object()
+              .with("file", file)
+              .with("path", route.path() + (query.isEmpty() ? "" : "?" + query));
+      boolean isJson = route.bodyType().equals("application/json");
+      return body.isEmpty() ? entry : entry.with("body", isJson ? new JsonText.Raw(body) : body);
     }
   }
 
@@ -59,14 +61,14 @@ public final class SiteExport {
         write(folder, name, PageFiles.read(name));
       }
     }
-    List<String> list = new ArrayList<>();
+    List<JsonText> list = new ArrayList<>();
     for (Call call : calls(check)) {
       // Web hosts know and compress text files, but not lines of JSON.
       String file = "answers/%d.txt".formatted(list.size());
       write(folder, file, call.answer().body().toArray());
       list.add(call.json(file));
     }
-    Files.writeString(folder.resolve(LIST), "[\n" + String.join(",\n", list) + "\n]\n");
+    Files.writeString(folder.resolve(LIST), JsonText.of(list) + "\n");
     Files.writeString(folder.resolve(PageFiles.INDEX), startPage());
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.flags;
 
+import io.quorate.bytes.JsonText;
+
 /// The etcd version with which this server is compatible. Some clients use it to decide which
 /// features they can use.
 public final class EtcdVersion {
@@ -16,8 +18,11 @@ public final class EtcdVersion {
 
   /// All of them as JSON, for the page `/version`.
   public static final String PAGE =
-      "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
-          .formatted(SERVER, CLUSTER, STORAGE);
+      JsonText.object()
+          .with("etcdserver", SERVER)
+          .with("etcdcluster", CLUSTER)
+          .with("storage", STORAGE)
+          .toString();
 
   private EtcdVersion() {}
 }

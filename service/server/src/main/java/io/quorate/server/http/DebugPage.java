@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 /// The page `/debug/vars`: variables of the process in the form of Go's package `expvar`, with the
 /// names that tools read from etcd. The memory is that of the JVM; values that only Go has are
@@ -41,26 +40,22 @@ public final class DebugPage {
   }
 
   private String text() {
-    Map<String, String> variables = new LinkedHashMap<>();
-    variables.put("cmdline", commandLine());
+    JsonText variables = JsonText.object().with("cmdline", commandLine());
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      variables.put("file_descriptor_limit", Long.toString(system.getMaxFileDescriptorCount()));
+      variables.with("file_descriptor_limit", system.getMaxFileDescriptorCount());
     }
-    variables.put("memstats", object(memory()));
-    variables.put("raft.status", raft(replica.get()));
-    return variables.entrySet().stream()
-        .map(each -> JsonText.quote(each.getKey()) + ": " + each.getValue())
-        .collect(Collectors.joining(",\n", "{\n", "\n}\n"));
+    return variables
+        .with("memstats", memory())
+        .with("raft.status", raft(replica.get()))
+        .toLines("", ": ");
   }
 
   /// Anybody can read the page, so it contains no secrets.
-  private static String commandLine() {
+  private static List<String> commandLine() {
     ProcessHandle.Info process = ProcessHandle.current().info();
     List<String> words = new ArrayList<>(List.of(process.command().orElse("")));
     words.addAll(List.of(process.arguments().orElse(new String[0])));
-    return EtcdFlag.masked(words, "***").stream()
-        .map(JsonText::quote)
-        .collect(Collectors.joining(",", "[", "]"));
+    return EtcdFlag.masked(words, "***");
   }
 
   /// The fields of Go's `runtime.MemStats` that have a counterpart here.
@@ -86,27 +81,23 @@ public final class DebugPage {
     return ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(figure).sum();
   }
 
-  private static String object(Map<String, Long> values) {
-    return values.entrySet().stream()
-        .map(each -> JsonText.quote(each.getKey()) + ":" + each.getValue())
-        .collect(Collectors.joining(",", "{", "}"));
-  }
-
   /// As etcd's Raft library writes it. It does not show what the leader knows of the followers.
-  private static String raft(ReplicaStatus replica) {
+  private static JsonText raft(ReplicaStatus replica) {
     Engine.Status engine = replica.engine();
-    return "{\"id\":\"%s\",\"term\":%d,\"commit\":%d,\"lead\":\"%s\",\"raftState\":\"%s\",\"applied\":%d,\"progress\":{}}"
-        .formatted(
-            engine.self(),
-            engine.epoch(),
-            engine.commitIndex(),
-            engine.leader().map(NodeId::toString).orElse("0"),
+    return JsonText.object()
+        .with("id", engine.self())
+        .with("term", engine.epoch())
+        .with("commit", engine.commitIndex())
+        .with("lead", engine.leader().map(NodeId::toString).orElse("0"))
+        .with(
+            "raftState",
             switch (engine.role()) {
               case "leader" -> "StateLeader";
               case "follower" -> "StateFollower";
               case "pre-candidate", "pre-voting" -> "StatePreCandidate";
               default -> "StateCandidate";
-            },
-            replica.appliedIndex());
+            })
+        .with("applied", replica.appliedIndex())
+        .with("progress", JsonText.object());
   }
 }

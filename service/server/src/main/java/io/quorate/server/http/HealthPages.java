@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.bytes.JsonText;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
@@ -99,16 +100,17 @@ public final class HealthPages implements MetricSource {
   }
 
   private void health(Optional<String> failure, Consumer<Response> reply) {
+    JsonText body =
+        JsonText.object()
+            .with("health", String.valueOf(failure.isEmpty()))
+            .with("reason", failure.orElse(""));
     if (failure.isEmpty()) {
       healthy.increment();
-      reply.accept(Response.text(HttpResponseStatus.OK, "{\"health\":\"true\",\"reason\":\"\"}"));
+      reply.accept(Response.text(HttpResponseStatus.OK, body.toString()));
     } else {
       unhealthy.increment();
       LOG.warn("/health: {}", failure.get());
-      reply.accept(
-          Response.text(
-              HttpResponseStatus.SERVICE_UNAVAILABLE,
-              "{\"health\":\"false\",\"reason\":\"%s\"}\n".formatted(failure.get())));
+      reply.accept(Response.text(HttpResponseStatus.SERVICE_UNAVAILABLE, body + "\n"));
     }
   }
 

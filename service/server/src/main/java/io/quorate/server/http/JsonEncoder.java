@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorate.bytes.JsonText;
 import io.quorate.kv.KeyValue;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.ResponseMapper;
@@ -45,7 +46,7 @@ final class JsonEncoder implements PartEncoder {
   private void beginElement(FieldDescriptor field, boolean isFirst) {
     beginMember();
     if (isFirst) {
-      text.append('"').append(field.getName()).append(field.isRepeated() ? "\":[" : "\":");
+      text.append(JsonText.quote(field.getName())).append(field.isRepeated() ? ":[" : ":");
     }
   }
 

@@ -3,7 +3,6 @@ package io.quorate.server.http;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.StringValue;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -11,6 +10,7 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.JsonText;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.metadata.CredentialsMetadata;
@@ -275,9 +275,12 @@ public final class JsonGateway {
 
   /// The field `error` repeats `message`, for clients of etcd up to 3.5.
   private static Response error(HttpResponseStatus status, Status.Code code, String message) {
-    String text = print(StringValue.of(message));
-    return Response.json(
-        status, "{\"error\":%s,\"message\":%s,\"code\":%d}".formatted(text, text, code.value()));
+    JsonText body =
+        JsonText.object()
+            .with("error", message)
+            .with("message", message)
+            .with("code", code.value());
+    return Response.json(status, body.toString());
   }
 
   /// Whether the path is one of the API, even if no method has it.

@@ -1,10 +1,10 @@
 package io.quorate.server.http;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.StringValue;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.JsonText;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
@@ -108,13 +108,14 @@ final class JsonStream<A> implements Answers<A> {
   private static String error(Status status) {
     HttpResponseStatus http = JsonGateway.httpStatus(status);
     String description = status.getDescription();
-    String text =
-        JsonGateway.print(
-            StringValue.of(description == null ? status.getCode().name() : description));
     int code = status.getCode().value();
-    return """
-    {"error":{"code":%d,"message":%s,"grpc_code":%d,"http_code":%d,"http_status":"%s"}}
-    """
-        .formatted(code, text, code, http.code(), http.reasonPhrase());
+    JsonText error =
+        JsonText.object()
+            .with("code", code)
+            .with("message", description == null ? status.getCode().name() : description)
+            .with("grpc_code", code)
+            .with("http_code", http.code())
+            .with("http_status", http.reasonPhrase());
+    return JsonText.object().with("error", error) + "\n";
   }
 }

@@ -2,11 +2,9 @@ package io.quorate.zookeeper.status;
 
 import io.quorate.bytes.JsonText;
 import io.quorate.server.http.Page;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The pages of ZooKeeper's HTTP server that probes and monitoring programs read, with its names.
@@ -37,18 +35,11 @@ public record CommandPages(
   }
 
   private String text(String command, Map<String, Object> content) {
-    Map<String, Object> fields = new LinkedHashMap<>(content);
-    fields.put("command", command);
     boolean isServing = command.equals("ruok") || !access.get().equals("null");
-    String error = isServing ? "null" : JsonText.quote(StatusPages.NOT_SERVING);
-    return fields.entrySet().stream()
-        .map(each ->
-            "  %s : %s"
-                .formatted(
-                    JsonText.quote(each.getKey()),
-                    each.getValue() instanceof String text
-                        ? JsonText.quote(text)
-                        : String.valueOf(each.getValue())))
-        .collect(Collectors.joining(",\n", "{\n", ",\n  \"error\" : " + error + "\n}\n"));
+    return JsonText.object()
+        .withAll(content)
+        .with("command", command)
+        .with("error", isServing ? null : StatusPages.NOT_SERVING)
+        .toLines("  ", " : ");
   }
 }
