@@ -36,7 +36,7 @@ record BackupReport(
     }
     return new BackupReport(
         file.toString(),
-        Files.size(file),
+        Files.size(backup.path()),
         backup.revision(),
         backup.compactRevision(),
         versions(backup),

@@ -1,6 +1,7 @@
 package io.quorate.app.backup;
 
 import io.quorate.backup.EtcdBackup;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -9,26 +10,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Parameters;
 
 /// The base of the commands that save a backup to a file, a pipe or a device.
 abstract class BackupWriting extends ClusterCommand {
-  /// A backup contains all values, and the hashes of passwords.
-  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
   @Parameters(
       paramLabel = "FILE",
       description = "The file to write, or a pipe or device; '-' for standard output.")
@@ -100,36 +92,26 @@ abstract class BackupWriting extends ClusterCommand {
         _ -> 0);
   }
 
+  /// Replaces the file only with a backup that opens. Only the owner may read it, because it has
+  /// all values and the hashes of passwords.
   private BackupReport save(EtcdClient client) {
     try {
       Path target = Files.exists(file) ? file.toRealPath() : file; // keeps a link to a file
-      Path part = target.resolveSibling(target.getFileName() + ".part");
-      try {
-        write(part, client);
-        try (EtcdBackup backup = EtcdBackup.open(part)) {
-          Files.move(
-              part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-          return BackupReport.of(file, backup);
-        }
-      } finally {
-        Files.deleteIfExists(part);
-      }
+      Path temporary = DurableFiles.temporaryOf(target);
+      AtomicReference<BackupReport> report = new AtomicReference<>();
+      DurableFiles.replace(
+          target,
+          temporary,
+          out -> {
+            fetchInTime(client, out);
+            try (EtcdBackup backup = EtcdBackup.open(temporary)) {
+              report.set(BackupReport.of(file, backup));
+            }
+          },
+          DurableFiles.permissions(target, "rw-------"));
+      return Objects.requireNonNull(report.get());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private void write(Path part, EtcdClient client) throws IOException {
-    Files.deleteIfExists(part);
-    boolean isUnix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
-    try (FileChannel channel =
-            FileChannel.open(
-                part,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                isUnix ? new FileAttribute<?>[] {OWNER_ONLY} : new FileAttribute<?>[0]);
-        OutputStream out = Channels.newOutputStream(channel)) {
-      fetchInTime(client, out);
-      channel.force(true);
     }
   }
 }

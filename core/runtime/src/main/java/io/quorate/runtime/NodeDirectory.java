@@ -1,5 +1,6 @@
 package io.quorate.runtime;
 
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.rebuild.LiveDiskRebuild;
@@ -150,7 +151,8 @@ final class NodeDirectory implements AutoCloseable {
   /// Otherwise each restart would accept commands until a member of the first cluster dials again.
   static void markSecondCluster(Path directory, LineageException reason) {
     try {
-      Files.writeString(directory.resolve(SECOND_CLUSTER), reason.getMessage() + "\n");
+      DurableFiles.append(
+          directory.resolve(SECOND_CLUSTER), List.of(String.valueOf(reason.getMessage())));
     } catch (IOException e) {
       LOG.warn("cannot write {} in {}: {}", SECOND_CLUSTER, directory, e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.quorate.transaction;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.runtime.LiveNode;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -103,12 +103,10 @@ public final class LegacyCoordinatorLog {
           "{} is damaged: transactions of classic two-phase commit that it does not contain stay in doubt; see 'quorate txn list'. The file is kept as {}",
           file,
           kept);
-      Files.move(file, kept, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.rename(file, kept);
     }
     Files.deleteIfExists(file.resolveSibling(NAME + ".new"));
-    try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
-      folder.force(true);
-    }
+    DurableFiles.syncFolderOf(file);
   }
 
   // ---- reading

@@ -1,5 +1,6 @@
 package io.quorate.wal;
 
+import io.quorate.bytes.system.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -139,7 +140,7 @@ public final class FileDisk implements Disk {
     }
     createDurably(parent);
     Files.createDirectory(directory, OwnerOnlyPermissions.directoryIn(parent));
-    syncDirectory(parent);
+    DurableFiles.sync(parent);
   }
 
   private static FileChannel lock(Path directory) throws IOException {
@@ -163,28 +164,19 @@ public final class FileDisk implements Disk {
     }
   }
 
-  private static void syncDirectory(Path directory) throws IOException {
-    force(directory);
-  }
-
-  private static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
   /// Makes everything durable that was written without syncs.
   public void syncAll() throws IOException {
     try {
       for (String name : list()) {
         if (!name.equals(LOCK) && !name.startsWith(ManifestFile.NAME)) {
-          force(directory.resolve(name)); // closing one of the others would end its lock
+          // Closing one of the other files would end its lock.
+          DurableFiles.sync(directory.resolve(name));
         }
       }
       for (FileChannel manifest : manifests) {
         manifest.force(true);
       }
-      syncDirectory(directory);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       throw fullOr(e, 1);
     }
@@ -277,7 +269,7 @@ public final class FileDisk implements Disk {
         try (DiskFile _ = open(name)) {
           Files.delete(path);
           deleted(path, size);
-          syncDirectory(directory);
+          DurableFiles.sync(directory);
         }
       }
     } catch (IOException e) {
@@ -348,7 +340,7 @@ public final class FileDisk implements Disk {
   /// Opens the directory again if possible: the JDK closes a channel whose thread is interrupted.
   private void syncEntries() throws IOException {
     try {
-      syncDirectory(directory);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       if (!meansTooManyFiles(e)) {
         throw e;

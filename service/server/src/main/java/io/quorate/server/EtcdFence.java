@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.server.cluster.DurableText;
+import io.quorate.bytes.system.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -45,7 +45,7 @@ final class EtcdFence {
         LOG.info("moved etcd's data to {}; they get no later writes", kept);
       }
       if (!Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
-        DurableText.replace(member, EXPLANATION);
+        DurableFiles.append(member, EXPLANATION);
       }
     } catch (IOException e) {
       LOG.warn(

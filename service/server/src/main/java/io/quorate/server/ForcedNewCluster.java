@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.server.cluster.DurableText;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.transaction.InterruptedTransactions;
@@ -47,7 +47,7 @@ final class ForcedNewCluster {
     Path done = options.dataFolder().resolve(DONE);
     if (options.forcesNewCluster() && !Files.exists(done)) {
       Files.createDirectories(options.dataFolder());
-      DurableText.replace(done, List.of(Instant.now() + " --force-new-cluster has acted"));
+      DurableFiles.append(done, List.of(Instant.now() + " --force-new-cluster has acted"));
     }
   }
 

@@ -1,10 +1,10 @@
 package io.quorate.server;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.node.NodeHandle;
-import io.quorate.server.cluster.DurableText;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import java.io.IOException;
@@ -104,7 +104,7 @@ final class HistoryReplacement {
   private void finish() {
     LOG.warn("{}", report);
     try {
-      DurableText.append(record, List.of(Instant.now() + " " + report));
+      DurableFiles.append(record, List.of(Instant.now() + " " + report));
     } catch (IOException e) {
       LOG.warn(
           "cannot write {}, so the next start replaces the history again: {}",

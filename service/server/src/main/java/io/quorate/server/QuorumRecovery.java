@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
@@ -11,7 +12,6 @@ import io.quorate.runtime.session.Sessions;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.cluster.DurableText;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
@@ -271,9 +271,9 @@ public final class QuorumRecovery implements AutoCloseable {
   public void execute(Path dataFolder, String cause, List<String> report) throws IOException {
     List<String> lines = new ArrayList<>(List.of(Instant.now() + " " + cause + " started"));
     lines.addAll(report);
-    DurableText.append(dataFolder.resolve(RECORD), lines);
+    DurableFiles.append(dataFolder.resolve(RECORD), lines);
     execute();
-    DurableText.append(dataFolder.resolve(RECORD), List.of(Instant.now() + " done"));
+    DurableFiles.append(dataFolder.resolve(RECORD), List.of(Instant.now() + " done"));
   }
 
   /// Makes the server the only member and writes this to disk. To be called after [#transactions],

@@ -3,11 +3,11 @@ package io.quorate.zookeeperimport;
 import io.quorate.backup.Backup;
 import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.backup.ZooKeeperDirectory.Exported;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.kv.Lease;
 import io.quorate.kv.tree.ExportedTree;
 import io.quorate.kv.tree.ImportedNode;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,18 +56,11 @@ public final class DirectoryWriter implements ZooKeeperDirectory.Writer {
     Path file = unfinished.resolve("%s.%x".formatted(FileSnap.SNAPSHOT_FILE_PREFIX, zxid));
     try {
       SnapshotFile.write(file, sessions, nodes);
-      sync(unfinished);
-      Files.move(unfinished, data.resolve(ZooKeeperDirectory.FILES));
-      sync(data);
+      DurableFiles.sync(unfinished);
+      DurableFiles.rename(unfinished, data.resolve(ZooKeeperDirectory.FILES));
     } finally {
       Files.deleteIfExists(file);
       Files.deleteIfExists(unfinished);
-    }
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder)) {
-      channel.force(true);
     }
   }
 

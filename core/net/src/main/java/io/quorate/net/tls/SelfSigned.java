@@ -2,14 +2,12 @@ package io.quorate.net.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.bytes.system.DurableFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -54,7 +52,7 @@ public final class SelfSigned {
     if (!isUsable(files)) {
       Instant now = Instant.now();
       Instant end = now.plus(YEAR.multipliedBy(years));
-      Files.createDirectories(folder, readableByOwner(folder, "rwx------"));
+      Files.createDirectories(folder, DurableFiles.permissions(folder, "rwx------"));
       write(files, hosts, now, end);
       LOG.warn("created a self-signed certificate {}, valid until {}", files.certificate(), end);
     }
@@ -143,18 +141,6 @@ public final class SelfSigned {
 
   /// Writes the file atomically. Only its owner can read it, from the beginning.
   private static void write(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    Files.createFile(fresh, readableByOwner(file, "rw-------"));
-    Files.writeString(fresh, text, US_ASCII);
-    Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static FileAttribute<?>[] readableByOwner(Path file, String permissions) {
-    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-        }
-        : new FileAttribute<?>[0];
+    DurableFiles.replace(file, text.lines().toList(), DurableFiles.permissions(file, "rw-------"));
   }
 }

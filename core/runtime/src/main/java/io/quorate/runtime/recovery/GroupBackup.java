@@ -2,17 +2,15 @@ package io.quorate.runtime.recovery;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.runtime.StateMachine;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -56,22 +54,10 @@ public record GroupBackup(long cluster, long group, long index, long millis) {
 
   /// Writes the backup to a file, which is replaced only when the backup is complete and durable.
   public void write(StateMachine.View state, Path file) throws IOException {
-    Path folder = file.toAbsolutePath().resolveSibling(".");
-    Path partial = Files.createTempFile(folder, file.getFileName() + ".", ".partial");
-    try {
-      try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-        write(state, Channels.newOutputStream(channel));
-        channel.force(true);
-      }
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(partial);
-    }
-    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel channel = FileChannel.open(folder)) {
-        channel.force(true); // Windows cannot sync a directory
-      }
-    }
+    // Several threads may write backups to the same file.
+    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".partial");
+    DurableFiles.replace(
+        file, temporary, out -> write(state, out), DurableFiles.permissions(file, "rw-------"));
   }
 
   /// A file whose checksum is right.

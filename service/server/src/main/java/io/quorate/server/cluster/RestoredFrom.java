@@ -2,6 +2,7 @@ package io.quorate.server.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.bytes.system.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ public record RestoredFrom(String file, String content) {
   public void writeTo(Path dataFolder, Map<String, Long> founders) throws IOException {
     List<String> lines = new ArrayList<>(List.of(file, content));
     founders.forEach((name, id) -> lines.add(name + "=" + Long.toHexString(id)));
-    DurableText.replace(dataFolder.resolve(FILE), lines);
+    DurableFiles.replace(dataFolder.resolve(FILE), lines);
   }
 
   /// The ids of the founders by name. The flags of the server may name others. Empty if the file

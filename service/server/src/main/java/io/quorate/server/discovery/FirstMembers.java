@@ -1,16 +1,15 @@
 package io.quorate.server.discovery;
 
+import io.quorate.bytes.system.DurableFiles;
 import io.quorate.server.flags.Discovery;
 import io.quorate.server.flags.EtcdFlag;
 import io.quorate.server.flags.ServerFlags;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -85,14 +84,10 @@ public final class FirstMembers {
     found.forEach((flag, value) -> stored.setProperty(flag.flagName(), value));
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
-      try (OutputStream out =
-          Files.newOutputStream(
-              file,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.DSYNC)) {
-        stored.store(out, "Found by discovery at the first start");
-      }
+      DurableFiles.replace(
+          file,
+          DurableFiles.temporaryOf(file),
+          out -> stored.store(out, "Found by discovery at the first start"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
