@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Parcel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,8 +48,10 @@ final class PeerLink {
   private final long node;
   private final FrameCodec codec;
   private final PeerMeter meter;
-  private final Backoff backoff;
+  private final RandomGenerator jitter;
+  private final Backoff firstBackoff;
   private final HostLookup hosts;
+  private Backoff backoff;
   private List<HostPort> addresses;
   private int attempts;
   private long openedAt;
@@ -63,8 +66,10 @@ final class PeerLink {
     this.node = node;
     this.codec = new FrameCodec(endpoint.options().frameBytesMax());
     this.meter = endpoint.meter().of(node);
-    this.backoff =
-        new Backoff(endpoint.options().backoffMin(), endpoint.options().backoffMax(), jitter);
+    this.jitter = jitter;
+    this.firstBackoff =
+        Backoff.exponential(endpoint.options().backoffMin(), endpoint.options().backoffMax());
+    this.backoff = firstBackoff;
     this.hosts = new HostLookup(endpoint.loop());
     this.addresses = addresses;
   }
@@ -145,7 +150,7 @@ final class PeerLink {
   /// have been upgraded.
   void omitIntroductionOnce() {
     mayIntroduce = false;
-    backoff.reset();
+    backoff = firstBackoff;
   }
 
   /// Whether the hello that is sent now has an introduction.
@@ -262,7 +267,7 @@ final class PeerLink {
       // The backoff is reset only after a long connection: a peer that closes each connection at
       // once, or that runs twice, must not be dialed without a pause.
       if (System.nanoTime() - openedAt > endpoint.options().backoffMax().toNanos()) {
-        backoff.reset();
+        backoff = firstBackoff;
       }
       rest();
       endpoint.listener().disconnected(node);
@@ -280,6 +285,8 @@ final class PeerLink {
   }
 
   private void rest() {
-    state = new State.Waiting(endpoint.loop().schedule(backoff.next(), this::resolve));
+    state =
+        new State.Waiting(endpoint.loop().schedule(backoff.pause(jitter::nextLong), this::resolve));
+    backoff = backoff.doubled();
   }
 }

@@ -1,10 +1,10 @@
 package io.quorate.optimistic;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -13,41 +13,20 @@ import java.util.function.Supplier;
 /// An attempt that has read many keys takes longer than the transactions that change them. After a
 /// conflict, the next one therefore reserves what it accesses.
 public final class TransactionLoop {
-  private static final Duration PAUSE_MIN = Duration.ofMillis(2);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  private static final Backoff BACKOFF =
+      Backoff.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).withFullJitter();
 
   /// After so many conflicts an attempt with few keys gets a reservation, too. Its body may be
   /// slow, and fast transactions would change the keys during each attempt.
   private static final int CONFLICTS_MAX = 4;
 
-  /// The time of this machine, or of a simulation.
-  public interface Clock {
-    Clock SYSTEM =
-        new Clock() {
-          @Override
-          public long nanoTime() {
-            return System.nanoTime();
-          }
-
-          @Override
-          public void sleepAtMost(long nanos) throws InterruptedException {
-            TimeUnit.NANOSECONDS.sleep(1 + ThreadLocalRandom.current().nextLong(nanos));
-          }
-        };
-
-    long nanoTime();
-
-    /// Sleeps for a random time, so that two transactions that conflict do not begin again at once.
-    void sleepAtMost(long nanos) throws InterruptedException;
-  }
-
   private final Supplier<? extends Store> stores;
-  private final Clock clock;
+  private final Retry.Clock clock;
   private final long end;
 
   /// @param stores gives the store of each attempt
   /// @param end the time of the clock after which no attempt begins
-  public TransactionLoop(Supplier<? extends Store> stores, Clock clock, long end) {
+  public TransactionLoop(Supplier<? extends Store> stores, Retry.Clock clock, long end) {
     this.clock = clock;
     this.stores = stores;
     this.end = end;
@@ -59,7 +38,8 @@ public final class TransactionLoop {
     Optional<Workspace> toReserve = Optional.empty();
     boolean isTooSlow = false;
     int conflicts = 0;
-    for (long pause = PAUSE_MIN.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
+    Retry retry = Retry.until(end, BACKOFF, clock);
+    while (true) {
       Workspace attempt = new Workspace(stores.get(), clock, !isTooSlow);
       try {
         if (toReserve.isPresent()) {
@@ -68,7 +48,8 @@ public final class TransactionLoop {
         return attempt.execute(body);
       } catch (RequestFailure failure) {
         boolean isConflict = failure.kind() == RequestFailure.Kind.CONFLICT;
-        if ((!isConflict && failure.kind() != RequestFailure.Kind.UNAVAILABLE) || !sleep(pause)) {
+        if ((!isConflict && failure.kind() != RequestFailure.Kind.UNAVAILABLE)
+            || !retry.tryPause()) {
           throw failure;
         }
         isTooSlow |= attempt.hasOutlastedReservation();
@@ -102,8 +83,7 @@ public final class TransactionLoop {
         if (failure.kind() != RequestFailure.Kind.UNKNOWN) {
           throw unknown.orElse(failure); // an earlier attempt may have been committed
         }
-        long halfOfRest = Math.max((end - clock.nanoTime()) / 2, PAUSE_MIN.toNanos());
-        if (!sleep(Math.min(halfOfRest, PAUSE_MAX.toNanos()))) {
+        if (!Retry.until(end, backoffAfterUnknown(), clock).tryPause()) {
           throw failure;
         }
         unknown = Optional.of(failure);
@@ -116,17 +96,10 @@ public final class TransactionLoop {
     }
   }
 
-  /// @return false if no time would be left, or the thread was interrupted
-  private boolean sleep(long nanosMax) {
-    if (end - clock.nanoTime() <= nanosMax) {
-      return false;
-    }
-    try {
-      clock.sleepAtMost(nanosMax);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+  /// The longest pause that leaves half of the remaining time for the next attempt.
+  private Backoff backoffAfterUnknown() {
+    long halfOfRest = Math.max((end - clock.nanoTime()) / 2, BACKOFF.ceilingNanos());
+    return Backoff.constant(Duration.ofNanos(Math.min(halfOfRest, BACKOFF.maxNanos())))
+        .withFullJitter();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.optimistic;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +55,7 @@ public final class Workspace {
   }
 
   private final Store store;
-  private final TransactionLoop.Clock clock;
+  private final Retry.Clock clock;
   private final Map<String, Accesses> keyspaces = new HashMap<>();
   private long keysRead;
 
@@ -74,7 +75,7 @@ public final class Workspace {
   /// values of different moments.
   private @Nullable IllegalArgumentException tooLong;
 
-  Workspace(Store store, TransactionLoop.Clock clock, boolean allowsOldValues) {
+  Workspace(Store store, Retry.Clock clock, boolean allowsOldValues) {
     this.store = store;
     this.clock = clock;
     this.bodyBegun = clock.nanoTime();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.optimistic.RequestFailure.Kind;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -65,15 +66,20 @@ class TransactionLoopTest {
 
   private TransactionLoop loop(long nanos, Kind... commits) {
     failingCommits.addAll(List.of(commits));
-    TransactionLoop.Clock clock =
-        new TransactionLoop.Clock() {
+    Retry.Clock clock =
+        new Retry.Clock() {
           @Override
           public long nanoTime() {
             return now;
           }
 
           @Override
-          public void sleepAtMost(long pause) {
+          public long random(long bound) {
+            return 0;
+          }
+
+          @Override
+          public void sleep(long pause) {
             now += pause;
           }
         };

@@ -1,14 +1,16 @@
 package io.quorate.transaction;
 
+import io.quorate.bytes.system.Retry;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Runs actions, most of them on the node's thread, and returns the time.
-public interface Scheduler {
+public interface Scheduler extends Retry.Timer {
   /// Runs an action on the node's thread. May be called by any thread.
   void execute(Runnable action);
 
   /// Runs an action on the node's thread after a delay.
+  @Override
   void schedule(Duration delay, Runnable action);
 
   /// Runs a task that may wait for a disk, on another thread.
@@ -23,6 +25,7 @@ public interface Scheduler {
   long wallMillis();
 
   /// A random number from 0 up to, but without, `bound`.
+  @Override
   default long random(long bound) {
     return ThreadLocalRandom.current().nextLong(bound);
   }

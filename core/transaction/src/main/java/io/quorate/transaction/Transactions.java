@@ -4,6 +4,7 @@ import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.optimistic.RequestFailure;
 import io.quorate.optimistic.Store;
 import io.quorate.optimistic.TransactionLoop;
@@ -82,7 +83,7 @@ public final class Transactions {
 
   private TransactionLoop loop() {
     return new TransactionLoop(
-        () -> store, TransactionLoop.Clock.SYSTEM, System.nanoTime() + RETRY_MAX.toNanos());
+        () -> store, Retry.Clock.SYSTEM, System.nanoTime() + RETRY_MAX.toNanos());
   }
 
   /// One attempt: what it has read, and what it is going to write.

@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.quorate.bytes.system.Retry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import org.apiguardian.api.API;
 /// environment of its own, in which the same clients run deterministically. So a client blocks only
 /// here, and never while it holds a lock.
 @API(status = INTERNAL)
-public interface Environment {
+public interface Environment extends Retry.Clock, Retry.Timer {
   /// Sockets, and the clock of this machine.
   static Environment system() {
     return SystemEnvironment.INSTANCE;
@@ -35,6 +36,7 @@ public interface Environment {
   <Q, R> R call(Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request);
 
   /// As [System#nanoTime].
+  @Override
   long nanoTime();
 
   Deadline deadlineAfter(long nanos);
@@ -53,6 +55,17 @@ public interface Environment {
   /// For the calling thread.
   RandomGenerator random();
 
+  @Override
+  default long random(long bound) {
+    return random().nextLong(bound);
+  }
+
+  @Override
+  default void schedule(Duration delay, Runnable action) {
+    var unused = after(delay, Runnable::run, action);
+  }
+
+  @Override
   default void sleep(long nanos) throws InterruptedException {
     await(new CompletableFuture<>(), nanos);
   }

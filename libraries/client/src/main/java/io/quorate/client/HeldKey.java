@@ -27,17 +27,15 @@ final class HeldKey {
   }
 
   private void later(Runnable action) {
-    var unused =
-        calls
-            .environment()
-            .after(
-                UnaryCalls.RETRY_PAUSE,
-                Runnable::run,
-                () -> {
-                  if (lease.isAlive()) {
-                    action.run();
-                  }
-                });
+    calls
+        .environment()
+        .schedule(
+            UnaryCalls.BACKOFF.pause(calls.environment()::random),
+            () -> {
+              if (lease.isAlive()) {
+                action.run();
+              }
+            });
   }
 
   private void watch(long revision) {

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.bytes.Backoff;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 @API(status = STABLE)
 public final class LeaderLatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLatch.class);
-  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofSeconds(1));
 
   /// The calls alternate, beginning with [#gained], and come from the latch's own thread. So
   /// [#gained] must hand long work to another thread, or [#lost] comes late.
@@ -147,11 +148,11 @@ public final class LeaderLatch implements AutoCloseable {
     } catch (EtcdException e) {
       if (isOpen()) {
         LOG.warn("Cannot campaign in election {}, trying again: {}", name, e.getMessage());
-        await(closed, PAUSE_AFTER_FAILURE.toNanos());
+        await(closed, BACKOFF.pause(nodes.environment()::random).toNanos());
       }
     } catch (Throwable e) { // a listener in Kotlin may throw a checked exception
       LOG.error("The listener of election {} has failed", name, e);
-      await(closed, PAUSE_AFTER_FAILURE.toNanos());
+      await(closed, BACKOFF.pause(nodes.environment()::random).toNanos());
     }
   }
 

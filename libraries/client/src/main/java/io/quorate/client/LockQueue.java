@@ -302,20 +302,16 @@ final class LockQueue<L extends Lock> {
 
   /// Repeats a request until it succeeds, the client gives up, or its lease ends.
   private <T> void send(Supplier<CompletableFuture<T>> request, Consumer<T> next) {
-    if (acquired.isDone()) {
-      return;
-    }
     var unused =
-        request
-            .get()
-            .thenAccept(next)
+        calls
+            .<Void>retryWhile(
+                () -> !acquired.isDone(),
+                () ->
+                    acquired.isDone()
+                        ? CompletableFuture.completedFuture(null)
+                        : request.get().thenAccept(next))
             .whenComplete((nothing, error) -> {
-              if (error != null && calls.isTemporary(error)) {
-                var unusedTimer =
-                    calls
-                        .environment()
-                        .after(UnaryCalls.RETRY_PAUSE, Runnable::run, () -> send(request, next));
-              } else if (error != null) {
+              if (error != null) {
                 acquired.completeExceptionally(error.getCause());
               }
             });

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.quorate.bytes.Backoff;
 import io.quorate.client.connection.Channels;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +27,9 @@ final class ResumingStream<Q, R> {
   private static final Metadata.Key<String> REQUIRES_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Duration PAUSE_MIN = Duration.ofMillis(10);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+  private static final Backoff FIRST_BACKOFF =
+      Backoff.exponential(Duration.ofMillis(10), PAUSE_MAX);
 
   /// Uses the stream.
   interface Handler<R> {
@@ -49,7 +51,7 @@ final class ResumingStream<Q, R> {
 
   private @Nullable Attempt current; // null during a pause, and while the stream is closed
   private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
-  private Duration pause = PAUSE_MIN;
+  private Backoff backoff = FIRST_BACKOFF;
   private @Nullable EtcdException lastFailure;
 
   /// The group of the keyspace, 0 while it is unknown.
@@ -156,13 +158,9 @@ final class ResumingStream<Q, R> {
       handler.failed(failure);
       return;
     }
-    pause = attempt.hasLasted(PAUSE_MAX) ? PAUSE_MIN : min(pause.multipliedBy(2), PAUSE_MAX);
-    long nanos = calls.environment().random().nextLong(pause.toNanos() / 2, pause.toNanos());
-    timer = calls.environment().after(Duration.ofNanos(nanos), context, this::open);
-  }
-
-  private static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
+    backoff = attempt.hasLasted(PAUSE_MAX) ? FIRST_BACKOFF : backoff.doubled();
+    Duration pause = backoff.pause(calls.environment()::random);
+    timer = calls.environment().after(pause, context, this::open);
   }
 
   /// As in etcd's own client: after `INTERNAL`, too, the next node may accept the call.

@@ -19,7 +19,9 @@ import io.quorate.api.session.ExecuteResponse;
 import io.quorate.api.session.OpenRequest;
 import io.quorate.api.session.OpenResponse;
 import io.quorate.api.session.SessionGrpc;
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.client.wire.ProtoBytes;
 import java.time.Duration;
 import java.util.List;
@@ -54,8 +56,8 @@ public final class Session implements AutoCloseable {
   /// A node has this part of the time to answer before the next one is asked.
   private static final int ATTEMPTS = 4;
 
-  private static final Duration PAUSE_MIN = Duration.ofMillis(5);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  private static final Backoff BACKOFF =
+      Backoff.exponential(Duration.ofMillis(5), Duration.ofMillis(200)).withFullJitter();
 
   /// The errors that an executed command may have as its result.
   private static final Set<Failure.Reason> RESULTS =
@@ -216,7 +218,7 @@ public final class Session implements AutoCloseable {
                 deadline(deadline.attempt()),
                 OpenRequest.getDefaultInstance());
       } catch (StatusRuntimeException e) {
-        if (!isWorthRetrying(e.getStatus()) || !deadline.pause()) {
+        if (!isWorthRetrying(e.getStatus()) || !deadline.retry.tryPause()) {
           throw new EtcdException(nodes.endpoint(node), Failure.of(e.getStatus()));
         }
         nodes.leave(node);
@@ -284,7 +286,7 @@ public final class Session implements AutoCloseable {
       }
       boolean retry =
           !ended && !nodes.isClosed() && (unknown.isPresent() || isWorthRetrying(status));
-      if (!retry || !deadline.pause()) {
+      if (!retry || !deadline.retry.tryPause()) {
         return unknown
             .<Outcome<T>>map(Outcome.Unknown::new)
             .orElseGet(() -> new Outcome.Failed<>(failure));
@@ -392,11 +394,12 @@ public final class Session implements AutoCloseable {
   private final class Deadline {
     private final long attemptNanos;
     private final long at;
-    private long pauseNanos = PAUSE_MIN.toNanos();
+    private final Retry retry;
 
     Deadline() {
       this.attemptNanos = Math.max(1, timeout.toNanos() / ATTEMPTS);
       this.at = nodes.environment().nanoTime() + timeout.toNanos();
+      this.retry = Retry.until(at, BACKOFF, nodes.environment());
     }
 
     long left() {
@@ -406,23 +409,6 @@ public final class Session implements AutoCloseable {
     /// How long the next attempt may take.
     long attempt() {
       return Math.max(1, Math.min(left(), attemptNanos));
-    }
-
-    /// Waits a little, longer each time, to spare a cluster without a leader.
-    ///
-    /// @return false if time is up
-    boolean pause() {
-      if (left() <= pauseNanos) {
-        return false;
-      }
-      try {
-        nodes.environment().sleep(nodes.environment().random().nextLong(1, pauseNanos));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-      pauseNanos = Math.min(2 * pauseNanos, PAUSE_MAX.toNanos());
-      return true;
     }
   }
 }

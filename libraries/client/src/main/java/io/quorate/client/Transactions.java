@@ -91,19 +91,7 @@ public final class Transactions implements AutoCloseable {
   private TransactionLoop loop() {
     long end = nodes.environment().nanoTime() + timeout.toNanos();
     return new TransactionLoop(
-        () -> new RemoteStore(nodes, timeout, end), new ClientClock(nodes.environment()), end);
-  }
-
-  private record ClientClock(Environment environment) implements TransactionLoop.Clock {
-    @Override
-    public long nanoTime() {
-      return environment.nanoTime();
-    }
-
-    @Override
-    public void sleepAtMost(long nanos) throws InterruptedException {
-      environment.sleep(1 + environment.random().nextLong(nanos));
-    }
+        () -> new RemoteStore(nodes, timeout, end), nodes.environment(), end);
   }
 
   private static <A> Outcome<A> outcome(Store.Request<A> transaction) {

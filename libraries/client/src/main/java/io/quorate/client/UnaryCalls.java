@@ -11,6 +11,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import io.quorate.client.connection.Channels;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Each node gets a request at most once. A write goes to another node only if it has certainly had
 /// no effect.
 final class UnaryCalls {
-  static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+  static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
 
   private final Nodes nodes;
   private final List<Channel> channels;
@@ -154,15 +157,28 @@ final class UnaryCalls {
   ///
   /// @param request by the same object, which [#untilTimeout] has returned
   <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> request) {
-    return request
-        .get()
-        .exceptionallyCompose(error ->
-            isTemporary(error)
-                    && deadline().timeRemaining(TimeUnit.NANOSECONDS) > RETRY_PAUSE.toNanos()
-                ? environment()
-                    .after(RETRY_PAUSE, Runnable::run, () -> {})
-                    .thenCompose(nothing -> retry(request))
-                : CompletableFuture.failedFuture(error));
+    return retryWhile(
+        () -> deadline().timeRemaining(TimeUnit.NANOSECONDS) > BACKOFF.maxNanos(), request);
+  }
+
+  /// Repeats a request after each temporary failure, while a condition holds.
+  <T> CompletableFuture<T> retryWhile(
+      BooleanSupplier condition, Supplier<CompletableFuture<T>> request) {
+    CompletableFuture<CompletableFuture<T>> lastAttempt = new CompletableFuture<>();
+    Retry.<CompletableFuture<T>>async(
+        BACKOFF,
+        environment(),
+        reply -> {
+          // A request that throws must fail the result, also on the timer's thread.
+          CompletableFuture<T> attempt =
+              CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
+          var unused = attempt.whenComplete((response, error) -> reply.accept(attempt));
+        },
+        attempt ->
+            attempt.handle((response, error) -> error != null && isTemporary(error)).join()
+                && condition.getAsBoolean(),
+        lastAttempt::complete);
+    return lastAttempt.thenCompose(attempt -> attempt);
   }
 
   /// Whether the cluster may answer later what it has not answered now. A failure of TLS may

@@ -1,8 +1,10 @@
 package io.quorate.protocol.repair;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.repair.Situation.Ability;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -19,6 +21,10 @@ import java.util.function.UnaryOperator;
 public final class PartSearch {
   private static final long FIRST_PAUSE_NANOS = 100_000_000;
   private static final long PAUSE_NANOS_MAX = 60_000_000_000L;
+
+  /// Used without jitter, because a protocol has no randomness.
+  private static final Backoff FIRST_BACKOFF =
+      Backoff.exponential(Duration.ofNanos(FIRST_PAUSE_NANOS), Duration.ofNanos(PAUSE_NANOS_MAX));
 
   /// While a command waits.
   private static final long SHORT_PAUSE_NANOS_MAX = 1_000_000_000;
@@ -64,7 +70,7 @@ public final class PartSearch {
   private long nextRoundAt;
 
   /// The time between the next round and the one after it.
-  private long pause = FIRST_PAUSE_NANOS;
+  private Backoff backoff = FIRST_BACKOFF;
 
   /// @param origin requests are numbered from there; another one for each process
   /// @param timeoutNanos the shortest time that a member gets for its answer
@@ -87,7 +93,7 @@ public final class PartSearch {
     }
     requests.stateReplaced();
     isSecondPoll = false;
-    pause = FIRST_PAUSE_NANOS;
+    backoff = FIRST_BACKOFF;
     return beginRound(at);
   }
 
@@ -99,15 +105,16 @@ public final class PartSearch {
   }
 
   private List<SearchEffect> hurry(Situation at) {
-    pause = Math.min(pause, SHORT_PAUSE_NANOS_MAX);
-    nextRoundAt = Math.min(nextRoundAt, at.now() + pause);
+    backoff = backoff.withMaxNanos(SHORT_PAUSE_NANOS_MAX);
+    nextRoundAt = Math.min(nextRoundAt, at.now() + backoff.ceilingNanos());
     return state instanceof State.Asking ? List.of() : List.of(new SearchEffect.NextQuestion());
   }
 
   private List<SearchEffect> beginRound(Situation at) {
     round.clear();
-    nextRoundAt = at.now() + pause;
-    pause = Math.min(2 * pause, at.commandWaits() ? SHORT_PAUSE_NANOS_MAX : PAUSE_NANOS_MAX);
+    nextRoundAt = at.now() + backoff.ceilingNanos();
+    backoff =
+        backoff.withMaxNanos(at.commandWaits() ? SHORT_PAUSE_NANOS_MAX : PAUSE_NANOS_MAX).doubled();
     return List.of(new SearchEffect.NextQuestion());
   }
 

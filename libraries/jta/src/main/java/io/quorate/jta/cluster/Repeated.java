@@ -1,8 +1,10 @@
 package io.quorate.jta.cluster;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
+import io.quorate.client.Environment;
 import io.quorate.client.Failure;
 import io.quorate.client.Outcome;
-import io.quorate.client.timer.Timers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +16,7 @@ import java.util.function.Supplier;
 /// it has lost its leader. Thread-safe.
 final class Repeated {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(50));
 
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
@@ -98,25 +100,15 @@ final class Repeated {
   private static <A> CompletableFuture<Outcome<A>> repeat(
       Supplier<CompletableFuture<Outcome<A>>> request, Predicate<Outcome<A>> isRepeated) {
     CompletableFuture<Outcome<A>> last = new CompletableFuture<>();
-    send(request, isRepeated, last);
+    Retry.async(
+        BACKOFF,
+        Environment.system(),
+        reply -> {
+          var unused = request.get().thenAccept(reply);
+        },
+        isRepeated,
+        last::complete);
     return last;
-  }
-
-  private static <A> void send(
-      Supplier<CompletableFuture<Outcome<A>>> request,
-      Predicate<Outcome<A>> isRepeated,
-      CompletableFuture<Outcome<A>> last) {
-    var unused =
-        request
-            .get()
-            .thenAccept(outcome -> {
-              if (isRepeated.test(outcome)) {
-                var unusedTimer =
-                    Timers.after(PAUSE, Runnable::run, () -> send(request, isRepeated, last));
-              } else {
-                last.complete(outcome);
-              }
-            });
   }
 
   void close() {

@@ -1,5 +1,7 @@
 package io.quorate.jta.commit;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 /// Any number of instances may do this at the same time. Thread-safe.
 public final class Recovery {
   private static final System.Logger LOG = System.getLogger(Recovery.class.getName());
-  private static final Duration PAUSE_MIN = Duration.ofMillis(5);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+  private static final Backoff BACKOFF =
+      Backoff.exponential(Duration.ofMillis(5), Duration.ofSeconds(1));
 
   private final DecisionLog log;
   private final ActiveTransactions active;
@@ -348,23 +350,11 @@ public final class Recovery {
 
   private static BranchState await(
       java.util.function.Supplier<BranchState> attempt, Duration atMost) {
-    long end = System.nanoTime() + atMost.toNanos();
-    for (Duration pause = PAUSE_MIN; ; pause = longer(pause)) {
-      BranchState state = attempt.get();
-      if (state != BranchState.OPEN || System.nanoTime() + pause.toNanos() > end) {
-        return state;
-      }
-      try {
-        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return state;
-      }
-    }
-  }
-
-  private static Duration longer(Duration pause) {
-    Duration twice = pause.multipliedBy(2);
-    return twice.compareTo(PAUSE_MAX) < 0 ? twice : PAUSE_MAX;
+    Retry retry = Retry.until(System.nanoTime() + atMost.toNanos(), BACKOFF, Retry.Clock.SYSTEM);
+    BranchState state;
+    do {
+      state = attempt.get();
+    } while (state == BranchState.OPEN && retry.tryPause());
+    return state;
   }
 }

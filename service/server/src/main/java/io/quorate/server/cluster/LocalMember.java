@@ -1,5 +1,7 @@
 package io.quorate.server.cluster;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
 import io.quorate.net.NodeLoop;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ public record LocalMember(
   /// the client that has added it.
   private static final Duration UNKNOWN_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(200));
 
   public LocalMember {
     members = Map.copyOf(members);
@@ -194,20 +195,18 @@ public record LocalMember(
   private static JoinedCluster find(ServerOptions options, Tls tls) {
     List<HttpUrl> others = others(options);
     long begun = System.nanoTime();
-    boolean warned = false;
+    Retry retry = Retry.with(BACKOFF);
     while (true) {
       try {
         return ask(others, options, tls);
       } catch (FlagException | IllegalStateException e) {
         Duration limit = e instanceof FlagException ? UNKNOWN_TIMEOUT : JOIN_TIMEOUT;
-        if (System.nanoTime() - begun > limit.toNanos()) {
+        if (System.nanoTime() - begun > limit.toNanos() || !retry.tryPause()) {
           throw e;
         }
-        if (!warned) {
-          warned = true;
+        if (retry.retries() == 1) {
           LOG.warn("asking again for up to {} s: {}", limit.toSeconds(), e.getMessage());
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.quorate.server.cluster;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.auth.AuthCommand;
@@ -13,7 +15,7 @@ import java.util.Map;
 /// of them, then its name and client addresses. The first server of a restored cluster also creates
 /// the secret for tokens.
 public final class MemberRegistration {
-  private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(500));
 
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
@@ -57,14 +59,11 @@ public final class MemberRegistration {
 
   /// Retries are safe because all these commands are idempotent.
   private void submitUntilDone(ClusterCommand command, Runnable done) {
-    cluster.submit(
-        command.encode(),
-        outcome -> {
-          switch (outcome) {
-            case Outcome.Done<ClusterAnswer> _ -> done.run();
-            case Outcome.Refused<ClusterAnswer> _, Outcome.Unknown<ClusterAnswer> _ ->
-                scheduler.schedule(RETRY, () -> submitUntilDone(command, done));
-          }
-        });
+    Retry.<Outcome<ClusterAnswer>>async(
+        BACKOFF,
+        scheduler,
+        reply -> cluster.submit(command.encode(), reply),
+        outcome -> !(outcome instanceof Outcome.Done),
+        _ -> done.run());
   }
 }

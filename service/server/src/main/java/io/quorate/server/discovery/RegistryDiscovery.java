@@ -1,15 +1,15 @@
 package io.quorate.server.discovery;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.client.ClientTls;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
-import io.quorate.client.Written;
 import io.quorate.net.tls.Tls;
 import io.quorate.net.tls.TlsFileException;
 import io.quorate.server.flags.ClusterIds;
@@ -27,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +43,7 @@ final class RegistryDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryDiscovery.class);
 
   /// How often the keys are read while members are missing, or while the registry does not answer.
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofSeconds(1));
 
   private static final int PAUSES_BETWEEN_MESSAGES = 10;
 
@@ -78,6 +76,9 @@ final class RegistryDiscovery {
                   ownId(registry.token(), options));
       return Map.of(
           EtcdFlag.INITIAL_CLUSTER, members, EtcdFlag.INITIAL_CLUSTER_TOKEN, registry.token());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the discovery of the first members was interrupted", e);
     }
   }
 
@@ -104,7 +105,7 @@ final class RegistryDiscovery {
     return Optional.ofNullable(ids.memberIds().get(options.name())).orElseThrow();
   }
 
-  private String find(String name, List<HttpUrl> advertised, long id) {
+  private String find(String name, List<HttpUrl> advertised, long id) throws InterruptedException {
     Bytes key = Bytes.utf8(membersPrefix.toUtf8() + Long.toHexString(id));
     Bytes value =
         Bytes.utf8(
@@ -113,29 +114,30 @@ final class RegistryDiscovery {
                 .collect(Collectors.joining(",")));
     int size = size();
     requirePlace(key, members(), size);
-    register(key, value);
+    var _ = retry(() -> client.put(key, value).orElseThrow());
     List<KeyValue> members = members();
-    for (int pauses = 0; members.size() < size; pauses++) {
-      if (pauses % PAUSES_BETWEEN_MESSAGES == 0) {
+    Retry polls = Retry.with(BACKOFF);
+    while (members.size() < size) {
+      if (polls.retries() % PAUSES_BETWEEN_MESSAGES == 0) {
         LOG.info(
             "waiting for other members: {} of {} have registered at {}",
             members.size(),
             size,
             endpoints);
       }
-      pause();
+      polls.pause();
       members = members();
     }
     requirePlace(key, members, size);
     return joined(members.subList(0, size));
   }
 
-  private int size() {
+  private int size() throws InterruptedException {
     String advice =
         "set it to the number of first members, as with 'etcdctl --endpoints=%s put %s 3'"
             .formatted(endpoints, sizeKey);
     String size =
-        read(() -> client.get(Bytes.utf8(sizeKey), ReadLevel.LINEARIZABLE))
+        retry(() -> client.get(Bytes.utf8(sizeKey), ReadLevel.LINEARIZABLE))
             .first()
             .map(found -> found.value().toUtf8().strip())
             .orElseThrow(() ->
@@ -149,8 +151,8 @@ final class RegistryDiscovery {
   }
 
   /// In the order of their registration.
-  private List<KeyValue> members() {
-    return read(() -> client.getPrefix(membersPrefix, ReadLevel.LINEARIZABLE)).keyValues().stream()
+  private List<KeyValue> members() throws InterruptedException {
+    return retry(() -> client.getPrefix(membersPrefix, ReadLevel.LINEARIZABLE)).keyValues().stream()
         .sorted(Comparator.comparingLong(KeyValue::createRevision))
         .toList();
   }
@@ -186,30 +188,20 @@ final class RegistryDiscovery {
     return members.stream().map(member -> member.value().toUtf8()).collect(Collectors.joining(","));
   }
 
-  private void register(Bytes key, Bytes value) {
-    while (true) {
-      switch (client.put(key, value)) {
-        case Outcome.Done<Written> _ -> {
-          return;
-        }
-        case Outcome.Failed<Written>(var failure) -> waitAfter(failure);
-        case Outcome.Unknown<Written>(var failure) -> waitAfter(failure);
-      }
-    }
-  }
-
-  private <T> T read(Supplier<T> request) {
-    while (true) {
-      try {
-        return request.get();
-      } catch (EtcdException e) {
-        waitAfter(e.failure());
-      }
-    }
-  }
-
   /// As in etcd, a server tries again for as long as the discovery service cannot be reached.
-  private void waitAfter(Failure failure) {
+  private <T> T retry(Retry.Attempt<T> request) throws InterruptedException {
+    return Retry.with(BACKOFF)
+        .call(
+            request,
+            error -> {
+              if (error instanceof EtcdException failed) {
+                requireTemporary(failed.failure());
+              }
+              return error instanceof EtcdException;
+            });
+  }
+
+  private void requireTemporary(Failure failure) {
     if (!TEMPORARY.contains(failure.code())) {
       throw new IllegalStateException(
           "the discovery service at %s refuses a request: %s".formatted(endpoints, failure));
@@ -217,10 +209,5 @@ final class RegistryDiscovery {
     if (failures++ % PAUSES_BETWEEN_MESSAGES == 0) {
       LOG.warn("the discovery service at {} fails; trying again: {}", endpoints, failure);
     }
-    pause();
-  }
-
-  private static void pause() {
-    LockSupport.parkNanos(PAUSE.toNanos());
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.server.etcd;
 
 import io.grpc.Status;
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.Compare;
@@ -41,7 +42,7 @@ final class LockQueue {
   private static final long TTL_WITHOUT_LEASE = 60;
 
   /// After a failed attempt to leave the queue.
-  private static final Duration LEAVE_AGAIN = Duration.ofSeconds(1);
+  private static final Backoff LEAVE_BACKOFF = Backoff.constant(Duration.ofSeconds(1));
 
   private static final Status EXPIRED = Status.UNKNOWN.withDescription("mutex: session is expired");
 
@@ -307,7 +308,8 @@ final class LockQueue {
               status -> {
                 then.run();
                 if (!Errors.isStopped(status)) {
-                  scheduler.schedule(LEAVE_AGAIN, () -> delete(deletion, () -> {}));
+                  scheduler.schedule(
+                      LEAVE_BACKOFF.pause(scheduler::random), () -> delete(deletion, () -> {}));
                 }
               },
               _ -> then.run());

@@ -1,5 +1,6 @@
 package io.quorate.server.lease;
 
+import io.quorate.bytes.Backoff;
 import java.time.Duration;
 
 /// When to repeat a message whose answer is late. The message may be lost. Or it is still under way
@@ -9,7 +10,9 @@ final class Repetition {
   static final long PAUSE_NANOS_MIN = Duration.ofMillis(300).toNanos();
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
-  private long pause;
+  /// Used without jitter, which would repeat a message before its answer can have arrived.
+  private Backoff backoff;
+
   private long since;
 
   /// The message is sent for the first time.
@@ -18,7 +21,10 @@ final class Repetition {
   ///   shortest pause
   Repetition(long now, int parts) {
     this.since = now;
-    this.pause = parts * PAUSE_NANOS_MIN;
+    long firstNanos = parts * PAUSE_NANOS_MIN;
+    this.backoff =
+        Backoff.exponential(
+            Duration.ofNanos(firstNanos), Duration.ofNanos(Math.max(firstNanos, PAUSE_NANOS_MAX)));
   }
 
   /// A part of the answer has arrived.
@@ -28,11 +34,11 @@ final class Repetition {
 
   /// Whether to send the message once more, now.
   boolean isDue(long now) {
-    if (now - since < pause) {
+    if (now - since < backoff.ceilingNanos()) {
       return false;
     }
     since = now;
-    pause = Math.max(pause, Math.min(2 * pause, PAUSE_NANOS_MAX));
+    backoff = backoff.doubled();
     return true;
   }
 }

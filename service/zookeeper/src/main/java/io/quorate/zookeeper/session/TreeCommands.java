@@ -1,5 +1,7 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResult;
@@ -10,8 +12,10 @@ import io.quorate.runtime.session.SessionResult;
 import io.quorate.store.KvGroup;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Submits the commands of ZooKeeper's clients. While there is no leader, they wait for one for
 /// some seconds, because clients would only come back with the same request.
@@ -19,7 +23,7 @@ import java.util.function.Consumer;
 /// Thread-safe. Results are delivered on the node's thread.
 record TreeCommands(KvGroup keys, Scheduler scheduler) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(50));
 
   /// The time for the nodes that a command changes.
   long wallMillis() {
@@ -37,7 +41,6 @@ record TreeCommands(KvGroup keys, Scheduler scheduler) {
     this.<SessionResult<KvResult>>repeat(
         reply -> keys.group().submit(client, KvGroup.encode(command), reply),
         isWanted,
-        deadline(),
         outcome ->
             then.accept(
                 outcome.map(result -> ((SessionResult.Executed<KvResult>) result).result())));
@@ -45,39 +48,31 @@ record TreeCommands(KvGroup keys, Scheduler scheduler) {
 
   /// Waits until a majority has answered this member.
   void awaitMajority(BooleanSupplier isWanted, Consumer<Outcome<Long>> then) {
-    repeat(
-        reply -> keys.query(Consistency.LINEARIZABLE, KvStore::revision, reply),
-        isWanted,
-        deadline(),
-        then);
-  }
-
-  private long deadline() {
-    return scheduler.nanoTime() + PATIENCE.toNanos();
+    repeat(reply -> keys.query(Consistency.LINEARIZABLE, KvStore::revision, reply), isWanted, then);
   }
 
   private <R> void repeat(
-      Consumer<Consumer<Outcome<R>>> attempt,
-      BooleanSupplier isWanted,
-      long until,
-      Consumer<Outcome<R>> then) {
-    attempt.accept(outcome -> {
-      if (outcome instanceof Outcome.Refused(var reason)
-          && reason != Outcome.Reason.STOPPED
-          && scheduler.nanoTime() - until < 0) {
-        scheduler.schedule(
-            PAUSE,
-            () -> {
-              if (isWanted.getAsBoolean()) {
-                repeat(attempt, isWanted, until, then);
-              } else {
-                then.accept(outcome);
-              }
-            });
-      } else {
-        then.accept(outcome);
-      }
-    });
+      Consumer<Consumer<Outcome<R>>> attempt, BooleanSupplier isWanted, Consumer<Outcome<R>> then) {
+    long deadline = scheduler.nanoTime() + PATIENCE.toNanos();
+    AtomicReference<@Nullable Outcome<R>> lastOutcome = new AtomicReference<>();
+    Retry.async(
+        BACKOFF,
+        scheduler,
+        reply -> {
+          Outcome<R> refusal = lastOutcome.get();
+          if (refusal == null || isWanted.getAsBoolean()) {
+            attempt.accept(reply);
+          } else {
+            then.accept(refusal);
+          }
+        },
+        outcome -> {
+          lastOutcome.set(outcome);
+          return outcome instanceof Outcome.Refused(var reason)
+              && reason != Outcome.Reason.STOPPED
+              && scheduler.nanoTime() - deadline < 0;
+        },
+        then);
   }
 
   /// Says why a client does not get the answer that it expects.

@@ -13,10 +13,13 @@ import io.quorate.api.etcd.LeaseStatus;
 import io.quorate.api.etcd.LeaseTimeToLiveRequest;
 import io.quorate.api.etcd.LeaseTimeToLiveResponse;
 import io.quorate.api.etcd.ResponseHeader;
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.OutputForm;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +165,7 @@ public final class LeaseCommand extends CommandGroup {
 
   @Command(name = "keep-alive", header = "Renews a lease until it ends.")
   static final class KeepAlive extends OneLease {
-    private static final long RETRY_MILLIS = 500;
+    private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(500));
 
     /// For the server, a stream with one request is the same as a unary call.
     private static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> RENEW =
@@ -200,16 +203,10 @@ public final class LeaseCommand extends CommandGroup {
     /// Repeats the request while the lease may still exist, such as during an election.
     private LeaseKeepAliveResponse renewBefore(long endNanos, EtcdClient client)
         throws InterruptedException {
-      while (true) {
-        try {
-          return renew(client);
-        } catch (EtcdException e) {
-          if (System.nanoTime() - endNanos >= 0) {
-            throw e;
-          }
-          Thread.sleep(RETRY_MILLIS);
-        }
-      }
+      return Retry.with(BACKOFF)
+          .call(
+              () -> renew(client),
+              error -> error instanceof EtcdException && System.nanoTime() - endNanos < 0);
     }
   }
 }

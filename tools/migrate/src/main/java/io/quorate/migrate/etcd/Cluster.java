@@ -4,7 +4,9 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
@@ -12,6 +14,7 @@ import io.quorate.client.Found;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,34 +27,28 @@ import java.util.function.Function;
 record Cluster(String name, EtcdClient client, MigrationListener listener) {
   static final KeyRange ALL_KEYS = KeyRange.from(Bytes.EMPTY);
 
-  private static final long PAUSE_MILLIS = 500;
+  static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(500));
 
   private static final ReadOptions COUNT =
       ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT);
 
   /// @throws EtcdException if the cluster refuses the request
   <T> T ask(Function<EtcdClient, T> request) throws InterruptedException {
-    boolean told = false;
-    while (true) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      try {
-        return request.apply(client);
-      } catch (EtcdException e) {
-        if (!isTemporary(e.failure())) {
-          throw e;
-        } else if (!told) {
-          listener.note("%s does not answer; trying again (%s)".formatted(name, e.getMessage()));
-          told = true;
-        }
-      }
-      pause();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
-  }
-
-  static void pause() throws InterruptedException {
-    Thread.sleep(PAUSE_MILLIS);
+    Retry retry = Retry.with(BACKOFF);
+    return retry.call(
+        () -> request.apply(client),
+        error -> {
+          boolean isRetried =
+              error instanceof EtcdException failed && isTemporary(failed.failure());
+          if (isRetried && retry.retries() == 0) {
+            listener.note(
+                "%s does not answer; trying again (%s)".formatted(name, error.getMessage()));
+          }
+          return isRetried;
+        });
   }
 
   /// Whether the cluster may accept the same request later. A migration also outlasts a server that

@@ -7,6 +7,7 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
 import io.quorate.client.KeyRange;
@@ -249,7 +250,7 @@ final class Target {
     if (failure.reason() == Failure.Reason.LEASE_NOT_FOUND) {
       leases.grantAgain(changes);
     } else if (Cluster.isTemporary(failure)) {
-      Cluster.pause();
+      Retry.with(Cluster.BACKOFF).pause();
     } else {
       check();
       throw new MigrationException("%s refuses a write: %s".formatted(cluster.name(), failure));

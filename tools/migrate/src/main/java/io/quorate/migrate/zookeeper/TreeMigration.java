@@ -2,7 +2,9 @@ package io.quorate.migrate.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Retry;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreePath;
 import io.quorate.migrate.etcd.MigrationException;
@@ -14,6 +16,7 @@ import io.quorate.zookeeper.client.NodeReply;
 import io.quorate.zookeeper.client.NodeRequest;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,7 +53,7 @@ public final class TreeMigration implements AutoCloseable {
   private static final Bytes COPIED = Bytes.utf8("copied");
 
   private static final long EVENTS_MILLIS = 100;
-  private static final long RECONNECT_MILLIS = 500;
+  private static final Backoff RECONNECT_BACKOFF = Backoff.constant(Duration.ofMillis(500));
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -178,8 +181,8 @@ public final class TreeMigration implements AutoCloseable {
   private void reconnect() throws InterruptedException {
     isCompared = false;
     close();
-    while (true) {
-      Thread.sleep(RECONNECT_MILLIS);
+    Retry retry = Retry.with(RECONNECT_BACKOFF);
+    while (retry.pause()) {
       try {
         source = connect(sources, source.zxid());
         target = connect(targets, target.zxid());
