@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import io.quorate.bench.load.KubernetesLoad;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.Subcommand;
 import io.quorate.client.Amount;
 import io.quorate.client.Endpoint;
@@ -20,6 +21,7 @@ import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,10 +111,8 @@ final class AotCacheCommand extends Subcommand {
 
   private static Process recordCommands(Endpoint plain, Endpoint secure, Path tls)
       throws IOException {
-    return new ProcessBuilder(
-            recording("commands", plain.toString(), secure.toString(), tls.toString()))
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+    return Child.of(recording("commands", plain.toString(), secure.toString(), tls.toString()))
+        .outputTo(Redirect.DISCARD)
         .start();
   }
 

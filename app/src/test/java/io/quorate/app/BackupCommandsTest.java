@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.backup.EtcdBackup;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Keyspace;
@@ -210,7 +211,7 @@ class BackupCommandsTest {
 
   private byte[] savedToPipe() throws Exception {
     Path pipe = folder.resolve("pipe");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Child.of("mkfifo", pipe.toString()).runChecked();
     FutureTask<byte[]> reader = new FutureTask<>(() -> Files.readAllBytes(pipe));
     Thread.ofPlatform().daemon(true).start(reader);
     assertThat(run("snapshot", "save", pipe, "--endpoints", endpoint)).isZero();

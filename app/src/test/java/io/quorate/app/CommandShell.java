@@ -1,8 +1,8 @@
 package io.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.StandardOutput;
 import io.quorate.server.flags.FlagParser;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,19 +69,11 @@ final class CommandShell implements AutoCloseable {
   /// Runs a script, and returns what it has printed. After each command that fails, that is a line
   /// with FAILED.
   String run(String script) throws IOException, InterruptedException {
-    Path output = folder.resolve("output");
-    Process shell =
-        new ProcessBuilder("bash", "-c", FUNCTIONS.formatted(calls.getLocalPort()) + script)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(shell.waitFor(1, TimeUnit.MINUTES)).as(Files.readString(output)).isTrue();
-      return Files.readString(output);
-    } finally {
-      shell.destroyForcibly();
-    }
+    return Child.of("bash", "-c", FUNCTIONS.formatted(calls.getLocalPort()) + script)
+        .in(folder)
+        .within(Duration.ofMinutes(1))
+        .run()
+        .output();
   }
 
   private void accept() {

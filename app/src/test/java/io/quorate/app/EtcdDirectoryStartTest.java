@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyValue;
@@ -14,6 +15,7 @@ import io.quorate.server.flags.ServerOptions;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -179,8 +181,7 @@ class EtcdDirectoryStartTest {
             new ArrayList<>(List.of("/usr/bin/etcd", "--initial-cluster=" + both()));
         command.addAll(flags(i));
         command.addAll(List.of(QUICK_ELECTIONS));
-        members.add(
-            new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start());
+        members.add(Child.of(command).outputTo(Redirect.DISCARD).start());
       }
       Etcdctl.run(endpoint(0).toString(), "put", "k", "acknowledged");
     } finally {

@@ -2,14 +2,11 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.Programs;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /// etcd's own command line.
 final class Etcdctl {
@@ -24,22 +21,13 @@ final class Etcdctl {
   /// Runs a command that must succeed, and returns its output.
   static String run(String endpoints, String... arguments)
       throws IOException, InterruptedException {
-    Process process = process(endpoints, arguments);
-    String output = output(process);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    return runWith("", endpoints, arguments);
   }
 
   /// As [#run], with an input.
   static String runWith(String input, String endpoints, String... arguments)
       throws IOException, InterruptedException {
-    Process process = process(endpoints, arguments);
-    try (OutputStream typed = process.getOutputStream()) {
-      typed.write(input.getBytes(StandardCharsets.UTF_8));
-    }
-    String output = output(process);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    return command(endpoints, arguments).input(input).runChecked().strip();
   }
 
   static String run(ServerProcess node, String... arguments)
@@ -55,22 +43,15 @@ final class Etcdctl {
 
   static String fails(String endpoints, String... arguments)
       throws IOException, InterruptedException {
-    Process process = process(endpoints, arguments);
-    String output = output(process);
-    assertThat(process.waitFor()).as(output).isNotZero();
-    return output.strip();
+    Child.Result result = command(endpoints, arguments).run();
+    assertThat(result.exitCode()).as(result.output()).isNotZero();
+    return result.output().strip();
   }
 
-  private static Process process(String endpoints, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(COMMAND.toString(), "--endpoints=" + endpoints));
-    command.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("ETCDCTL_API", "3");
-    return builder.start();
-  }
-
-  private static String output(Process process) throws IOException {
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  private static Child command(String endpoints, String... arguments) {
+    return Child.of(COMMAND.toString(), "--endpoints=" + endpoints)
+        .arguments("--dial-timeout=60s", "--command-timeout=60s")
+        .arguments(arguments)
+        .variable("ETCDCTL_API", "3");
   }
 }

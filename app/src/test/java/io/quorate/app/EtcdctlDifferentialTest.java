@@ -3,6 +3,7 @@ package io.quorate.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.Program;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
@@ -10,11 +11,10 @@ import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,21 +234,8 @@ class EtcdctlDifferentialTest {
   }
 
   private CommandRun real(String line, String input) throws Exception {
-    List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
-    words.addFirst(REAL.toString());
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
-    Process process =
-        new ProcessBuilder(words)
-            .redirectInput(Files.writeString(folder.resolve("in"), input).toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as(line).isTrue();
-      return new CommandRun(process.exitValue(), Files.readString(out), Files.readString(err));
-    } finally {
-      process.destroyForcibly();
-    }
+    Child etcdctl = Child.of(REAL.toString()).arguments(line.split(" ", -1)).input(input);
+    Child.Result result = etcdctl.separateErrors().within(Duration.ofMinutes(2)).run();
+    return new CommandRun(result.exitCode(), result.output(), result.errors());
   }
 }

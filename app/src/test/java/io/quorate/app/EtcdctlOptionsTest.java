@@ -1,8 +1,8 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.Program;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
@@ -200,23 +200,10 @@ class EtcdctlOptionsTest {
 
   @Test
   void without_a_data_directory_only_etcdutl_restores_to_its_default() throws Exception {
-    Process restore =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "-Dquorate.program=etcdutl",
-                Main.class.getName(),
-                "snapshot",
-                "restore",
-                "backup.db")
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
+    Child etcdutl = Child.java("-Dquorate.program=etcdutl", Main.class.getName()).in(folder);
 
-    assertThat(new String(restore.getInputStream().readAllBytes(), UTF_8))
+    assertThat(etcdutl.arguments("snapshot", "restore", "backup.db").runChecked())
         .contains("Start the server with --data-dir default.etcd");
-    assertThat(restore.waitFor()).isZero();
     assertThat(folder.resolve("default.etcd")).isNotEmptyDirectory();
     assertThat(CommandRun.of("snapshot restore " + backup).err())
         .contains("Missing required option");

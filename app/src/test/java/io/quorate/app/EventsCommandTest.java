@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
@@ -57,7 +58,7 @@ class EventsCommandTest {
     try (EtcdServer _ = LoneServer.start(folder, port)) {
       List<String> command = Quorate.java(Main.class.getName());
       command.addAll(List.of("events", "--endpoints", "127.0.0.1:" + port));
-      Process process = new ProcessBuilder(command).start();
+      Process process = Child.of(command).separateErrors().start();
       try (BufferedReader lines = process.inputReader()) {
         assertThat(lines.readLine()).contains("group hosted");
       }

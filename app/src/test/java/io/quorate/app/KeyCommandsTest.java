@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.StandardOutput;
 import io.quorate.cli.process.Quorate;
 import io.quorate.server.EtcdServer;
@@ -290,9 +291,7 @@ class KeyCommandsTest {
   }
 
   private static void shell(String script) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
-    command.addAll(Quorate.java(Main.class.getName()));
-    assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
+    Child.of(Quorate.java(Main.class.getName())).under("sh", "-c", script, "sh").runChecked();
   }
 
   private List<String> keys(String... range) {

@@ -1,8 +1,8 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SystemTest;
 import java.nio.file.Files;
@@ -72,12 +72,11 @@ class WriteCommitTest {
   }
 
   private String shell(String script) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder("sh", "-ec", script);
     // A Git hook that runs the tests has variables that name the real repository.
-    builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
-    Process process = builder.directory(repository.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    return Child.of("sh", "-ec", script)
+        .withoutVariables(name -> name.startsWith("GIT_"))
+        .in(repository)
+        .runChecked()
+        .strip();
   }
 }

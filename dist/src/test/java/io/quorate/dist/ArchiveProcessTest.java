@@ -2,18 +2,17 @@ package io.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,19 +58,27 @@ class ArchiveProcessTest {
     String peer = "http://127.0.0.1:" + ports.getLast();
 
     try (NotifySocket systemd = NotifySocket.open()) {
-      ProcessBuilder builder = asServiceUser("server");
-      builder
-          .environment()
-          .putAll(
-              Map.of(
-                  "NOTIFY_SOCKET", systemd.name(),
-                  "ETCD_DATA_DIR", data.resolve("default").toString(),
-                  "ETCD_LISTEN_CLIENT_URLS", client,
-                  "ETCD_ADVERTISE_CLIENT_URLS", client,
-                  "ETCD_LISTEN_PEER_URLS", peer,
-                  "ETCD_INITIAL_ADVERTISE_PEER_URLS", peer,
-                  "ETCD_INITIAL_CLUSTER", "default=" + peer));
-      Process server = builder.start();
+      Process server =
+          asServiceUser("server")
+              .variables(
+                  Map.of(
+                      "NOTIFY_SOCKET",
+                      systemd.name(),
+                      "ETCD_DATA_DIR",
+                      data.resolve("default").toString(),
+                      "ETCD_LISTEN_CLIENT_URLS",
+                      client,
+                      "ETCD_ADVERTISE_CLIENT_URLS",
+                      client,
+                      "ETCD_LISTEN_PEER_URLS",
+                      peer,
+                      "ETCD_INITIAL_ADVERTISE_PEER_URLS",
+                      peer,
+                      "ETCD_INITIAL_CLUSTER",
+                      "default=" + peer))
+              .outputTo(Redirect.INHERIT)
+              .errorsTo(Redirect.INHERIT)
+              .start();
       try {
         assertThat(systemd.next()).isEqualTo("READY=1");
         assertThat(Path.of("/proc/" + server.pid() + "/maps"))
@@ -105,9 +112,9 @@ class ArchiveProcessTest {
   @CsvSource({"-XX:ActiveProcessorCount=1, UseG1GC", "-XX:+UseSerialGC, UseSerialGC"})
   void the_server_uses_g1_unless_the_user_chooses_another_collector(String option, String used)
       throws Exception {
-    ProcessBuilder command =
-        new ProcessBuilder(installation.resolve("bin/quorate").toString(), "server", "--version");
-    command.environment().put("QUORATE_JAVA_OPTS", option + " -XX:+PrintFlagsFinal");
+    Child command =
+        launcher("server", "--version")
+            .variable("QUORATE_JAVA_OPTS", option + " -XX:+PrintFlagsFinal");
     assertThat(output(command).lines())
         .filteredOn(line -> line.matches(" *bool Use(G1|Serial|Parallel|Z)GC +=.*true.*"))
         .singleElement()
@@ -118,10 +125,10 @@ class ArchiveProcessTest {
   @ParameterizedTest
   @CsvSource({"512m, 352321536", "2G, 1862270976"})
   void one_setting_limits_the_memory_of_a_server(String memory, String heapBytes) throws Exception {
-    ProcessBuilder command =
-        new ProcessBuilder(installation.resolve("bin/quorate").toString(), "server", "--version");
-    command.environment().put("QUORATE_MEMORY", memory);
-    command.environment().put("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
+    Child command =
+        launcher("server", "--version")
+            .variable("QUORATE_MEMORY", memory)
+            .variable("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
     assertThat(output(command)).containsPattern(" MaxHeapSize += " + heapBytes);
   }
 
@@ -149,16 +156,15 @@ class ArchiveProcessTest {
   }
 
   /// The launcher with the environment that a service has.
-  private ProcessBuilder asServiceUser(String... arguments) {
-    List<String> command = new ArrayList<>();
-    if (ROOT) {
-      command.addAll(List.of("setpriv", "--reuid", SERVICE_USER, "--clear-groups", "--"));
-    }
-    command.add(installation.resolve("bin/quorate").toString());
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-    builder.environment().keySet().retainAll(List.of("PATH", "JAVA_HOME"));
-    return builder;
+  private Child asServiceUser(String... arguments) {
+    Child service = launcher(arguments).withoutVariables(name -> !name.matches("PATH|JAVA_HOME"));
+    return ROOT
+        ? service.under("setpriv", "--reuid", SERVICE_USER, "--clear-groups", "--")
+        : service;
+  }
+
+  private Child launcher(String... arguments) {
+    return Child.of(installation.resolve("bin/quorate").toString()).arguments(arguments);
   }
 
   /// All files of the installation, with their sizes and times.
@@ -167,15 +173,11 @@ class ArchiveProcessTest {
   }
 
   private static String run(String... command) throws Exception {
-    return output(new ProcessBuilder(command).inheritIO());
+    return output(Child.of(command));
   }
 
   /// The standard output of a command that must succeed.
-  private static String output(ProcessBuilder command) throws IOException, InterruptedException {
-    Process process = command.redirectOutput(ProcessBuilder.Redirect.PIPE).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as("exit code of %s", command.command()).isZero();
-    return output;
+  private static String output(Child command) throws IOException {
+    return command.separateErrors().runChecked();
   }
 }

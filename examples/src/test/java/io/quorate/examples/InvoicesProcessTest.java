@@ -2,11 +2,12 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.lang.ProcessBuilder.Redirect;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,17 +24,14 @@ class InvoicesProcessTest {
   InvoicesProcessTest() throws IOException {}
 
   private static Process start() throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    return Child.java(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Xmx128m",
             "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"),
             Invoices.class.getName(),
             SERVER.uri().toString())
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .errorsTo(Redirect.INHERIT)
         .start();
   }
 
@@ -46,9 +44,9 @@ class InvoicesProcessTest {
   void it_can_no_longer_write_and_learns_that_it_has_lost_the_lock() throws Exception {
     try (BufferedReader paused = process.inputReader()) {
       assertThat(next(paused)).isEqualTo("writing");
-      signal("STOP");
+      Child.signal(process, "STOP");
       assertThat(Invoices.write(SERVER.client(), () -> {})).isEqualTo("wrote invoice 1");
-      signal("CONT");
+      Child.signal(process, "CONT");
       assertThat(next(paused)).isEqualTo("lost the lock");
       process.outputWriter().append('\n').flush();
       assertThat(next(paused)).startsWith("did not write invoice 1: FAILED_PRECONDITION");
@@ -63,12 +61,5 @@ class InvoicesProcessTest {
       line = lines.readLine();
     }
     return String.valueOf(line);
-  }
-
-  private void signal(String name) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-        .inheritIO()
-        .start()
-        .waitFor();
   }
 }

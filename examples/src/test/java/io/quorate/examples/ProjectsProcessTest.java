@@ -3,6 +3,7 @@ package io.quorate.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.Checkout;
@@ -320,30 +321,24 @@ class ProjectsProcessTest {
 
   /// Returns the lines of the output of a command that succeeds.
   private List<String> run(Path directory, String input, String... command) throws Exception {
-    Path in = Files.writeString(folder.resolve("in"), input);
-    Path out = folder.resolve("out");
-    Process process =
-        builder(directory, command).redirectInput(in.toFile()).redirectOutput(out.toFile()).start();
-    try {
-      assertThat(process.waitFor(15, TimeUnit.MINUTES)).as("ended in time").isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    String text = Files.readString(out);
-    assertThat(process.exitValue()).as(text).isZero();
-    return text.lines().toList();
+    return child(directory, command)
+        .input(input)
+        .within(Duration.ofMinutes(15))
+        .runChecked()
+        .lines()
+        .toList();
   }
 
   private RunningProgram start(Path directory, String... command) throws IOException {
-    return RunningProgram.start(builder(directory, command), folder);
+    return RunningProgram.start(child(directory, command), folder);
   }
 
-  private static ProcessBuilder builder(Path directory, String... command) {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // Halves the processor time, because each of these programs ends soon.
-    builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-    return builder.directory(directory.toFile()).redirectErrorStream(true);
+  private static Child child(Path directory, String... command) {
+    return Child.of(command)
+        .in(directory)
+        .variable("JAVA_HOME", System.getProperty("java.home"))
+        // Halves the processor time, because each of these programs ends soon.
+        .variable("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
   }
 
   private String[] maven(String... arguments) {

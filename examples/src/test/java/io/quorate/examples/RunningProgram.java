@@ -2,6 +2,7 @@ package io.quorate.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 /// A process that runs beside a test, with its output in a file.
 record RunningProgram(Process process, Path log) implements AutoCloseable {
-  static RunningProgram start(ProcessBuilder builder, Path folder) throws IOException {
+  static RunningProgram start(Child child, Path folder) throws IOException {
     Path log = Files.createTempFile(folder, "program", ".log");
-    return new RunningProgram(builder.redirectOutput(log.toFile()).start(), log);
+    return new RunningProgram(child.log(log).start(), log);
   }
 
   void awaitOutput(String text) {

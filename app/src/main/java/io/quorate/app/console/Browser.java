@@ -1,8 +1,9 @@
 package io.quorate.app.console;
 
+import io.quorate.bytes.system.Child;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -27,9 +28,8 @@ final class Browser {
       return false;
     }
     try {
-      new ProcessBuilder(List.of(isMac() ? "open" : "xdg-open", address.toString()))
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-          .redirectError(ProcessBuilder.Redirect.DISCARD)
+      Child.of(isMac() ? "open" : "xdg-open", address.toString())
+          .outputTo(Redirect.DISCARD)
           .start();
       return true;
     } catch (IOException _) {

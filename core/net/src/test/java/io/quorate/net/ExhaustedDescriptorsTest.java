@@ -6,13 +6,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.quorate.bytes.system.Child;
 import io.quorate.net.tls.Tls;
 import io.quorate.testsupport.SystemTest;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,22 +28,13 @@ import org.slf4j.LoggerFactory;
 class ExhaustedDescriptorsTest {
   @Test
   void a_node_that_can_open_no_socket_dials_again_and_stays_on_its_loop() throws Exception {
-    String java = ProcessHandle.current().info().command().orElseThrow();
-    Process process =
-        new ProcessBuilder(
-                "sh",
-                "-c",
-                "ulimit -n 250 && exec \"$0\" \"$@\"",
-                java,
-                "-cp",
-                System.getProperty("java.class.path"),
+    String output =
+        Child.java(
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 Exhausted.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+            .under("sh", "-c", "ulimit -n 250 && exec \"$0\" \"$@\"")
+            .runChecked();
     assertThat(output.lines().filter(line -> line.contains("Too many open files")))
         .as(output)
         .satisfiesExactly(

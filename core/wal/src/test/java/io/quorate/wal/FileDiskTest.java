@@ -3,11 +3,13 @@ package io.quorate.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.SystemTest;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -184,12 +186,9 @@ class FileDiskTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void a_log_waits_while_the_process_has_too_many_open_files() throws Exception {
-    List<String> command =
-        new ArrayList<>(List.of("sh", "-c", "ulimit -n 100 && exec \"$0\" \"$@\""));
-    command.addAll(java(WithoutFiles.class));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(said).isEqualTo("full, goes on");
+    Child limited =
+        java(WithoutFiles.class).under("sh", "-c", "ulimit -n 100 && exec \"$0\" \"$@\"");
+    assertThat(limited.run().output()).isEqualTo("full, goes on");
   }
 
   /// Opens as many files as it can, while its log begins a segment and drops another one.
@@ -259,22 +258,12 @@ class FileDiskTest {
   }
 
   private String openInAnotherProcess() throws IOException {
-    Process process =
-        new ProcessBuilder(java(AnotherProcess.class))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    return java(AnotherProcess.class).errorsTo(Redirect.INHERIT).run().output();
   }
 
-  private List<String> java(Class<?> program) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xshare:auto",
-        "-XX:TieredStopAtLevel=1",
-        "-cp",
-        System.getProperty("java.class.path"),
-        program.getName(),
-        parent.toString());
+  private Child java(Class<?> program) {
+    return Child.java(
+        "-Xshare:auto", "-XX:TieredStopAtLevel=1", program.getName(), parent.toString());
   }
 
   static final class AnotherProcess {

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
+import io.quorate.bytes.system.Child;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.SelfSigned;
 import io.quorate.testsupport.SystemTest;
@@ -16,10 +17,10 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -121,21 +122,10 @@ class ClassPathProcessTest {
                 "-cp",
                 path.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
                 PutAndGet.class.getName()));
-    Path out = folder.resolve("out");
     try (FakeNode node = new FakeNode()) {
       command.addAll(serve(node, withTls));
-      Process process =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(out.toFile())
-              .start();
-      try {
-        assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("ended in time").isTrue();
-      } finally {
-        process.destroyForcibly();
-      }
+      return Child.of(command).within(Duration.ofMinutes(1)).run().output().strip();
     }
-    return Files.readString(out).strip();
   }
 
   /// Returns the arguments for [PutAndGet].

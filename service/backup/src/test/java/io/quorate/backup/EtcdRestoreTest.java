@@ -1,15 +1,13 @@
 package io.quorate.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.EtcdBackupTest.Original;
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,15 +45,14 @@ class EtcdRestoreTest {
     Path data = folder.resolve("data");
     etcdctl("snapshot", "restore", backup.toString(), "--data-dir=" + data);
     Process etcd =
-        new ProcessBuilder(
+        Child.of(
                 ETCD.toString(),
                 "--data-dir=" + data,
                 "--listen-client-urls=" + CLIENTS,
                 "--advertise-client-urls=" + CLIENTS,
                 "--listen-peer-urls=unix://localhost:2")
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("etcd.log").toFile())
+            .in(folder)
+            .log(folder.resolve("etcd.log"))
             .start();
     try {
       String[] login = {"--endpoints=" + CLIENTS, "--user=root:secret", "--dial-timeout=30s"};
@@ -74,15 +71,7 @@ class EtcdRestoreTest {
   }
 
   private String etcdctl(String[] options, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(ETCDCTL.toString()));
-    command.addAll(List.of(options));
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-    builder.environment().put("ETCDCTL_API", "3");
-    Process process = builder.start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    Child etcdctl = Child.of(ETCDCTL.toString()).in(folder).variable("ETCDCTL_API", "3");
+    return etcdctl.arguments(options).arguments(arguments).runChecked().strip();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.Programs;
@@ -46,7 +47,7 @@ class JsonDifferentialTest {
     String peers = "http://127.0.0.1:" + ports.get(1);
     String clients = "http://127.0.0.1:" + etcdPort;
     etcd =
-        new ProcessBuilder(
+        Child.of(
                 ETCD.toString(),
                 "--data-dir=" + folder.resolve("etcd"),
                 "--listen-client-urls=" + clients,
@@ -54,8 +55,7 @@ class JsonDifferentialTest {
                 "--listen-peer-urls=" + peers,
                 "--initial-advertise-peer-urls=" + peers,
                 "--initial-cluster=default=" + peers)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("etcd.log").toFile())
+            .log(folder.resolve("etcd.log"))
             .start();
     ours = TestServer.alone(folder.resolve("ours"), ServerLimits.of(1L << 30, 10_000));
     ours.await("etcd to be healthy", JsonDifferentialTest::isHealthy);

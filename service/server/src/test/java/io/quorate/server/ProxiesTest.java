@@ -6,10 +6,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -85,13 +87,12 @@ class ProxiesTest {
           Files.writeString(
               folder.resolve("proxy.conf"),
               settings.formatted(ports.get(0), ports.get(1), server.port()));
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .inheritIO()
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .redirectInput(ProcessBuilder.Redirect.PIPE);
-      builder.command().add(file.toString());
-      Process proxy = builder.start();
+      Process proxy =
+          Child.of(command)
+              .arguments(file.toString())
+              .outputTo(Redirect.DISCARD)
+              .errorsTo(Redirect.INHERIT)
+              .start();
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", ports.get(1)).usePlaintext().build();
       try {

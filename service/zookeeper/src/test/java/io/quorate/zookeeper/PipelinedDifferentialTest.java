@@ -13,9 +13,9 @@ import static io.quorate.zookeeper.RawTreeClient.SET_ACL;
 import static io.quorate.zookeeper.RawTreeClient.SET_DATA;
 import static io.quorate.zookeeper.RawTreeClient.SET_WATCHES;
 import static io.quorate.zookeeper.RawTreeClient.connected;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.server.TestServer;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.FreePorts;
@@ -279,12 +279,8 @@ class PipelinedDifferentialTest {
 
   private static String runScript(String client, int to) throws Exception {
     Path script = Checkout.ROOT.resolve("service/zookeeper/src/test/python/clients.py");
-    Process python =
-        new ProcessBuilder("/usr/bin/python3", script.toString(), client, "" + to)
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(python.getInputStream().readAllBytes(), UTF_8);
-    assertThat(python.waitFor()).as("run .ci/install if a library is missing: " + output).isZero();
-    return output;
+    Child.Result python = Child.of("/usr/bin/python3", script.toString(), client, "" + to).run();
+    assertThat(python.exitCode()).as("run .ci/install if a library is missing: " + python).isZero();
+    return python.output();
   }
 }

@@ -3,8 +3,8 @@ package io.quorate.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.bytes.system.Child;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,12 +93,8 @@ class PortabilityTest {
     assumeTrue(
         Files.exists(Project.ROOT.resolve(".git")),
         "skipped: not a checkout, so it is not known which files belong to it");
-    Process git =
-        new ProcessBuilder("git", "-c", "safe.directory=*", "ls-files", "-z")
-            .directory(Project.ROOT.toFile())
-            .start();
-    String names = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(git.waitFor()).as("git ls-files").isZero();
+    Child git = Child.of("git", "-c", "safe.directory=*", "ls-files", "-z").in(Project.ROOT);
+    String names = git.separateErrors().runChecked();
     return List.of(names.split("\0", -1)).stream()
         .filter(name -> !name.isEmpty() && Files.isRegularFile(Project.ROOT.resolve(name)))
         .toList();

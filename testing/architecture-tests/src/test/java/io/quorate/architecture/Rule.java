@@ -44,6 +44,7 @@ record Rule(Predicate<String> forbids) {
               "java\\.lang\\.Class#(forName|getResource.*)",
               "java\\.util\\.(Date|GregorianCalendar|Calendar|TimeZone|Locale|Currency)([$#].*)?",
               "java\\.util\\.(Scanner|ServiceLoader|ResourceBundle)([$#].*)?",
+              "io\\.quorate\\.bytes\\.system\\..*",
               // chance
               "java\\.lang\\.(Math|StrictMath)#random",
               "java\\.util\\.(Random|SplittableRandom)([$#].*)?",

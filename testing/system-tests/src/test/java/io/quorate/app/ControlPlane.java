@@ -1,8 +1,8 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.SelfSigned;
@@ -95,10 +95,7 @@ final class ControlPlane implements AutoCloseable {
 
   /// Runs a command that must succeed, and returns its output.
   static String run(List<String> command) throws IOException, InterruptedException {
-    Process process = Quorate.process(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    return Quorate.process(command).runChecked().strip();
   }
 
   /// Has the settings of kubeadm, apart from addresses, credentials and those for kubelets.
@@ -146,12 +143,7 @@ final class ControlPlane implements AutoCloseable {
   private Process start(String name, List<String> flags) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(program(name)));
     command.addAll(flags);
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()))
-            .start();
+    Process process = Child.of(command).appendLog(folder.resolve(name + ".log")).start();
     processes.add(process);
     return process;
   }

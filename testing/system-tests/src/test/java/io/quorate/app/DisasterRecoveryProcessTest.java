@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Outcome;
@@ -192,11 +193,7 @@ class DisasterRecoveryProcessTest {
   }
 
   private void copy(ServerProcess node) throws IOException, InterruptedException {
-    assertThat(
-            new ProcessBuilder("cp", "-a", node.dataFolder().toString(), copyOf(node).toString())
-                .start()
-                .waitFor())
-        .isZero();
+    Child.of("cp", "-a", node.dataFolder().toString(), copyOf(node).toString()).runChecked();
   }
 
   private void restoreCopy(ServerProcess node) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -49,7 +50,7 @@ class EtcdMigrationProcessTest {
     Programs.require(ETCD, "etcd-server");
     Etcdctl.requireInstalled();
     process =
-        new ProcessBuilder(
+        Child.of(
                 ETCD.toString(),
                 "--data-dir=" + folder.resolve("etcd"),
                 "--log-level=error",
@@ -58,8 +59,7 @@ class EtcdMigrationProcessTest {
                 "--listen-peer-urls=http://127.0.0.1:" + ports.get(2),
                 "--initial-advertise-peer-urls=http://127.0.0.1:" + ports.get(2),
                 "--initial-cluster=default=http://127.0.0.1:" + ports.get(2))
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("etcd.log").toFile())
+            .log(folder.resolve("etcd.log"))
             .start();
     server = LoneServer.start(folder.resolve("quorate"), quorate.port());
     LocalCluster.await("etcd", () -> isReady(etcd));

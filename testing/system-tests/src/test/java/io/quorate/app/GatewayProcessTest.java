@@ -29,6 +29,7 @@ class GatewayProcessTest {
                           "start",
                           "--listen-addr=127.0.0.1:" + port,
                           "--endpoints=http://127.0.0.1:" + member.getLocalPort())))
+              .separateErrors()
               .start();
       try (BufferedReader log = gateway.errorReader()) {
         assertThat(log.readLine()).contains("forwarding connections from 127.0.0.1:" + port);

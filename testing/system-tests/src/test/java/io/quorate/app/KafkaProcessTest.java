@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
@@ -83,15 +84,7 @@ class KafkaProcessTest {
         List.of("--name", "--data-dir", "--initial-cluster", "--initial-advertise-peer-urls")) {
       command.addAll(List.of(flag, flags.get(flags.indexOf(flag) + 1)));
     }
-    Path output = folder.resolve("import.out");
-    assertThat(
-            new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start()
-                .waitFor())
-        .as(Files.readString(output))
-        .isZero();
+    Child.of(command).runChecked();
   }
 
   /// The stat of the controller's ephemeral znode.

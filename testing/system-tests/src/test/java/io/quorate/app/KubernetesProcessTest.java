@@ -278,8 +278,7 @@ class KubernetesProcessTest {
                         "--wait-for-target",
                         "--from=" + source.endpoints(),
                         "--to=" + target.endpoints())))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
+            .log(log)
             .start();
     try {
       if (!target.nodes().getFirst().isAlive()) { // etcd is started after the command

@@ -2,12 +2,13 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,17 +25,11 @@ record MavenProgram(Path folder, String classPath) {
   static MavenProgram of(Path folder, List<String> artifacts)
       throws IOException, InterruptedException {
     Files.writeString(folder.resolve("pom.xml"), project(artifacts));
-    Path output = folder.resolve("output.txt");
     Path result = folder.resolve("class-path.txt");
-    Process maven =
-        new ProcessBuilder(
-                "mvn", "-q", "-B", "dependency:build-classpath", "-Dmdep.outputFile=" + result)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    assertThat(maven.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
-    assertThat(maven.exitValue()).as(Files.readString(output)).isZero();
+    Child.of("mvn", "-q", "-B", "dependency:build-classpath", "-Dmdep.outputFile=" + result)
+        .in(folder)
+        .within(Duration.ofMinutes(MINUTES_MAX))
+        .runChecked();
     return new MavenProgram(folder, folder + File.pathSeparator + Files.readString(result).strip());
   }
 
@@ -71,9 +66,9 @@ record MavenProgram(Path folder, String classPath) {
   }
 
   private Process start(String name, List<String> command) throws IOException {
-    return new ProcessBuilder(command)
-        .redirectOutput(folder.resolve(name + ".out").toFile())
-        .redirectError(folder.resolve(name + ".err").toFile())
+    return Child.of(command)
+        .log(folder.resolve(name + ".out"))
+        .errorsTo(folder.resolve(name + ".err"))
         .start();
   }
 

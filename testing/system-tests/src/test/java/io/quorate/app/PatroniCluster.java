@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyValue;
@@ -11,8 +12,8 @@ import io.quorate.client.ReadLevel;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Programs;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -243,14 +244,12 @@ final class PatroniCluster implements AutoCloseable {
       command.addAll(
           List.of("sh", "-c", "until \"$@\"; do sleep 1; done", "patroni", PATRONI.toString()));
       command.add(settings.toString());
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .directory(folder.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(
-                  ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()));
-      builder.environment().put("HOME", folder.toString());
-      patroni = builder.start();
+      patroni =
+          Child.of(command)
+              .in(folder)
+              .variable("HOME", folder.toString())
+              .appendLog(folder.resolve(name + ".log"))
+              .start();
     }
 
     /// Kills Patroni and then its server, which would be restarted otherwise.
@@ -284,22 +283,28 @@ final class PatroniCluster implements AutoCloseable {
     /// been replicated.
     Optional<String> query(String sql) {
       LockSupport.parkNanos(PAUSE.toNanos());
-      ProcessBuilder builder =
-          new ProcessBuilder(
-                  "psql", "-XAtq", "-h127.0.0.1", "-p" + port, "-Upostgres", "-c" + sql, "postgres")
-              .directory(folder.toFile());
-      builder.environment().put("PGCONNECT_TIMEOUT", "2");
-      builder.environment().put("PGOPTIONS", "-c statement_timeout=5000");
       try {
-        Process psql = builder.start();
-        String rows = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        boolean isQuiet = psql.getErrorStream().readAllBytes().length == 0;
-        return psql.waitFor() == 0 && isQuiet ? Optional.of(rows.strip()) : Optional.empty();
+        Child.Result psql =
+            Child.of(
+                    "psql",
+                    "-XAtq",
+                    "-h127.0.0.1",
+                    "-p" + port,
+                    "-Upostgres",
+                    "-c" + sql,
+                    "postgres")
+                .in(folder)
+                .variable("PGCONNECT_TIMEOUT", "2")
+                .variable("PGOPTIONS", "-c statement_timeout=5000")
+                .separateErrors()
+                .run();
+        return psql.exitCode() == 0 && psql.errors().isEmpty()
+            ? Optional.of(psql.output().strip())
+            : Optional.empty();
+      } catch (InterruptedIOException _) {
+        return Optional.empty();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return Optional.empty();
       }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.ListedRelease;
@@ -111,33 +112,6 @@ public final class ReleaseBuild {
   }
 
   private static void run(Path folder, String... command) throws IOException {
-    Path output = Files.createTempFile("quorate-release", ".log");
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .directory(folder.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      if (awaitExit(process) != 0) {
-        throw new IOException(
-            "%s failed in %s:%n%s"
-                .formatted(String.join(" ", command), folder, Files.readString(output)));
-      }
-    } finally {
-      Files.delete(output);
-    }
-  }
-
-  private static int awaitExit(Process process) throws InterruptedIOException {
-    try {
-      return process.waitFor();
-    } catch (InterruptedException _) {
-      List<ProcessHandle> descendants = process.descendants().toList();
-      process.destroyForcibly();
-      descendants.forEach(ProcessHandle::destroyForcibly);
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the build of a release was interrupted");
-    }
+    Child.of(command).in(folder).runChecked();
   }
 }

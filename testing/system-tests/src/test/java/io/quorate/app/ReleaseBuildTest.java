@@ -1,9 +1,9 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.ListedRelease;
 import io.quorate.testsupport.SystemTest;
 import java.nio.file.Files;
@@ -87,12 +87,11 @@ class ReleaseBuildTest {
   }
 
   private String run(List<String> command) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(command);
     // A Git hook that runs the tests has variables that name the real repository.
-    builder.environment().keySet().removeIf(name -> name.matches("GIT_.*|QUORATE_BUILD"));
-    Process process = builder.directory(repository.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output.strip();
+    return Child.of(command)
+        .withoutVariables(name -> name.matches("GIT_.*|QUORATE_BUILD"))
+        .in(repository)
+        .runChecked()
+        .strip();
   }
 }

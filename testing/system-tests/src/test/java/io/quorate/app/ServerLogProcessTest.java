@@ -2,11 +2,13 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -39,10 +41,10 @@ class ServerLogProcessTest {
     List<Integer> ports = LocalCluster.freePorts(2);
     Path errors = folder.resolve("stderr");
     Path log = folder.resolve("log");
-    ProcessBuilder command =
-        server(ports.getFirst(), ports.getLast(), errors, "--log-outputs=stderr," + log);
-    command.command().addFirst(starter);
-    Process server = command.start();
+    Process server =
+        server(ports.getFirst(), ports.getLast(), errors, "--log-outputs=stderr," + log)
+            .under(starter)
+            .start();
     try {
       List<String> lines =
           LocalCluster.await(
@@ -59,7 +61,7 @@ class ServerLogProcessTest {
                   .contains("\"groupName\":\"keyspace default\",\"leader\":\""));
 
       Path renamed = Files.move(log, folder.resolve("log.1"));
-      new ProcessBuilder("kill", "-HUP", "" + server.pid()).inheritIO().start().waitFor();
+      Child.signal(server, "HUP");
       LocalCluster.await(
           "the server to open its log file again",
           () -> Optional.of(log).filter(Files::exists).filter(file -> !lines(file).isEmpty()));
@@ -104,7 +106,7 @@ class ServerLogProcessTest {
     }
   }
 
-  private ProcessBuilder server(int clientPort, int peerPort, Path errors, String... more) {
+  private Child server(int clientPort, int peerPort, Path errors, String... more) {
     String client = "http://127.0.0.1:" + clientPort;
     String peer = "http://127.0.0.1:" + peerPort;
     List<String> arguments = new ArrayList<>(List.of(more));
@@ -117,9 +119,7 @@ class ServerLogProcessTest {
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=default=" + peer));
     arguments.addFirst(ServerCommand.NAME);
-    return Quorate.process(Quorate.command(arguments))
-        .redirectError(errors.toFile())
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    return Quorate.process(Quorate.command(arguments)).errorsTo(errors).outputTo(Redirect.DISCARD);
   }
 
   private static boolean ready(List<String> lines) {

@@ -2,14 +2,12 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testsupport.SystemTest;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The output of `quorate simulate` as a process.
 @SystemTest
@@ -17,29 +15,23 @@ class SimulateProcessTest {
   /// In the world of this seed nodes warn of damaged disks.
   private static final String SEED = "1";
 
-  @TempDir private Path folder;
-
   @Test
   void warnings_of_simulated_nodes_are_not_printed() throws Exception {
-    Path errors = folder.resolve("stderr");
-    Process simulation =
+    Child.Result simulation =
         Quorate.process(Quorate.command(List.of("simulate", "--seed", SEED)))
-            .redirectError(errors.toFile())
-            .start();
+            .separateErrors()
+            .run();
 
-    String report = new String(simulation.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-    int exitCode = simulation.waitFor();
-    assertThat(Files.readString(errors)).isEmpty();
-    assertThat(exitCode).isZero();
-    assertThat(report).contains("damage-found");
+    assertThat(simulation.errors()).isEmpty();
+    assertThat(simulation.exitCode()).isZero();
+    assertThat(simulation.output()).contains("damage-found");
   }
 
   @Test
   void an_interrupted_simulation_prints_its_report() throws Exception {
     List<String> command = Quorate.java("io.quorate.app.Main", "-Dquorate.terminal=true");
     command.addAll(List.of("simulate", "--seeds", "1..1000000"));
-    Process simulation = Quorate.process(command).start();
+    Process simulation = Quorate.process(command).separateErrors().start();
     assertThat(simulation.getErrorStream().read()).as("it shows how far it is").isPositive();
     simulation.toHandle().destroy(); // which leaves its output open
 

@@ -3,9 +3,9 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.bytes.system.Child;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -77,16 +77,13 @@ record SmallDisk(Path folder) implements AutoCloseable {
     assertThat(run("umount", folder.toString())).isEmpty();
   }
 
-  /// Runs a command and throws an error with its output if it fails.
-  private static String run(String... command) throws IOException {
-    Process process;
+  /// Runs a command, and returns its output only if it fails.
+  private static String run(String... command) {
     try {
-      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      Child.Result result = Child.of(command).run();
+      return result.exitCode() == 0 ? "" : result.output().strip();
     } catch (IOException e) {
       return String.valueOf(e.getMessage()); // there is no such command here
     }
-    String output =
-        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    return process.onExit().join().exitValue() == 0 ? "" : output;
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.process.Quorate;
@@ -36,10 +35,6 @@ class SmokeProcessTest {
   }
 
   private static String run(String... arguments) throws Exception {
-    Process process =
-        Quorate.process(Quorate.command(List.of(arguments))).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
+    return Quorate.process(Quorate.command(List.of(arguments))).runChecked();
   }
 }

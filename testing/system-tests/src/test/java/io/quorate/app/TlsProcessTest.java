@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.ClientTls;
 import io.quorate.client.Endpoint;
@@ -163,11 +164,7 @@ class TlsProcessTest {
                   "--initial-cluster=" + String.join(",", members),
                   "--log-format=console"));
       arguments.addAll(flags);
-      nodes.add(
-          Quorate.process(Quorate.command(arguments))
-              .redirectErrorStream(true)
-              .redirectOutput(log(i).toFile())
-              .start());
+      nodes.add(Quorate.process(Quorate.command(arguments)).log(log(i)).start());
     }
     for (int i = 0; i < NODES; i++) {
       Endpoint endpoint = endpoint(i).withTls(tls);
@@ -232,11 +229,10 @@ class TlsProcessTest {
   }
 
   private int run(List<String> command) throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("command.log").toFile());
-    builder.environment().put("ETCDCTL_API", "3");
-    return builder.start().waitFor();
+    return Child.of(command)
+        .variable("ETCDCTL_API", "3")
+        .log(folder.resolve("command.log"))
+        .start()
+        .waitFor();
   }
 }

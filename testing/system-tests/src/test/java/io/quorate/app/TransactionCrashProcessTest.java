@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.checker.Verdict;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
@@ -19,6 +20,7 @@ import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,9 +72,8 @@ class TransactionCrashProcessTest {
       command.add(Long.toString(random.nextLong(1L << 40)));
       try {
         this.process =
-            new ProcessBuilder(command)
-                .redirectError(
-                    ProcessBuilder.Redirect.appendTo(folder.resolve("tellers.log").toFile()))
+            Child.of(command)
+                .errorsTo(Redirect.appendTo(folder.resolve("tellers.log").toFile()))
                 .start();
       } catch (IOException e) {
         throw new UncheckedIOException(e);

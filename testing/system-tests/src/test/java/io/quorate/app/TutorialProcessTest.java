@@ -2,14 +2,15 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,24 +27,17 @@ class TutorialProcessTest {
 
   @Test
   void the_commands_work_as_printed() throws Exception {
-    Path output = folder.resolve("output");
-    ProcessBuilder bash =
-        new ProcessBuilder("bash", "-c", "trap 'echo FAILED: $BASH_COMMAND' ERR\n" + commands());
-    bash.environment().put("QUORATE_BUILD", "no");
-    Process shell =
-        bash.directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    Child shell =
+        Child.of("bash", "-c", "trap 'echo FAILED: $BASH_COMMAND' ERR\n" + commands())
+            .variable("QUORATE_BUILD", "no");
+    String printed;
     try {
-      assertThat(shell.waitFor(3, TimeUnit.MINUTES)).as("ended in time").isTrue();
+      printed = shell.in(folder).within(Duration.ofMinutes(3)).run().output();
     } finally {
-      shell.destroyForcibly();
       for (String name : List.of("n1", "n2", "n3")) {
         end(folder.resolve("first-hour").resolve(name + ".pid"));
       }
     }
-    String printed = Files.readString(output);
     assertThat(printed.lines().filter(line -> line.startsWith("FAILED")))
         .as(printed)
         .isNotEmpty()

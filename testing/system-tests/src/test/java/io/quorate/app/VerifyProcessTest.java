@@ -2,12 +2,13 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.protocol.EngineName;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.SystemTest;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,11 +77,7 @@ class VerifyProcessTest {
         new ArrayList<>(
             List.of("verify", "--duration=" + DURATION, "--save=" + folder.resolve("saved")));
     all.addAll(arguments);
-    Process trial =
-        Quorate.process(Quorate.command(all))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String report = new String(trial.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return new Result(trial.waitFor(), report);
+    Child.Result trial = Quorate.process(Quorate.command(all)).errorsTo(Redirect.INHERIT).run();
+    return new Result(trial.exitCode(), trial.output());
   }
 }

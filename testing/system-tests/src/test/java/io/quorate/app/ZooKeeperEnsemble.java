@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
@@ -66,11 +67,7 @@ final class ZooKeeperEnsemble implements AutoCloseable {
     for (int i = 0; i < ports.size(); i++) {
       List<String> command = Quorate.java(QuorumPeerMain.class.getName());
       command.add(config(i).toString());
-      processes.add(
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve("zookeeper%d.out".formatted(i)).toFile())
-              .start());
+      processes.add(Child.of(command).log(folder.resolve("zookeeper%d.out".formatted(i))).start());
     }
     for (int port : ports) {
       LocalCluster.await(

@@ -153,8 +153,7 @@ class ZooKeeperMoveProcessTest {
   private Process start(String... arguments) throws IOException {
     commands.add(
         Quorate.process(Quorate.command(List.of(arguments)))
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("command.out").toFile())
+            .log(folder.resolve("command.out"))
             .start());
     return commands.getLast();
   }

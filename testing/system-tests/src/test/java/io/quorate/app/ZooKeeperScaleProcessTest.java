@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
@@ -131,14 +132,9 @@ class ZooKeeperScaleProcessTest {
 
   /// What remains in the heap after a full collection.
   private static long liveBytes(ServerProcess server) throws Exception {
-    Process histogram =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                "" + server.pid(),
-                "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String total = histogram.inputReader().lines().reduce("", (_, last) -> last);
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String histogram = Child.of(jcmd, "" + server.pid(), "GC.class_histogram").runChecked();
+    String total = histogram.lines().reduce("", (_, last) -> last);
     assertThat(total).startsWith("Total");
     return Long.parseLong(total.strip().split(" +")[2]);
   }

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.app.Main;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.histories.HistoryFile;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +29,9 @@ class CheckProcessTest {
       throws Exception {
     List<String> command = Quorate.java(Main.class.getName(), "-Xmx" + MEGABYTES + "m");
     command.addAll(List.of("check", "--model", "linearizable:register", history().toString()));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(out).isEqualTo(2);
-    assertThat(out)
+    Child.Result check = Child.of(command).separateErrors().run();
+    assertThat(check.exitCode()).as(check.output()).isEqualTo(2);
+    assertThat(check.output())
         .contains("undecided")
         .containsPattern(
             "maximum heap of [0-9]+ MB, which [1-9][0-9]*,[0-9]{3} operations have filled")
@@ -51,13 +48,8 @@ class CheckProcessTest {
         echo '{:process 1, :type :invoke, :f :read}' >"$name"
         exec "$0" check --model linearizable:register "$name"
         """;
-    ProcessBuilder builder =
-        Quorate.process(List.of("sh", "-c", script, launcher)).directory(folder.toFile());
-    builder.environment().put("LC_ALL", "C");
-    Process process = builder.redirectErrorStream(true).start();
-    String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(out).isZero();
-    assertThat(out).contains("历.edn");
+    Child shell = Quorate.process(List.of("sh", "-c", script, launcher)).in(folder);
+    assertThat(shell.variable("LC_ALL", "C").runChecked()).contains("历.edn");
   }
 
   /// A history is often short, and then the start takes most of the time.
@@ -65,7 +57,7 @@ class CheckProcessTest {
   void a_check_loads_neither_the_log_nor_a_server() throws Exception {
     List<String> command = Quorate.java(Main.class.getName(), "-Xlog:class+load");
     command.addAll(List.of("check", "--model", "linearizable:register", shortHistory().toString()));
-    assertThat(output(new ProcessBuilder(command)))
+    assertThat(Child.of(command).run().output())
         .contains("holds", HistoryFile.class.getName())
         .doesNotContain("ch.qos.logback", "io.quorate.server.ServerCommandLine");
   }
@@ -87,16 +79,11 @@ class CheckProcessTest {
   }
 
   private static String flags(String launcher, String... files) throws Exception {
-    List<String> command = new ArrayList<>(List.of(launcher, "check", "--explain", "pram"));
-    command.addAll(List.of(files));
-    ProcessBuilder builder = Quorate.process(command);
-    builder.environment().put("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
-    return output(builder);
-  }
-
-  private static String output(ProcessBuilder builder) throws Exception {
-    Process process = builder.redirectErrorStream(true).start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return Quorate.process(List.of(launcher, "check", "--explain", "pram"))
+        .arguments(files)
+        .variable("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal")
+        .run()
+        .output();
   }
 
   private Path shortHistory() throws IOException {

@@ -1,8 +1,10 @@
 package io.quorate.testkit;
 
+import io.quorate.bytes.system.Child;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +43,7 @@ final class ServerInProcess implements NodeServer {
     command.addAll(List.of("-cp", classPath(), ServerMain.class.getName()));
     command.addAll(flags);
     try {
-      Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+      Process process = Child.of(command).errorsTo(Redirect.INHERIT).start();
       ServerInProcess server = new ServerInProcess(process);
       BufferedReader answers = process.inputReader();
       server.expect(ServerMain.STARTED, answers);

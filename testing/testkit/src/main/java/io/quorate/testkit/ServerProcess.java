@@ -2,6 +2,7 @@ package io.quorate.testkit;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,13 +114,12 @@ public final class ServerProcess {
 
   public void start() {
     try {
-      ProcessBuilder builder =
-          new ProcessBuilder(CommandTemplate.fill(command, flags))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
       // The launcher must not start a build if a source file has changed.
-      builder.environment().put("QUORATE_BUILD", "no");
-      process = builder.start();
+      process =
+          Child.of(CommandTemplate.fill(command, flags))
+              .variable("QUORATE_BUILD", "no")
+              .appendLog(log())
+              .start();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + address.name, e);
     }
@@ -163,14 +163,9 @@ public final class ServerProcess {
   /// Sends a signal by name, such as `STOP`.
   public void signal(String signal) {
     try {
-      new ProcessBuilder("kill", "-" + signal, Long.toString(started().pid()))
-          .inheritIO()
-          .start()
-          .waitFor();
+      Child.signal(started(), signal);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot send SIG" + signal, e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.SystemTest;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -38,15 +39,15 @@ class ServerInProcessTest {
     Path out = folder.resolve("out");
     Path log = folder.resolve("log");
     Process process =
-        new ProcessBuilder(
+        Child.of(
                 java.resolve("bin/java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-D%s=%s".formatted(ServerJava.PROPERTY, THIS_JAVA),
                 "-cp",
                 System.getProperty("java.class.path"),
                 PROGRAM.toString())
-            .redirectOutput(out.toFile())
-            .redirectError(log.toFile())
+            .log(out)
+            .errorsTo(log)
             .start();
     assertThat(process.waitFor()).as(() -> text(log)).isZero();
     assertThat(text(out).lines()).contains("value");

@@ -2,6 +2,7 @@ package io.quorate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 class SocketOwnerTest {
   @Test
   void the_process_that_has_made_a_connection_is_found() throws IOException {
-    Process other = new ProcessBuilder("sleep", "60").start();
+    Process other = Child.of("sleep", "60").start();
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket dialer = new Socket(InetAddress.getLoopbackAddress(), port.getLocalPort())) {
       int from = dialer.getLocalPort();

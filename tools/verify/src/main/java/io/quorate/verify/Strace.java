@@ -1,14 +1,14 @@
 package io.quorate.verify;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.verify.agent.MachineFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// Lets the syncs of any process take long or fail, with the tool of this name.
 final class Strace {
@@ -31,7 +31,7 @@ final class Strace {
   private static boolean canTrace() {
     Optional<Process> other = Optional.empty();
     try {
-      other = Optional.of(new ProcessBuilder("sleep", "10").start());
+      other = Optional.of(Child.of("sleep", "10").start());
       Process tracer = trace(other.get().pid(), "delay_enter=1");
       boolean isAttached = !tracer.waitFor(ATTACH_MILLIS, TimeUnit.MILLISECONDS);
       tracer.destroy();
@@ -47,16 +47,10 @@ final class Strace {
   }
 
   private static Process trace(long pid, String change) throws IOException {
-    List<String> command =
-        Stream.of(
-                "strace -f -qq -o /dev/null -e trace=%s -e inject=%s:%s -p %d"
-                    .formatted(SYNCS, SYNCS, change, pid)
-                    .split(" ", -1))
-            .toList();
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start();
+    String command =
+        "strace -f -qq -o /dev/null -e trace=%s -e inject=%s:%s -p %d"
+            .formatted(SYNCS, SYNCS, change, pid);
+    return Child.of(command.split(" ", -1)).outputTo(Redirect.DISCARD).start();
   }
 
   /// Lets a fault happen to a process until the next call.

@@ -9,7 +9,6 @@ import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.verify.agent.FaultAgent;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -121,8 +120,7 @@ record TestedSystem(
 
   private static String help(String program) {
     try {
-      Process help = Quorate.process(List.of(program, "server", "--help")).start();
-      return new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return Quorate.process(List.of(program, "server", "--help")).separateErrors().run().output();
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot start " + program, e);
     }

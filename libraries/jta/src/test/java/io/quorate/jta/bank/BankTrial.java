@@ -1,5 +1,6 @@
 package io.quorate.jta.bank;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.jta.database.DatabaseServer;
 import io.quorate.jta.database.TcpProxy;
 import io.quorate.testkit.CheckFailedException;
@@ -8,6 +9,7 @@ import io.quorate.testkit.wire.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,8 +91,7 @@ public final class BankTrial implements AutoCloseable {
       command.add(servers.get(i).url(proxies.get(i).port()));
     }
     try {
-      Process begun =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+      Process begun = Child.of(command).errorsTo(Redirect.INHERIT).start();
       process = begun;
       reader = Daemons.start(() -> read(begun));
     } catch (IOException e) {

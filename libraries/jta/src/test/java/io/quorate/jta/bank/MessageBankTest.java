@@ -2,6 +2,7 @@ package io.quorate.jta.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.jta.database.DatabaseServer;
 import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
@@ -62,12 +63,7 @@ class MessageBankTest {
                 System.getProperty("java.class.path"),
                 MessageBank.class.getName()));
     command.addAll(List.of(arguments));
-    processes.add(
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(folder.resolve(arguments[0] + ".log").toFile()))
-            .start());
+    processes.add(Child.of(command).appendLog(folder.resolve(arguments[0] + ".log")).start());
     return processes.getLast();
   }
 

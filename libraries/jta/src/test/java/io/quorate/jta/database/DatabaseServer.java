@@ -1,5 +1,6 @@
 package io.quorate.jta.database;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,12 +93,7 @@ public abstract sealed class DatabaseServer implements AutoCloseable
   /// Starts the server with the data that it has, and waits until it answers.
   public final void start() {
     try {
-      process =
-          new ProcessBuilder(command())
-              .directory(folder.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-              .start();
+      process = Child.of(command()).in(folder).appendLog(log()).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -217,17 +213,9 @@ public abstract sealed class DatabaseServer implements AutoCloseable
   /// @throws IllegalStateException with its output, if it fails
   static void run(String... command) {
     try {
-      Process program = new ProcessBuilder(command).redirectErrorStream(true).start();
-      program.getOutputStream().close();
-      String output = new String(program.getInputStream().readAllBytes());
-      if (program.waitFor() != 0) {
-        throw new IllegalStateException(String.join(" ", command) + " failed:\n" + output);
-      }
+      Child.of(command).runChecked();
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
+      throw new IllegalStateException(e.getMessage(), e);
     }
   }
 

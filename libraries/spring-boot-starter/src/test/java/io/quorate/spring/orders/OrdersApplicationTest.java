@@ -2,6 +2,7 @@ package io.quorate.spring.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.jta.database.PgBouncer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.LocalCluster;
@@ -105,12 +106,9 @@ class OrdersApplicationTest {
 
   private Process start(String name) throws IOException {
     Process instance =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Child.java(
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
                 OrdersApplication.class.getName(),
                 "--spring.application.name=orders",
                 "--spring.datasource.url=" + pooler.url(pooler.port()),
@@ -120,8 +118,7 @@ class OrdersApplicationTest {
                 "--quorate.endpoints=" + cluster.uri(),
                 "--quorate.leader.role=jobs",
                 "--quorate.leader.id=" + name)
-            .redirectErrorStream(true)
-            .redirectOutput(logs.resolve(name + ".log").toFile())
+            .log(logs.resolve(name + ".log"))
             .start();
     instances.add(instance);
     return instance;

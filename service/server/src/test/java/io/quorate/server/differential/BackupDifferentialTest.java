@@ -25,6 +25,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.EtcdDirectory;
 import io.quorate.backup.EtcdLog;
+import io.quorate.bytes.system.Child;
 import io.quorate.kv.Command;
 import io.quorate.kv.random.RandomRequests;
 import io.quorate.server.backup.Restore;
@@ -33,7 +34,6 @@ import io.quorate.server.flags.ServerOptions;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -309,12 +309,8 @@ class BackupDifferentialTest {
 
   private static void restoreWithEtcdctl(Path file, Path target)
       throws IOException, InterruptedException {
-    ProcessBuilder command =
-        new ProcessBuilder(
-            ETCDCTL.toString(), "snapshot", "restore", file.toString(), "--data-dir=" + target);
-    command.environment().put("ETCDCTL_API", "3");
-    Process process = command.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    Child.of(ETCDCTL.toString(), "snapshot", "restore", file.toString(), "--data-dir=" + target)
+        .variable("ETCDCTL_API", "3")
+        .runChecked();
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
+import io.quorate.bytes.system.Child;
 import io.quorate.server.EtcdServer;
 import io.quorate.server.flags.FlagParser;
 import io.quorate.server.flags.Invocation;
@@ -88,11 +89,7 @@ final class ServerUnderTest implements AutoCloseable {
     List<Integer> ports = FreePorts.find(2);
     List<String> command = new ArrayList<>(List.of(ETCD.toString()));
     command.addAll(flags(folder, ports, flags));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("etcd.log").toFile())
-            .start();
+    Process process = Child.of(command).log(folder.resolve("etcd.log")).start();
     return new ServerUnderTest(
         "etcd",
         () -> {

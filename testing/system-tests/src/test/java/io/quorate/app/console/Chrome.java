@@ -1,5 +1,6 @@
 package io.quorate.app.console;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testsupport.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -82,10 +83,7 @@ final class Chrome implements AutoCloseable {
 
   /// Starts a browser. If there is none on this machine, the tests are skipped.
   static Chrome start() throws IOException, InterruptedException {
-    Process driver =
-        new ProcessBuilder(program("chromedriver").toString(), "--port=0")
-            .redirectErrorStream(true)
-            .start();
+    Process driver = Child.of(program("chromedriver").toString(), "--port=0").start();
     BufferedReader lines = driver.inputReader(StandardCharsets.UTF_8);
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       Matcher port = PORT.matcher(line);

@@ -14,7 +14,6 @@ import io.quorate.testsupport.NightlyTest;
 import io.quorate.testsupport.Programs;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,13 +168,8 @@ class BenchProcessTest {
   }
 
   private String run(String arguments) throws IOException, InterruptedException {
-    Path errors = folder.resolve("errors");
-    Process process =
-        Quorate.process(Quorate.command(List.of(arguments.split(" ", -1))))
-            .redirectError(errors.toFile())
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(Files.readString(errors)).isZero();
-    return output;
+    return Quorate.process(Quorate.command(List.of(arguments.split(" ", -1))))
+        .separateErrors()
+        .runChecked();
   }
 }

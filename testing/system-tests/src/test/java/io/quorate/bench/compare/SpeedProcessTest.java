@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.ReleaseBuild;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
@@ -99,10 +100,11 @@ class SpeedProcessTest {
   /// @param build the value of `QUORATE_BUILD`
   private static Ended run(String build, List<String> arguments)
       throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(Quorate.command(arguments));
-    builder.environment().keySet().removeIf(SETTINGS.asMatchPredicate());
-    builder.environment().put("QUORATE_BUILD", build);
-    Process process = builder.redirectErrorStream(true).start();
+    Process process =
+        Child.of(Quorate.command(arguments))
+            .withoutVariables(SETTINGS.asMatchPredicate())
+            .variable("QUORATE_BUILD", build)
+            .start();
     // After SIGTERM the command stops its servers.
     CompletableFuture.delayedExecutor(TIMEOUT.toMinutes(), TimeUnit.MINUTES)
         .execute(process::destroy);

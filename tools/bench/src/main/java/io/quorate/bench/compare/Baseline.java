@@ -1,7 +1,5 @@
 package io.quorate.bench.compare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.cli.process.Quorate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,12 +34,7 @@ record Baseline(Path launcher, String version) {
 
   private static String version(Path launcher) {
     try {
-      Process process =
-          Quorate.process(List.of(launcher.toString(), "version"))
-              .redirectErrorStream(true)
-              .start();
-      process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      String output = Quorate.process(List.of(launcher.toString(), "version")).run().output();
       return output
           .lines()
           .filter(line -> line.startsWith(VERSION_PREFIX))

@@ -35,8 +35,7 @@ public final class LoadProcess implements AutoCloseable {
     List<String> onDemand = new ArrayList<>(arguments);
     onDemand.add("--on-demand");
     try {
-      Process process =
-          Quorate.process(Quorate.command(onDemand)).redirectError(errors.toFile()).start();
+      Process process = Quorate.process(Quorate.command(onDemand)).errorsTo(errors).start();
       LoadProcess load = new LoadProcess(errors, process);
       String answer = load.answer();
       if (!answer.equals("ready")) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.operate;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.UntilSignal;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Lock;
@@ -53,13 +54,14 @@ public final class LockCommand extends HoldCommand {
         return hold(client, lock);
       }
       int code =
-          ChildProcess.run(
-              command,
-              Map.of(
-                  "ETCD_LOCK_KEY",
-                  lock.key().toUtf8(),
-                  "ETCD_LOCK_REV",
-                  Long.toString(lock.fencingToken())));
+          Child.of(command)
+              .variables(
+                  Map.of(
+                      "ETCD_LOCK_KEY",
+                      lock.key().toUtf8(),
+                      "ETCD_LOCK_REV",
+                      Long.toString(lock.fencingToken())))
+              .runAttached();
       return lock.isHeld() ? code : failed("the lock was lost before the command ended");
     }
   }

@@ -7,6 +7,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.OutputForm;
 import io.quorate.cli.QuotedWord;
 import io.quorate.cli.ValueWriter;
@@ -233,17 +234,18 @@ public final class WatchCommand extends KeyspaceRequestCommand {
     for (int i = 0; i < events.size() && code == DONE; i++) {
       WatchEvent event = events.get(i);
       code =
-          ChildProcess.run(
-              command,
-              Map.of(
-                  "ETCD_WATCH_REVISION",
-                  Long.toString(event.revision()),
-                  "ETCD_WATCH_EVENT_TYPE",
-                  JsonText.quote(type(event)),
-                  "ETCD_WATCH_KEY",
-                  JsonText.quote(event.key().toUtf8()),
-                  "ETCD_WATCH_VALUE",
-                  JsonText.quote(value(event).toUtf8())));
+          Child.of(command)
+              .variables(
+                  Map.of(
+                      "ETCD_WATCH_REVISION",
+                      Long.toString(event.revision()),
+                      "ETCD_WATCH_EVENT_TYPE",
+                      JsonText.quote(type(event)),
+                      "ETCD_WATCH_KEY",
+                      JsonText.quote(event.key().toUtf8()),
+                      "ETCD_WATCH_VALUE",
+                      JsonText.quote(value(event).toUtf8())))
+              .runAttached();
     }
     return code;
   }

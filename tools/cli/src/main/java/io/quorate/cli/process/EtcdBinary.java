@@ -1,9 +1,9 @@
 package io.quorate.cli.process;
 
+import io.quorate.bytes.system.Child;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,8 +46,7 @@ public record EtcdBinary(Path path) {
   /// As the program says; the first line is `etcd Version: 3.6.1`.
   public String version() {
     try {
-      Process process = new ProcessBuilder(path.toString(), "--version").start();
-      String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      String text = Child.of(path.toString(), "--version").separateErrors().run().output();
       return text.lines()
           .findFirst()
           .map(line -> line.substring(line.indexOf(':') + 1).strip())

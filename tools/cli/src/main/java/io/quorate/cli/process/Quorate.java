@@ -1,5 +1,6 @@
 package io.quorate.cli.process;
 
+import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,10 +52,8 @@ public final class Quorate {
 
   /// A process with this command. The launcher must not start a build during a measurement if a
   /// source file has changed.
-  public static ProcessBuilder process(List<String> command) {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("QUORATE_BUILD", "no");
-    return builder;
+  public static Child process(List<String> command) {
+    return Child.of(command).variable("QUORATE_BUILD", "no");
   }
 
   /// A cluster of servers of this program, which are not started yet.
