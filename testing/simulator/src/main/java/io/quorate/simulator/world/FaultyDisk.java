@@ -265,8 +265,13 @@ public final class FaultyDisk {
   /// Alters a byte in each snapshot of a group, and in its copy.
   void damageSnapshots(ReplicatedGroup group) {
     String prefix = "%016x-".formatted(group.number());
+    damageFiles(file -> file.startsWith(prefix) && file.contains(".snapshot"));
+  }
+
+  /// Alters a byte in each file with such a name.
+  void damageFiles(Predicate<String> names) {
     content.list().stream()
-        .filter(file -> file.startsWith(prefix) && file.contains(".snapshot"))
+        .filter(names)
         .forEach(file -> undamagedByte(file).ifPresent(this::damage));
   }
 

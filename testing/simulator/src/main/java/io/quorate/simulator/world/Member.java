@@ -33,6 +33,12 @@ public final class Member {
   /// acknowledgements may still be in flight.
   private boolean hasDroppedGroup;
 
+  /// The highest index that any of its processes has applied. Its state files have no later values.
+  private long appliedIndexMax;
+
+  /// Its applied index when all of its records were last durable.
+  private long durablyApplied;
+
   Member(Machine machine, ReplicatedGroup group, Observers observers) {
     this.machine = machine;
     this.group = group;
@@ -119,8 +125,24 @@ public final class Member {
     } else {
       observers.onPersist(this, record);
       durable.add(record);
+      trackApplied();
       if (installsSnapshot(record)) {
         machine.snapshotInstalled();
+      }
+    }
+  }
+
+  /// Whether its disk has received every value that the state files of another member may have.
+  boolean hasValuesOf(Member other) {
+    return durablyApplied >= other.appliedIndexMax;
+  }
+
+  private void trackApplied() {
+    if (hosted.isPresent()) {
+      long applied = hosted.get().status().appliedIndex();
+      appliedIndexMax = Math.max(appliedIndexMax, applied);
+      if (pending.isEmpty()) {
+        durablyApplied = applied;
       }
     }
   }
@@ -167,6 +189,7 @@ public final class Member {
 
   void setReplica(HostedReplica replica) {
     hosted = Optional.of(replica);
+    trackApplied();
   }
 
   void removeReplica() {
@@ -179,6 +202,7 @@ public final class Member {
   }
 
   void onRun(ReplicaStatus before, ReplicaStatus after) {
+    trackApplied();
     if (!before.engine().role().equals(after.engine().role())
         || before.engine().epoch() != after.engine().epoch()) {
       machine.addTrace(

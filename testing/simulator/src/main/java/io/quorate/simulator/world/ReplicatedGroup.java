@@ -112,13 +112,15 @@ public final class ReplicatedGroup {
     return canDecide(Set.copyOf(healthy().stream().map(Member::id).toList()));
   }
 
-  /// Whether a voter on another healthy machine has no damaged values. Other machines may not have
-  /// all values.
+  /// Whether a voter on another healthy machine has all values of this one, without damage. A
+  /// single voter may lag, but each quorum has every committed entry.
   boolean hasIntactCopyWithout(Machine machine) {
+    boolean isQuorumIntact = canDecideWithout(machine);
     List<Configuration> known = knownTo(Set.copyOf(members.stream().map(Member::id).toList()));
     List<Configuration> present = known.isEmpty() ? List.of(founders) : known;
     return members.stream()
         .filter(member -> member.machine() != machine && member.machine().staysHealthy())
+        .filter(member -> isQuorumIntact || member.hasValuesOf(member(machine)))
         .anyMatch(member -> present.stream().allMatch(each -> each.isVoter(member.id())));
   }
 

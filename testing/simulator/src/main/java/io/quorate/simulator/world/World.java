@@ -17,6 +17,7 @@ import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.RandomStreams;
 import io.quorate.simulator.event.Trace;
 import io.quorate.simulator.event.TraceEvent;
+import io.quorate.store.KvStateMachine;
 import io.quorate.wal.Disk;
 import io.quorate.wal.Identity;
 import io.quorate.wal.Wal;
@@ -481,7 +482,10 @@ public final class World {
         Set.copyOf(machines.stream().filter(Machine::isPresent).map(Machine::id).toList()),
         work,
         snapshots,
-        group -> application.flatMap(its -> its.stateMachine(group)),
+        group ->
+            application.isPresent()
+                ? application.get().stateMachine(group)
+                : Optional.of(KvStateMachine.ofStoredKeyspace()),
         (to, frame) -> network.send(machine, to, frame),
         streams.next("rebuild " + machine.id()).nextLong());
   }

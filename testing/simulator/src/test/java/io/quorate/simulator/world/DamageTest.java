@@ -72,6 +72,54 @@ class DamageTest {
     assertThat(world.hasIntactCopyWithout(world.machine(2))).isTrue();
   }
 
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void a_voter_is_no_intact_copy_of_values_that_it_has_missed(EngineName engine) {
+    World world = worldWhereThirdMissesValues(engine);
+    assertThat(world.hasIntactCopyWithout(world.machine(1))).isTrue();
+    loseLog(world.machine(1));
+    assertThat(world.hasIntactCopyWithout(world.machine(2))).isFalse();
+
+    world.machine(3).start();
+    world.advance(Duration.ofSeconds(5));
+    assertThat(world.hasIntactCopyWithout(world.machine(2))).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void a_member_that_rebuilds_its_log_supplies_the_last_copy_of_a_value(EngineName engine) {
+    World world = worldWhereThirdMissesValues(engine);
+    loseLog(world.machine(1));
+    world.machine(2).stop();
+    var _ = world.machine(2).disk().damageText("value 100");
+    assertThat(world.machine(2).disk().hasDamagedValues()).isTrue();
+
+    world.machines().forEach(Machine::start);
+    world.await(
+        "the damage is repaired",
+        Duration.ofSeconds(20),
+        () -> world.rebuilding().isEmpty() && world.isConverged() && world.group().isIntact());
+  }
+
+  private static World worldWhereThirdMissesValues(EngineName engine) {
+    World world = new World(1, 3, Settings.TIGHT.withEngine(engine), false, List.of());
+    world.start();
+    world.await("ReplicasCatchUp", Duration.ofSeconds(3), world::isConverged);
+    world.machine(3).stop();
+    world.advance(Duration.ofSeconds(3));
+    putValues(world);
+    return world;
+  }
+
+  /// Leaves the machine stopped, with intact snapshots and state files.
+  private static void loseLog(Machine machine) {
+    machine.stop();
+    machine.disk().damageFiles(file -> file.endsWith(".wal"));
+    machine.start();
+    assertThat(machine.hasRebuiltLog()).isTrue();
+    machine.stop();
+  }
+
   /// The others have damage, too, but one of them is intact.
   @Test
   void damaged_values_are_fetched_from_the_peers() {
@@ -162,11 +210,15 @@ class DamageTest {
     World world = new World(1, 3, Settings.TIGHT, false, List.of());
     world.start();
     world.await("ReplicasCatchUp", Duration.ofSeconds(3), world::isConverged);
+    putValues(world);
+    return world;
+  }
+
+  private static void putValues(World world) {
     for (int i = 0; i < VALUES; i++) {
       Puts.put(world, "key " + i, "value " + i);
     }
     world.advance(Duration.ofSeconds(3));
-    return world;
   }
 
   private static void damageMostValues(World world, int... machines) {
