@@ -1,5 +1,7 @@
 package io.quorate.runtime;
 
+import io.quorate.bytes.Backoff;
+import io.quorate.bytes.system.Retry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -8,11 +10,12 @@ import java.util.concurrent.TimeoutException;
 
 /// The time limit of a blocking call of [LiveNode].
 final class Deadline {
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(20));
 
   private final NodeDriver driver;
   private final Duration timeout;
   private final long startNanos = System.nanoTime();
+  private final Retry retry = Retry.with(BACKOFF);
 
   /// @throws IllegalStateException on the node's thread, which has to do the work
   Deadline(NodeDriver driver, Duration timeout) {
@@ -32,7 +35,7 @@ final class Deadline {
     if (left().isNegative()) {
       throw expired(obstacle);
     }
-    Thread.sleep(PAUSE);
+    retry.pause();
   }
 
   <T> T await(CompletableFuture<T> future, String obstacle)

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.DurableFiles;
 import io.quorate.runtime.Consistency;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Each start repeats this until [QuorumRecovery#RECORD] says that it is done.
 final class HistoryReplacement {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryReplacement.class);
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final HostedKeyspaces keyspaces;
@@ -97,7 +98,7 @@ final class HistoryReplacement {
     if (outcome instanceof Outcome.Done) {
       next.run();
     } else {
-      keyspaces.scheduler().schedule(PAUSE, this::refresh);
+      keyspaces.scheduler().schedule(BACKOFF.pause(keyspaces.scheduler()::random), this::refresh);
     }
   }
 

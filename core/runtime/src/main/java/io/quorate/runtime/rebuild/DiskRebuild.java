@@ -1,5 +1,6 @@
 package io.quorate.runtime.rebuild;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
@@ -123,7 +124,7 @@ public final class DiskRebuild {
   /// When to ask again to rejoin, and how long to wait after that.
   private long rejoinAt;
 
-  private long rejoinPause;
+  private Backoff rejoinBackoff = Backoff.constant(Duration.ZERO);
 
   /// The groups that were asked last.
   private List<Long> rejoining = List.of();
@@ -425,12 +426,15 @@ public final class DiskRebuild {
     List<Long> left = groups.toRejoin();
     if (!rejoining.containsAll(left)) {
       rejoinAt = now;
-      rejoinPause = options.engineOptions().heartbeatInterval().toNanos();
+      rejoinBackoff =
+          Backoff.exponential(
+              options.engineOptions().heartbeatInterval(),
+              Duration.ofNanos(transfers.sourceTimeoutNanos()));
     }
     if (!left.isEmpty() && rejoinAt - now <= 0) {
       rejoining = left;
-      rejoinAt = now + rejoinPause;
-      rejoinPause = Math.min(2 * rejoinPause, transfers.sourceTimeoutNanos());
+      rejoinAt = now + rejoinBackoff.ceilingNanos();
+      rejoinBackoff = rejoinBackoff.doubled();
       List<PeerMessage> requests = new ArrayList<>();
       left.forEach(group -> requests.add(new PeerMessage.RejoinRequest(group, number)));
       peers.nodes().stream().filter(this::letsRejoin).forEach(peer -> send(peer, requests));

@@ -1,5 +1,6 @@
 package io.quorate.server.cluster;
 
+import io.quorate.bytes.Backoff;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.runtime.Outcome;
 import io.quorate.transaction.Scheduler;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 /// So an objection is final when leaders have repeated it for an election timeout. Those that end
 /// by themselves, such as "another change is in progress", are repeated until the deadline.
 final class RepeatedCheck {
-  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+  private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(20));
 
   private static final Set<ChangeRefused.Reason> TRANSIENT =
       EnumSet.of(
@@ -68,9 +69,9 @@ final class RepeatedCheck {
     if (isTransient(answer)) {
       finalAt = now + electionTimeout.toNanos();
     }
-    boolean isFinal = now - finalAt >= 0 || now + RETRY_DELAY.toNanos() - deadline >= 0;
+    boolean isFinal = now - finalAt >= 0 || now + BACKOFF.maxNanos() - deadline >= 0;
     if (isObjection(answer) && !isFinal) {
-      scheduler.schedule(RETRY_DELAY, () -> ask.accept(this::answered));
+      scheduler.schedule(BACKOFF.pause(scheduler::random), () -> ask.accept(this::answered));
     } else {
       reply.accept(answer);
     }

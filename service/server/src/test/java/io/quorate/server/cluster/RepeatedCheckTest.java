@@ -124,5 +124,11 @@ class RepeatedCheckTest {
     public long wallMillis() {
       return millis();
     }
+
+    /// No jitter.
+    @Override
+    public long random(long bound) {
+      return 0;
+    }
   }
 }
