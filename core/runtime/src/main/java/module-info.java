@@ -31,10 +31,12 @@ module io.quorate.runtime {
       io.quorate.server,
       io.quorate.simulator;
   exports io.quorate.runtime.node to
-      io.quorate.bench,
+      io.quorate.simulator;
+  exports io.quorate.runtime.peer to
       io.quorate.server,
-      io.quorate.simulator,
-      io.quorate.transaction;
+      io.quorate.simulator;
+  exports io.quorate.runtime.port to
+      io.quorate.simulator;
   exports io.quorate.runtime.rebuild to
       io.quorate.simulator;
   exports io.quorate.runtime.recovery to

@@ -51,7 +51,7 @@ final class AddressExchange {
     this.settings = settings;
     this.driver = driver;
     this.node = driver.node;
-    node.inbox.onMemberNotice(this::received);
+    node.onMemberNotice(this::received);
   }
 
   /// From now on this node sends its addresses, and uses those of others.
@@ -62,7 +62,7 @@ final class AddressExchange {
   /// The addresses from the settings and the log, by node. Those of a removed node are empty.
   Map<NodeId, List<HostPort>> known() {
     Map<NodeId, List<HostPort>> known = new TreeMap<>(settings.members());
-    known.putAll(node.peers.addresses());
+    known.putAll(node.addresses());
     return known;
   }
 
@@ -79,14 +79,14 @@ final class AddressExchange {
 
   /// Stores that a number must not be used again.
   void retire(NodeId removed) {
-    node.peers.locate(removed, REMOVED);
+    node.locate(removed, REMOVED);
     update();
   }
 
   /// To be called after each run of the node.
   void follow() {
-    if (isEnabled && !node.peers.members().equals(members)) {
-      members = node.peers.members();
+    if (isEnabled && !node.members().equals(members)) {
+      members = node.members();
       update();
     }
   }
@@ -126,7 +126,7 @@ final class AddressExchange {
     }
     store(expected);
     heard.forEach((peer, byNode) -> {
-      if (node.peers.members().contains(peer)) {
+      if (node.members().contains(peer)) {
         store(byNode);
       }
     });
@@ -141,16 +141,16 @@ final class AddressExchange {
   }
 
   private boolean isWorthSending(NodeId other, List<HostPort> where) {
-    return where.isEmpty() || other.equals(node.self) || node.peers.members().contains(other);
+    return where.isEmpty() || other.equals(node.self) || node.members().contains(other);
   }
 
   private void store(Map<NodeId, List<HostPort>> byNode) {
     Map<NodeId, List<HostPort>> known = known();
     byNode.forEach((other, where) -> {
-      boolean isMember = node.peers.members().contains(other);
+      boolean isMember = node.members().contains(other);
       boolean isNews = where.isEmpty() ? !isMember : isMember && !known.containsKey(other);
       if (isNews && !other.equals(node.self)) {
-        node.peers.locate(other, where);
+        node.locate(other, where);
       }
     });
   }
@@ -186,11 +186,11 @@ final class AddressExchange {
   ///
   /// @return false if it could not be sent now
   boolean send(NodeId peer, MemberNotice notice) {
-    if (node.versions.isBefore(PeerMessage.Version.NOTICE, peer)) {
+    if (node.isBefore(PeerMessage.Version.NOTICE, peer)) {
       return true;
     }
     PeerCodec frame = new PeerCodec();
     frame.add(notice.encode());
-    return node.ports.network().send(peer, frame.finish());
+    return driver.peers.network().send(peer.value(), frame.finish());
   }
 }

@@ -9,10 +9,10 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.protocol.Event.TransferRefused;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.node.Node;
+import io.quorate.runtime.peer.LeaderPlacement;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.GroupBackup;
 import io.quorate.runtime.replica.Replica;
-import io.quorate.runtime.request.ClientRequests;
 import io.quorate.runtime.request.Commands;
 import io.quorate.runtime.request.RequestFuture;
 import java.util.List;
@@ -39,27 +39,27 @@ import org.apiguardian.api.API;
 /// @param <R> the result of its commands
 @API(status = STABLE)
 public final class Group<S extends StateMachine<R>, R> {
-  private final Node node;
+  private final NodeContext context;
+  private final LeaderPlacement placement;
   private final Replica<S, R> replica;
-  private final ClientRequests<S, R> requests;
 
   /// Called by the node.
   @API(status = INTERNAL)
   @SuppressWarnings("exports") // only a node can call it
-  public Group(Node node, Replica<S, R> replica) {
-    this.node = node;
+  public Group(NodeContext context, LeaderPlacement placement, Replica<S, R> replica) {
+    this.context = context;
+    this.placement = placement;
     this.replica = replica;
-    this.requests = replica.requests;
   }
 
   /// The number of the group, as on all nodes.
   public long number() {
-    return replica.group;
+    return replica.group();
   }
 
   /// The greatest length of a command in bytes.
   public int commandBytesMax() {
-    return node.options.commandBytesMax();
+    return context.options().commandBytesMax();
   }
 
   /// Executes a command once.
@@ -101,7 +101,7 @@ public final class Group<S extends StateMachine<R>, R> {
           "a command of %d bytes is longer than the %d allowed"
               .formatted(command.length(), commandBytesMax()));
     }
-    requests.commands.submit(client, command, idempotent, reply);
+    replica.submit(client, command, idempotent, reply);
   }
 
   /// As [#submit(Bytes, Consumer)].
@@ -116,7 +116,7 @@ public final class Group<S extends StateMachine<R>, R> {
   /// change the state nor keep a reference to it. If it throws, the node stops.
   public <A> void query(
       Consistency consistency, Function<S, A> question, Consumer<Outcome<A>> reply) {
-    requests.queries.submit(consistency, _ -> true, unmoved(question), reply, stopping(reply));
+    replica.query(consistency, _ -> true, unmoved(question), reply, stopping(reply));
   }
 
   /// As [#query(Consistency, Function, Consumer)]. If `question` throws, the future fails with
@@ -125,7 +125,7 @@ public final class Group<S extends StateMachine<R>, R> {
   public <A> CompletableFuture<Outcome<A>> query(Consistency consistency, Function<S, A> question) {
     CompletableFuture<Outcome<A>> future = new RequestFuture<>();
     Consumer<Throwable> onError = future::completeExceptionally;
-    requests.queries.submit(consistency, _ -> true, unmoved(question), future::complete, onError);
+    replica.query(consistency, _ -> true, unmoved(question), future::complete, onError);
     return future;
   }
 
@@ -141,7 +141,7 @@ public final class Group<S extends StateMachine<R>, R> {
       Predicate<S> awaited,
       BiFunction<S, Staleness, A> question,
       Consumer<Outcome<A>> reply) {
-    requests.queries.submit(consistency, awaited, question, reply, stopping(reply));
+    replica.query(consistency, awaited, question, reply, stopping(reply));
   }
 
   /// As [#queryWhen(Consistency, Predicate, BiFunction, Consumer)]. If something throws, only the
@@ -151,7 +151,7 @@ public final class Group<S extends StateMachine<R>, R> {
       Consistency consistency, Predicate<S> awaited, Function<S, A> question) {
     CompletableFuture<Outcome<A>> future = new RequestFuture<>();
     Consumer<Throwable> onError = future::completeExceptionally;
-    requests.queries.submit(consistency, awaited, unmoved(question), future::complete, onError);
+    replica.query(consistency, awaited, unmoved(question), future::complete, onError);
     return future;
   }
 
@@ -184,7 +184,7 @@ public final class Group<S extends StateMachine<R>, R> {
   public CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> changeMembers(
       Configuration target, long basis, boolean strict) {
     CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> future = new RequestFuture<>();
-    requests.leaderRequests.changeMembers(target, basis, strict, future::complete);
+    replica.changeMembers(target, basis, strict, future::complete);
     return future;
   }
 
@@ -194,14 +194,14 @@ public final class Group<S extends StateMachine<R>, R> {
   public CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> objectionTo(
       Configuration target, long basis, boolean strict) {
     CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> future = new RequestFuture<>();
-    requests.leaderRequests.checkChange(target, basis, strict, future::complete);
+    replica.checkChange(target, basis, strict, future::complete);
     return future;
   }
 
   /// The voters that could take over at once, if this replica leads and no transfer is under way.
   /// Voters that have just restarted come last. To be called on the node's thread.
   public List<NodeId> transferCandidates() {
-    return node.placement.transferCandidates(replica);
+    return placement.warmestFirst(replica.transferCandidates());
   }
 
   /// Transfers the leadership to another voter, and completes when that one leads. Only the leader
@@ -210,7 +210,7 @@ public final class Group<S extends StateMachine<R>, R> {
   public CompletableFuture<Outcome<Optional<TransferRefused.Reason>>> transferLeadership(
       NodeId target) {
     CompletableFuture<Outcome<Optional<TransferRefused.Reason>>> future = new RequestFuture<>();
-    requests.leaderRequests.transferLeadership(target, future::complete);
+    replica.transferLeadership(target, future::complete);
     return future;
   }
 
@@ -229,24 +229,24 @@ public final class Group<S extends StateMachine<R>, R> {
   /// @deprecated internal to the server
   @Deprecated
   public long origin() {
-    return node.origin;
+    return context.origin();
   }
 
   /// Sends the other members a notice outside the log. It may be lost, and members of an older
   /// release do not get it. To be called on the node's thread.
   public void tell(Bytes notice) {
-    replica.notices.send(notice);
+    replica.tell(notice);
   }
 
   /// As [#tell(Bytes)], but to one member only.
   public void tell(NodeId member, Bytes notice) {
-    replica.notices.send(member, notice);
+    replica.tell(member, notice);
   }
 
   /// Sets the listener for the [notices][#tell] of other members, in place of an earlier one. It is
   /// called on the node's thread. To be called before the node runs, or on its thread.
   public void onNotice(BiConsumer<NodeId, Bytes> listener) {
-    replica.notices.listen(listener);
+    replica.onNotice(listener);
   }
 
   /// The replica's status after its last step.
@@ -263,8 +263,7 @@ public final class Group<S extends StateMachine<R>, R> {
         Consistency.LINEARIZABLE,
         state ->
             new Captured(
-                new GroupBackup(
-                    cluster, number(), replica.state.appliedIndex(), replica.state.millis()),
+                new GroupBackup(cluster, number(), replica.appliedIndex(), replica.millis()),
                 state.view()));
   }
 
@@ -272,10 +271,9 @@ public final class Group<S extends StateMachine<R>, R> {
   ///
   /// @return the index that the snapshot will cover at least
   long requestSnapshot() {
-    if (replica.snapshots.index() < replica.state.appliedIndex()) {
-      replica.snapshots.stateFiles().requestSnapshot();
-      node.ports.wakeUp().run();
+    if (replica.requestSnapshot()) {
+      context.wakeUp();
     }
-    return replica.state.appliedIndex();
+    return replica.appliedIndex();
   }
 }

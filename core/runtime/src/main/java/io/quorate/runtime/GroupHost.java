@@ -6,7 +6,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
-import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
 import java.util.Collection;
 import java.util.List;
@@ -41,13 +41,13 @@ public interface GroupHost {
   /// See [io.quorate.runtime.node.Node#hasDropped].
   boolean hasDropped(long group);
 
-  /// See [io.quorate.runtime.node.KnownPeers#locate].
+  /// See [io.quorate.runtime.peer.KnownPeers#locate].
   void locate(NodeId node, List<HostPort> addresses);
 
-  /// See [io.quorate.runtime.node.KnownPeers#addresses].
+  /// See [io.quorate.runtime.peer.KnownPeers#addresses].
   Map<NodeId, List<HostPort>> addresses();
 
-  /// See [io.quorate.runtime.node.KnownPeers#areAtLeast].
+  /// See [io.quorate.runtime.peer.KnownPeers#areAtLeast].
   boolean areAtLeast(int version, Collection<NodeId> nodes);
 
   /// Decides which [formats][io.quorate.runtime.version.Format] may be written. May be called by

@@ -5,7 +5,6 @@ import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.node.NodeHandle;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,7 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
 
   @Override
   public void markRestored() {
-    driver.onLoop(driver.node.introductions::markRestored);
+    driver.onLoop(driver.node::markRestored);
   }
 
   @Override
@@ -48,7 +47,7 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   @Override
   public void spreadLeaders(long fixed, List<Long> movable) {
     if (!driver.isStopped()) {
-      driver.node.placement.spread(fixed, movable);
+      driver.node.spreadLeaders(fixed, movable);
     }
   }
 
@@ -89,11 +88,11 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
 
   @Override
   public boolean diskStalls() {
-    return driver.node.disk.stalls();
+    return driver.node.diskStalls();
   }
 
   @Override
   public OptionalLong resumption() {
-    return driver.loop.call(driver.node.introductions::resumption);
+    return driver.loop.call(driver.node::resumption);
   }
 }

@@ -13,11 +13,10 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvents;
-import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.NodeHandle;
 import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.recovery.GroupRestore;
 import io.quorate.runtime.recovery.StateRepair;
 import io.quorate.runtime.recovery.StoppedNode;
@@ -140,13 +139,6 @@ public final class LiveNode implements GroupHost, AutoCloseable {
         addresses.put(new NodeId(member.getKey()), address);
       }
       return of(directory, 1, new NodeId(self), addresses);
-    }
-
-    /// With more members, or more addresses of them.
-    Settings withMembers(Map<NodeId, List<HostPort>> more) {
-      Map<NodeId, List<HostPort>> all = new TreeMap<>(members);
-      more.forEach((member, where) -> all.merge(member, where, PeerConnections::either));
-      return new Settings(directory, cluster, self, all, listen, tls, options);
     }
 
     /// With another number of the cluster, the same on all nodes.
@@ -310,7 +302,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   public void useNames(EventNames names) {
     driver.onLoop(() -> {
       driver.eventLog.useNames(names);
-      node.names.use(names);
+      node.useNames(names);
     });
   }
 
@@ -466,7 +458,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @Override
   public void locate(NodeId node, List<HostPort> addresses) {
     driver.executeUnlessStopped(() -> {
-      this.node.peers.locate(node, addresses);
+      this.node.locate(node, addresses);
       peers.dial();
     });
   }
@@ -474,14 +466,14 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// The stored addresses of other nodes ([#locate]).
   @Override
   public Map<NodeId, List<HostPort>> addresses() {
-    return loop.call(() -> Map.copyOf(node.peers.addresses()));
+    return loop.call(() -> Map.copyOf(node.addresses()));
   }
 
   /// @deprecated internal to the server
   @Deprecated
   @Override
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
-    return loop.call(() -> node.peers.areAtLeast(version, nodes));
+    return loop.call(() -> node.areAtLeast(version, nodes));
   }
 
   /// Keeps the cluster from raising its version above this one, so that every member can step back
@@ -491,13 +483,13 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// @throws IllegalArgumentException if this release does not support the version
   /// @throws IllegalStateException if the version was raised above it, or this node is started
   public void pinClusterVersion(ClusterVersion version) {
-    driver.onLoop(() -> node.upgrade.pin(version));
+    driver.onLoop(() -> node.pinClusterVersion(version));
   }
 
   /// The cluster version, as far as this node knows. May be called by any thread.
   @Override
   public ClusterVersion clusterVersion() {
-    return node.upgrade.version();
+    return node.clusterVersion();
   }
 
   /// The releases of the members. May be called by any thread.
@@ -505,7 +497,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @SuppressWarnings("exports") // only our own modules can use it
   @Override
   public List<MemberVersion> memberVersions() {
-    return node.upgrade.members();
+    return node.memberVersions();
   }
 
   /// Listens for the other nodes, connects to them and begins.
@@ -528,7 +520,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @API(status = INTERNAL)
   @Override
   public CoordinatorLog coordinatorLog() {
-    return node.coordinatorLog;
+    return node.coordinatorLog();
   }
 
   /// The node's events, for monitoring.
@@ -560,8 +552,7 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   public void handOver() {
     long deadline =
         System.nanoTime() + settings.options.engineOptions().electionTimeout().toNanos();
-    BooleanSupplier underWay =
-        loop.call(() -> driver.isStopped() ? () -> false : node.placement.handOver());
+    BooleanSupplier underWay = loop.call(() -> driver.isStopped() ? () -> false : node.handOver());
     while (loop.call(underWay::getAsBoolean) && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(HAND_OVER_PAUSE.toNanos());
     }

@@ -82,7 +82,7 @@ final class MemberCall {
     CompletableFuture<Boolean> stored = new CompletableFuture<>();
     driver.onLoop(() -> {
       driver.addresses.retire(subject);
-      driver.node.writes.whenDurable(() -> stored.complete(true));
+      driver.node.whenDurable(() -> stored.complete(true));
       driver.task.wakeUp();
     });
     deadline.await(stored, "this node's disk has not stored the removal");

@@ -3,6 +3,7 @@ package io.quorate.runtime;
 import io.quorate.bytes.system.DurableFiles;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.rebuild.LiveDiskRebuild;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.LineageException;
@@ -21,6 +22,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
@@ -93,7 +95,7 @@ final class NodeDirectory implements AutoCloseable {
         }
         case Storage.Damaged(var damage) -> {
           LiveNode.Settings known =
-              settings.withMembers(others.orElseThrow(damage::unrecoverable).get());
+              withMembers(settings, others.orElseThrow(damage::unrecoverable).get());
           rebuild(known, damage, background, stateMachines);
         }
       }
@@ -185,5 +187,20 @@ final class NodeDirectory implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("{} may stay locked until this process ends", disk.path(""), e);
     }
+  }
+
+  /// The settings with more members, or more addresses of them.
+  private static LiveNode.Settings withMembers(
+      LiveNode.Settings settings, Map<NodeId, List<HostPort>> more) {
+    Map<NodeId, List<HostPort>> all = new TreeMap<>(settings.members());
+    more.forEach((member, where) -> all.merge(member, where, PeerConnections::either));
+    return new LiveNode.Settings(
+        settings.directory(),
+        settings.cluster(),
+        settings.self(),
+        all,
+        settings.listen(),
+        settings.tls(),
+        settings.options());
   }
 }

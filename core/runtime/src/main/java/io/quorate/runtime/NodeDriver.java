@@ -7,14 +7,14 @@ import io.quorate.net.NodeLoop;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.event.NodeEvents;
-import io.quorate.runtime.node.BackgroundThreads;
-import io.quorate.runtime.node.BlockedThread;
-import io.quorate.runtime.node.LoopTask;
+import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.node.NodeEventLog;
 import io.quorate.runtime.node.PeerConnections;
-import io.quorate.runtime.node.Ports;
-import io.quorate.runtime.node.Writes;
+import io.quorate.runtime.port.BackgroundThreads;
+import io.quorate.runtime.port.BlockedThread;
+import io.quorate.runtime.port.LoopTask;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.DurabilityListener;
@@ -108,7 +108,7 @@ final class NodeDriver {
             task::wakeUp,
             this::report);
     this.node = new Node(settings.self(), settings.options(), memory, ports, found.recovery());
-    node.introductions.begin(found.wal().identity().incarnation(), System.currentTimeMillis());
+    node.recordStart(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
         new PeerConnections(
             settings,
@@ -126,7 +126,7 @@ final class NodeDriver {
   void start() {
     onLoop(() -> {
       peers.open();
-      node.upgrade.start();
+      node.startUpgrade();
       started = true;
       task.wakeUp();
     });
@@ -156,9 +156,9 @@ final class NodeDriver {
     }
   }
 
-  /// See [io.quorate.runtime.node.NodeHandle#logIsFull].
+  /// See [io.quorate.runtime.NodeHandle#logIsFull].
   boolean diskIsFull() {
-    return node.disk.areFilesFull() || logIsFull();
+    return node.areFilesFull() || logIsFull();
   }
 
   private boolean logIsFull() {
@@ -223,7 +223,7 @@ final class NodeDriver {
       long deadline = node.run(clock);
       peers.follow();
       addresses.follow();
-      if (node.peers.haveRemovedThisNode() && !leaving) {
+      if (node.isRemoved() && !leaving) {
         leave();
       }
       return deadline;
@@ -241,7 +241,7 @@ final class NodeDriver {
     loop.schedule(
         settings.options().engineOptions().electionTimeout(),
         () -> {
-          if (!node.peers.haveRemovedThisNode()) {
+          if (!node.isRemoved()) {
             leaving = false;
           } else if (node.expectsEntries(task.now())) {
             leave();

@@ -10,7 +10,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.node.NodeHandle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

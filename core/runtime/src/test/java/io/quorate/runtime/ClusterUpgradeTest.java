@@ -13,12 +13,12 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.NodeRecord;
-import io.quorate.runtime.codec.PeerMessage.NodeHeartbeat;
+import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import io.quorate.runtime.codec.PeerMessage.VersionReport;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.StoredVersion;
-import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.version.ClusterVersion;
@@ -100,7 +100,7 @@ class ClusterUpgradeTest {
     node.node().disconnected(THREE);
     node.receive(TWO, PRESENT, READY);
     assertThat(stored(node)).isEmpty();
-    assertThat(node.node().upgrade.members())
+    assertThat(node.node().memberVersions())
         .contains(new MemberVersion(THREE, Optional.of(LATEST), Optional.empty(), false));
   }
 
@@ -146,7 +146,7 @@ class ClusterUpgradeTest {
   @Test
   void a_pinned_node_stores_nothing_and_says_so() {
     TestNode node = TestNode.of(2);
-    node.node().upgrade.pin(INITIAL);
+    node.node().pinClusterVersion(INITIAL);
     started(node).receive(TWO, PRESENT, READY);
     assertThat(node.sentTo(TWO, VersionReport.class)).containsExactly(PINNED);
     assertThatIllegalStateException()
@@ -159,7 +159,7 @@ class ClusterUpgradeTest {
   void a_prepared_node_cannot_be_pinned_below_its_promise() {
     TestNode node = withPeers(READY).crash();
     assertThatIllegalStateException()
-        .isThrownBy(() -> node.node().upgrade.pin(INITIAL))
+        .isThrownBy(() -> node.node().pinClusterVersion(INITIAL))
         .withMessageContaining("has agreed to raise it");
   }
 
@@ -179,11 +179,11 @@ class ClusterUpgradeTest {
   void new_messages_wait_for_the_version_and_then_for_no_member() {
     List<NodeId> all = List.of(SELF, TWO, THREE);
     TestNode node = withPeers(READY);
-    assertThat(node.node().versions.of(TWO)).isEqualTo(OF_0_4.version());
-    assertThat(node.node().peers.areAtLeast(Version.CURRENT, List.of(SELF))).isFalse();
+    assertThat(node.node().versionOf(TWO)).isEqualTo(OF_0_4.version());
+    assertThat(node.node().areAtLeast(Version.CURRENT, List.of(SELF))).isFalse();
     node.receive(TWO, REACHED);
-    assertThat(node.node().versions.of(TWO)).isEqualTo(Version.CURRENT);
-    assertThat(node.crash().node().peers.areAtLeast(Version.CURRENT, all)).isTrue();
+    assertThat(node.node().versionOf(TWO)).isEqualTo(Version.CURRENT);
+    assertThat(node.crash().node().areAtLeast(Version.CURRENT, all)).isTrue();
   }
 
   @Test
@@ -197,7 +197,7 @@ class ClusterUpgradeTest {
   @Test
   void the_handshake_refuses_a_release_that_is_too_old_on_either_side() {
     TestNode node = withPeers(READY);
-    Introduction own = node.node().introductions.to(TWO);
+    Introduction own = node.node().introductionTo(TWO);
     Bytes whole = own.encode();
     Introduction old = Introduction.decode(whole.slice(0, whole.length() - 4));
     Introduction later =
@@ -240,7 +240,7 @@ class ClusterUpgradeTest {
   }
 
   private static TestNode started(TestNode node) {
-    node.node().upgrade.start();
+    node.node().startUpgrade();
     return node.pass(Duration.ZERO);
   }
 
@@ -249,7 +249,7 @@ class ClusterUpgradeTest {
   }
 
   private static ClusterVersion version(TestNode node) {
-    return node.node().upgrade.version();
+    return node.node().clusterVersion();
   }
 
   private static List<StoredVersion> stored(TestNode node) {
@@ -261,11 +261,11 @@ class ClusterUpgradeTest {
   }
 
   private static boolean reaches(TestNode node, NodeId peer) {
-    node.node().outbox.send(peer, new NodeHeartbeat());
-    return !node.pass(Duration.ZERO).sentTo(peer).isEmpty();
+    return node.receive(peer, new PeerMessage.DiskRebuildRequest(1)).sentTo(peer).stream()
+        .anyMatch(PeerMessage.DiskRebuildResponse.class::isInstance);
   }
 
   private static Optional<String> objection(TestNode node, Introduction said) {
-    return node.node().introductions.objection(TWO, 1, said, true);
+    return node.node().checkIntroduction(TWO, 1, said, true);
   }
 }

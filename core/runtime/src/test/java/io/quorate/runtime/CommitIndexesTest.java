@@ -31,7 +31,7 @@ class CommitIndexesTest {
   private static final Duration IDLE = NodeOptions.DEFAULT.engineOptions().electionTimeout();
 
   private static TestNode raised(TestNode node) {
-    assertThat(node.node().upgrade.follow(ClusterVersion.LATEST)).isEmpty();
+    assertThat(node.node().followClusterVersion(ClusterVersion.LATEST)).isEmpty();
     node.run();
     return node;
   }
@@ -151,7 +151,7 @@ class CommitIndexesTest {
         TWO, 1, new Content.Membership(RequestId.NONE, Configuration.of(List.of(TWO, THREE))));
     node.receive(TWO, new AppendEntries(1, id(1, 1), List.of(entry(1, 2, all)), 1));
     node.crash().pass(IDLE.multipliedBy(20));
-    assertThat(node.node().peers.haveRemovedThisNode()).isTrue();
+    assertThat(node.node().isRemoved()).isTrue();
     assertThat(node.node().expectsEntries(node.now().toNanos())).isTrue();
   }
 
@@ -160,7 +160,7 @@ class CommitIndexesTest {
     TestNode node = raised(TestNode.of(3));
     node.replicate(
         TWO, 1, new Content.Membership(RequestId.NONE, Configuration.of(List.of(TWO, THREE))));
-    assertThat(node.pass(IDLE).node().peers.haveRemovedThisNode()).isTrue();
-    assertThat(node.crash().node().peers.haveRemovedThisNode()).isFalse();
+    assertThat(node.pass(IDLE).node().isRemoved()).isTrue();
+    assertThat(node.crash().node().isRemoved()).isFalse();
   }
 }

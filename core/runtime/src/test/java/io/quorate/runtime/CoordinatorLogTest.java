@@ -23,7 +23,7 @@ class CoordinatorLogTest {
   }
 
   private CoordinatorLog log() {
-    return node.node().coordinatorLog;
+    return node.node().coordinatorLog();
   }
 
   /// Makes all writes durable.

@@ -20,7 +20,7 @@ import io.quorate.runtime.codec.PeerMessage.Forward;
 import io.quorate.runtime.codec.PeerMessage.ForwardRefused;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
-import io.quorate.runtime.node.LeaderPlacement;
+import io.quorate.runtime.peer.LeaderPlacement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

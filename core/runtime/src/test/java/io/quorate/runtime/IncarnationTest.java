@@ -163,7 +163,7 @@ class IncarnationTest {
   }
 
   private void meet(TestNode node, NodeId peer, long incarnation) {
-    node.node().peers.meet(peer, incarnation, refusal -> verdicts.add(refusal.orElse("welcome")));
+    node.node().meet(peer, incarnation, refusal -> verdicts.add(refusal.orElse("welcome")));
     node.run();
   }
 }

@@ -19,7 +19,7 @@ import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
-import io.quorate.runtime.node.LeaderPlacement;
+import io.quorate.runtime.peer.LeaderPlacement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ class LeaderPlacementTest {
   void a_leader_that_stops_hands_over_to_the_voter_that_restarted_first(long first) {
     TestNode leader = restart(leaderSince(WARM_UP), new NodeId(first));
     var _ = asked(leader, TIMEOUT, NodeHealth.DEFAULT);
-    var _ = restart(leader, new NodeId(5 - first)).node().placement.handOver();
+    var _ = restart(leader, new NodeId(5 - first)).node().handOver();
     assertThat(asked(leader, INTERVAL, NodeHealth.DEFAULT)).containsOnly(new NodeId(first));
   }
 
@@ -162,14 +162,14 @@ class LeaderPlacementTest {
     leader.receive(TWO, new PeerMessage.Protocol(GROUP + 1, new PreVote(1, true)));
     leader.receive(TWO, new PeerMessage.Protocol(GROUP + 1, new Vote(1, true)));
     assertThat(second.status().engine().leads()).isTrue();
-    restart(leader, TWO).node().placement.spread(GROUP + 1, List.of(GROUP));
+    restart(leader, TWO).node().spreadLeaders(GROUP + 1, List.of(GROUP));
     assertThat(asked(leader, INTERVAL, NodeHealth.DEFAULT)).containsOnly(THREE);
   }
 
   @Test
   void a_voter_that_is_warming_up_gets_votes() {
     TestNode node = TestNode.of(3);
-    node.node().introductions.begin(1, 0);
+    node.node().recordStart(1, 0);
     restart(node.pass(WARM_UP), TWO).receive(TWO, new RequestVote(1, TestNode.id(0, 0)));
     assertThat(node.raftSentTo(TWO, Vote.class)).containsExactly(new Vote(1, true));
   }
@@ -177,7 +177,7 @@ class LeaderPlacementTest {
   /// A leader that exchanges marks, and whose followers have all entries.
   private static TestNode leaderSince(Duration time) {
     TestNode leader = TestNode.of(3);
-    leader.node().introductions.begin(1, 0);
+    leader.node().recordStart(1, 0);
     leader.asLeader().acknowledge(THREE);
     for (NodeId peer : List.of(TWO, THREE)) {
       leader.receive(peer, new PeerMessage.Marks(Map.of(peer, new Mark(1, 10, 0))));

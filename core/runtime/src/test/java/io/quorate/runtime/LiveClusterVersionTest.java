@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.recovery.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;

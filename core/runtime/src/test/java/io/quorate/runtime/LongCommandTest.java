@@ -124,7 +124,7 @@ class LongCommandTest {
     node.group().submitIdempotent(Bytes.utf8("c"), _ -> {});
     for (int i = 0; i < 50; i++) {
       node.passInOneRun(Duration.ofMillis(100));
-      node.node().inbox.received(TWO, heartbeat());
+      node.node().received(TWO, heartbeat());
     }
     assertThat(node.sentTo(TWO, PeerMessage.Forward.class)).hasSize(1);
   }

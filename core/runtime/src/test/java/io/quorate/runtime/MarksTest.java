@@ -20,7 +20,7 @@ class MarksTest {
   @Test
   void a_node_passes_on_the_newest_marks_of_its_present_members() {
     TestNode node = TestNode.of(3);
-    node.node().introductions.begin(1, 0);
+    node.node().recordStart(1, 0);
     var _ = node.node().host(GROUP + 1, Configuration.of(List.of(SELF, FOUR)), new Notes());
     node.pass(Duration.ZERO);
     for (int batches = 0; batches < 2; batches++) {

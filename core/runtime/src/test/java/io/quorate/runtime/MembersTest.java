@@ -36,7 +36,7 @@ class MembersTest {
   void a_new_member_counts_from_its_log_entry_on_and_the_change_ends_with_the_commit() {
     TestNode leader = TestNode.of(3).asLeader();
     var change = leader.change(of(1, 2, 3, 4));
-    assertThat(leader.node().peers.members()).containsExactly(SELF, TWO, THREE, FOUR);
+    assertThat(leader.node().members()).containsExactly(SELF, TWO, THREE, FOUR);
     assertThat(leader.raftSentTo(FOUR, AppendEntries.class)).isNotEmpty();
     leader.acknowledge(TWO);
     assertThat(change).isNotDone();
@@ -49,10 +49,10 @@ class MembersTest {
     TestNode leader = TestNode.of(3).asLeader();
     var change = leader.change(of(1, 2));
     assertThat(leader.status().configuration()).isEqualTo(of(1, 2));
-    assertThat(leader.node().peers.members()).containsExactly(SELF, TWO, THREE);
+    assertThat(leader.node().members()).containsExactly(SELF, TWO, THREE);
     leader.acknowledge(TWO);
     assertThat(change).isCompletedWithValue(new Outcome.Done<>(Optional.empty(), 2));
-    assertThat(leader.node().peers.members()).containsExactly(SELF, TWO);
+    assertThat(leader.node().members()).containsExactly(SELF, TWO);
   }
 
   @Test
@@ -61,10 +61,10 @@ class MembersTest {
     var change = leader.change(of(1, 4, 5));
     leader.acknowledge(TWO).acknowledge(FOUR);
     assertThat(change).isNotDone();
-    assertThat(leader.node().peers.members()).containsExactly(SELF, TWO, THREE, FOUR, FIVE);
+    assertThat(leader.node().members()).containsExactly(SELF, TWO, THREE, FOUR, FIVE);
     leader.acknowledge(FOUR);
     assertThat(change).isCompletedWithValue(new Outcome.Done<>(Optional.empty(), 3));
-    assertThat(leader.node().peers.members()).containsExactly(SELF, FOUR, FIVE);
+    assertThat(leader.node().members()).containsExactly(SELF, FOUR, FIVE);
   }
 
   @Test
@@ -193,14 +193,14 @@ class MembersTest {
   @Test
   void a_node_that_joins_learns_the_members_from_the_log_and_was_not_removed_before() {
     TestNode joining = TestNode.joining();
-    assertThat(joining.node().peers.members()).isEmpty();
+    assertThat(joining.node().members()).isEmpty();
     joining.replicate(TWO, 1, new Content.NoOp(1), members(2, 3));
-    assertThat(joining.node().peers.members()).containsExactly(TWO, THREE);
-    assertThat(joining.node().peers.haveRemovedThisNode()).isFalse();
+    assertThat(joining.node().members()).containsExactly(TWO, THREE);
+    assertThat(joining.node().isRemoved()).isFalse();
     joining.replicate(TWO, 1, members(1, 2, 3));
-    assertThat(joining.node().peers.members()).containsExactly(SELF, TWO, THREE);
+    assertThat(joining.node().members()).containsExactly(SELF, TWO, THREE);
     joining.crash();
-    assertThat(joining.node().peers.members()).containsExactly(SELF, TWO, THREE);
+    assertThat(joining.node().members()).containsExactly(SELF, TWO, THREE);
   }
 
   @Test
@@ -209,9 +209,9 @@ class MembersTest {
     follower.receive(
         TWO,
         new AppendEntries(1, TestNode.id(0, 0), List.of(TestNode.entry(1, 1, members(2, 3))), 0));
-    assertThat(follower.node().peers.haveRemovedThisNode()).isFalse();
+    assertThat(follower.node().isRemoved()).isFalse();
     follower.receive(TWO, new Heartbeat(1, 0, 1));
-    assertThat(follower.node().peers.haveRemovedThisNode()).isTrue();
+    assertThat(follower.node().isRemoved()).isTrue();
   }
 
   // The peers that a node accepts
@@ -253,14 +253,12 @@ class MembersTest {
   void addresses_of_members_survive_a_crash() {
     TestNode node = TestNode.of(3);
     List<HostPort> where = List.of(new HostPort("a.example", 2380), new HostPort("::1", 1, true));
-    node.node().peers.locate(FOUR, where);
-    node.node().peers.locate(TWO, where);
-    node.node().peers.locate(TWO, List.of());
+    node.node().locate(FOUR, where);
+    node.node().locate(TWO, where);
+    node.node().locate(TWO, List.of());
     node.run();
     node.crash();
-    assertThat(node.node().peers.addresses())
-        .containsEntry(FOUR, where)
-        .containsEntry(TWO, List.of());
+    assertThat(node.node().addresses()).containsEntry(FOUR, where).containsEntry(TWO, List.of());
   }
 
   private static Configuration of(long... voters) {
@@ -274,7 +272,7 @@ class MembersTest {
   /// Why a node is refused, or nothing.
   private static Optional<String> meet(TestNode node, NodeId peer) {
     List<Optional<String>> verdicts = new ArrayList<>();
-    node.node().peers.meet(peer, 77, verdicts::add);
+    node.node().meet(peer, 77, verdicts::add);
     node.run();
     return verdicts.getFirst();
   }

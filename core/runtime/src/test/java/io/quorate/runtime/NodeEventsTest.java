@@ -109,13 +109,13 @@ class NodeEventsTest {
     TestNode node = TestNode.of(3).asFollowerOf(TWO, 4).slow();
     var _ = node.observed();
     node.asFollowerOf(THREE, 5).pass(TIMEOUT.minusMillis(1));
-    assertThat(node.node().disk.stalls()).isFalse();
+    assertThat(node.node().diskStalls()).isFalse();
     node.pass(Duration.ofMillis(1)).pass(Duration.ofMillis(1));
     List<NodeEvent> observed = node.observed();
     assertThat(observed).contains(new DiskStalled()).containsOnlyOnce(new DiskStalled());
-    assertThat(node.node().disk.stalls()).isTrue();
+    assertThat(node.node().diskStalls()).isTrue();
     node.sync();
-    assertThat(node.node().disk.stalls()).isFalse();
+    assertThat(node.node().diskStalls()).isFalse();
     assertThat(node.observed()).hasAtLeastOneElementOfType(DiskResumed.class);
   }
 

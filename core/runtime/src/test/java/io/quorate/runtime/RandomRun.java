@@ -118,9 +118,7 @@ abstract class RandomRun {
       }
       case 12, 13, 14 -> {
         for (int i = random.nextInt(1, 6); i > 0; i--) {
-          node.node()
-              .peers
-              .locate(new NodeId(9), List.of(new HostPort("h", 1000 + ++ports % 60000)));
+          node.node().locate(new NodeId(9), List.of(new HostPort("h", 1000 + ++ports % 60000)));
           node.run();
         }
         done.add("others write");

@@ -11,7 +11,7 @@ import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.runtime.version.Format;
@@ -142,7 +142,7 @@ class RandomUpgradeTest {
           from.node.connected(to.id);
           from.run();
         } else if (!frames.isEmpty()) {
-          to.node.inbox.received(from.id, frames.remove());
+          to.node.received(from.id, frames.remove());
         }
         to.run();
       }
@@ -182,10 +182,10 @@ class RandomUpgradeTest {
         node = new Node(id, NodeOptions.DEFAULT, ports, recovery);
         var _ = node.host(1, Configuration.of(NODES), new Notes());
         if (mode == Mode.PINNED) {
-          node.upgrade.pin(INITIAL);
+          node.pinClusterVersion(INITIAL);
         }
         if (mode != Mode.OLD) {
-          node.upgrade.start();
+          node.startUpgrade();
         }
         if (mode == Mode.NEW && !hasAllowed) {
           hasAllowed = true;
@@ -195,7 +195,7 @@ class RandomUpgradeTest {
       }
 
       void check() {
-        ClusterVersion version = node.upgrade.version();
+        ClusterVersion version = node.clusterVersion();
         assertThat(version).as("the version never goes down").isGreaterThanOrEqualTo(seen);
         seen = version;
         if (version.equals(LATEST)) {

@@ -280,7 +280,7 @@ class SnapshotsTest {
   @Test
   void needed_records_of_old_segments_are_written_again() {
     TestNode node = TestNode.of(3, EVERY_TEN).recordsPerSegment(5).asLeader();
-    node.node().peers.meet(TWO, 77, verdict -> assertThat(verdict).isEmpty());
+    node.node().meet(TWO, 77, verdict -> assertThat(verdict).isEmpty());
     long epoch = node.status().epoch();
     for (int i = 1; i <= 60; i++) {
       var _ = node.submitLater(Bytes.utf8("note " + i));
@@ -290,7 +290,7 @@ class SnapshotsTest {
     assertThat(node.firstSegment()).isGreaterThan(5);
     node.crash();
     assertThat(node.status().epoch()).isEqualTo(epoch);
-    node.node().peers.meet(TWO, 78, verdict -> assertThat(verdict).isPresent());
+    node.node().meet(TWO, 78, verdict -> assertThat(verdict).isPresent());
   }
 
   /// Its few entries would keep the whole log.
@@ -433,7 +433,7 @@ class SnapshotsTest {
 
   private static void writeOfOthers(TestNode node, int records) {
     for (int port = 1; port <= records; port++) {
-      node.node().peers.locate(THREE, List.of(new HostPort("host", port)));
+      node.node().locate(THREE, List.of(new HostPort("host", port)));
       node.run();
     }
   }
@@ -755,7 +755,7 @@ class SnapshotsTest {
     List<Entry> entries = List.of(TestNode.entry(4, 33, change));
     node.receive(TWO, new AppendEntries(4, TestNode.id(3, 32), entries, 32));
     assertThat(node.status().configuration()).isEqualTo(members);
-    assertThat(node.node().peers.members()).contains(four);
+    assertThat(node.node().members()).contains(four);
   }
 
   /// A crash has prevented the record that restarts the log after the snapshot. The next start has
@@ -786,7 +786,7 @@ class SnapshotsTest {
     Bytes whole = source.store.blocks(source.snapshot, 0, 1 << 20);
     node.receiveInOneRun(TWO, new SnapshotBlock(GROUP, 3, 0, whole));
     for (int port = 1; port <= 8; port++) {
-      node.node().peers.locate(THREE, List.of(new HostPort("host", port)));
+      node.node().locate(THREE, List.of(new HostPort("host", port)));
       node.node().run(node.now().toNanos());
     }
     List<Entry> entries =

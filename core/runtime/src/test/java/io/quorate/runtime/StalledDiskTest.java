@@ -3,7 +3,7 @@ package io.quorate.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.raft.RaftMessage.RequestPreVote;
-import io.quorate.runtime.node.Writes;
+import io.quorate.runtime.log.Writes;
 import java.time.Duration;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class StalledDiskTest {
     assertThat(preVotesAfterTimeouts(node)).isPositive();
     node.asFollowerOf(TestNode.TWO, 5);
     for (int i = 0; i < Writes.WAITING_MAX; i++) {
-      node.node().coordinatorLog.adopt(new TreeMap<>(), true, () -> {});
+      node.node().coordinatorLog().adopt(new TreeMap<>(), true, () -> {});
     }
     assertThat(preVotesAfterTimeouts(node)).isZero();
   }

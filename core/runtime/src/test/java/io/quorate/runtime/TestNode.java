@@ -22,7 +22,7 @@ import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.memory.MemoryDisk;
@@ -205,7 +205,7 @@ final class TestNode {
 
   TestNode receive(NodeId from, Parcel frame) {
     sent.clear();
-    node.inbox.received(from, frame);
+    node.received(from, frame);
     run();
     return this;
   }
@@ -221,7 +221,7 @@ final class TestNode {
       codec.add(message);
     }
     sent.clear();
-    node.inbox.received(from, codec.finish());
+    node.received(from, codec.finish());
     node.run(now);
     return this;
   }

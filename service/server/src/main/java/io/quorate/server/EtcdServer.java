@@ -12,7 +12,7 @@ import io.quorate.net.InquiryClient;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.LiveNode;
-import io.quorate.runtime.node.NodeHandle;
+import io.quorate.runtime.NodeHandle;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Tokens;
 import io.quorate.server.backup.KeyspaceBackup;

@@ -32,19 +32,26 @@ class PackageCyclesTest {
           // A released package has both the types that its implementation uses, and the class that
           // creates the implementation.
           Set.of("jta", "jta.cluster", "jta.commit", "jta.database", "jta.xa"),
-          Set.of("kv", "kv.mvcc"),
-          Set.of(
-              "runtime",
-              "runtime.node",
-              "runtime.rebuild",
-              "runtime.recovery",
-              "runtime.replica",
-              "runtime.request",
-              "runtime.snapshot"));
+          Set.of("kv", "kv.mvcc"));
 
   @Test
   void there_are_only_the_known_cycles() {
     assertThat(cycles(dependencies())).containsExactlyInAnyOrderElementsOf(ALLOWED);
+  }
+
+  @Test
+  void each_layer_of_the_runtime_uses_only_those_below() {
+    dependencies()
+        .forEach((layer, used) -> {
+          if (layer.startsWith("runtime")) {
+            assertThat(RuntimeLayers.FROM_BOTTOM).contains(layer);
+            assertThat(used)
+                .as("what %s uses", layer)
+                .noneMatch(other ->
+                    RuntimeLayers.FROM_BOTTOM.indexOf(other)
+                        > RuntimeLayers.FROM_BOTTOM.indexOf(layer));
+          }
+        });
   }
 
   @Test
@@ -60,18 +67,27 @@ class PackageCyclesTest {
     for (String module : Project.shippedModules()) {
       Path classes = Project.folder(module).resolve("target/classes");
       for (Path file : Project.classFiles(module)) {
-        String folder = classes.relativize(file.getParent()).toString().replace('/', '.');
-        if (folder.startsWith(OWN)) {
-          String own = folder.substring(OWN.length());
-          ReferencedNames.of(Project.bytes(file)).stream()
+        String type =
+            classes.relativize(file).toString().replaceFirst("\\.class$", "").replace('/', '.');
+        if (type.startsWith(OWN)) {
+          String own = packageOf(type);
+          RuntimeLayers.withoutOwnerOfSettings(ReferencedNames.of(Project.bytes(file))).stream()
               .filter(name -> name.startsWith(OWN))
-              .map(name -> name.substring(OWN.length()).replaceFirst("\\.[^.]*$", ""))
+              .map(PackageCyclesTest::packageOf)
               .filter(other -> !other.equals(own))
               .forEach(graph.computeIfAbsent(own, _ -> new TreeSet<>())::add);
         }
       }
     }
     return graph;
+  }
+
+  /// The package of a type or member; in the runtime's released package, its
+  /// [layer][RuntimeLayers].
+  private static String packageOf(String name) {
+    int dot = name.lastIndexOf('.');
+    String own = name.substring(OWN.length()).replaceFirst("\\.[^.]*$", "");
+    return own.equals("runtime") ? RuntimeLayers.ofReleasedPackage(name.substring(dot + 1)) : own;
   }
 
   /// The largest sets of packages that all reach each other.

@@ -181,7 +181,7 @@ public sealed interface PeerMessage {
   }
 
   /// How far the sender is with raising the cluster version; see
-  /// [io.quorate.runtime.node.ClusterUpgrade]. Its encoding stays the same in every release.
+  /// [io.quorate.runtime.peer.ClusterUpgrade]. Its encoding stays the same in every release.
   ///
   /// @param release that the sender runs
   /// @param allowed the sender's pin, or else its release

@@ -3,6 +3,11 @@ package io.quorate.runtime.node;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.version.Format;
 import io.quorate.wal.LogRecord;
@@ -17,25 +22,31 @@ import java.util.SequencedSet;
 /// covers, so neither a torn write nor the deletion of old segments separates them.
 ///
 /// Owned by the node's thread.
-public final class CommitIndexes {
+final class CommitIndexes {
   /// The first version of [Format#LOG_RECORDS] with Raft's commit index.
   private static final int FORMAT = 2;
 
-  private final Node node;
+  private final NodeContext context;
+  private final Writes writes;
+  private final RecordCodec codec;
+  private final ClusterUpgrade upgrade;
   private final SequencedSet<Replica<?, ?>> unwritten = new LinkedHashSet<>();
   private boolean isFormatAllowed;
   private long writeAt = Long.MAX_VALUE;
 
-  CommitIndexes(Node node) {
-    this.node = node;
+  CommitIndexes(NodeContext context, NodeLog log, ClusterUpgrade upgrade) {
+    this.context = context;
+    this.writes = log.writes();
+    this.codec = log.codec();
+    this.upgrade = upgrade;
   }
 
   /// A replica has made a step, and has added the entries of that step to the batch.
-  public void stepped(Replica<?, ?> replica, Engine.Status before, Engine.Status after) {
+  void stepped(Replica<?, ?> replica, Engine.Status before, Engine.Status after) {
     boolean hasChanged =
         after.commitIndex() > before.commitIndex()
             || after.configurationIndex() != before.configurationIndex();
-    if (hasChanged && node.replicas.hosts(replica)) {
+    if (hasChanged && replica.isHosted()) {
       unwritten.add(replica);
     }
   }
@@ -50,18 +61,17 @@ public final class CommitIndexes {
   long run(long now) {
     if (!hasUnwritten()) {
       writeAt = Long.MAX_VALUE;
-    } else if (node.writes.hasBatch() || writeAt <= now) {
+    } else if (writes.hasBatch() || writeAt <= now) {
       addToBatch();
     } else if (writeAt == Long.MAX_VALUE) {
-      writeAt = now + node.options.engineOptions().electionTimeout().toNanos();
+      writeAt = now + context.electionTimeoutNanos();
     }
     return writeAt;
   }
 
   /// Whether there is something to write that the cluster version allows.
   boolean hasUnwritten() {
-    isFormatAllowed =
-        isFormatAllowed || Format.LOG_RECORDS.newestAt(node.upgrade.version()) >= FORMAT;
+    isFormatAllowed = isFormatAllowed || Format.LOG_RECORDS.newestAt(upgrade.version()) >= FORMAT;
     return isFormatAllowed && !unwritten.isEmpty();
   }
 
@@ -71,19 +81,19 @@ public final class CommitIndexes {
     while (!unwritten.isEmpty()) {
       Replica<?, ?> replica = unwritten.removeFirst();
       Engine.Status status = replica.status().engine();
-      if (status.configuration().isMember(node.self)) {
-        node.writes.add(encode(replica, status));
+      if (status.configuration().isMember(context.self())) {
+        writes.add(encode(replica, status));
       }
     }
     writeAt = Long.MAX_VALUE;
   }
 
   private LogRecord encode(Replica<?, ?> replica, Engine.Status status) {
-    return switch (replica.kind) {
-      case EngineKind.Raft _ -> node.codec.encodeRaftCommit(replica.group, status.commitIndex());
+    return switch (replica.kind()) {
+      case EngineKind.Raft _ -> codec.encodeRaftCommit(replica.group(), status.commitIndex());
       case EngineKind.MultiPaxos _ ->
-          node.codec.encode(
-              replica.group,
+          codec.encode(
+              replica.group(),
               new MultiPaxosRecord.Chosen(
                   status.commitIndex(), status.configurationIndex(), false));
     };

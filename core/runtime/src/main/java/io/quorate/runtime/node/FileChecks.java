@@ -4,7 +4,6 @@ import io.quorate.runtime.replica.Replica;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /// Has the state machines read their files, one after the other, such that each does it about once
 /// a day.
@@ -29,15 +28,15 @@ final class FileChecks {
   long run(long now) {
     if (now - dueAt >= 0) {
       Comparator<Replica<?, ?>> inTurn =
-          Comparator.comparing((Replica<?, ?> replica) -> replica.group <= last)
-              .thenComparingLong(replica -> replica.group);
+          Comparator.comparing((Replica<?, ?> replica) -> replica.group() <= last)
+              .thenComparingLong(Replica::group);
       List<Replica<?, ?>> withFiles =
-          replicas.all().stream().filter(replica -> replica.snapshots.hasStateFiles()).toList();
+          replicas.all().stream().filter(Replica::hasStateFiles).toList();
       withFiles.stream()
           .min(inTurn)
           .ifPresent(replica -> {
-            last = replica.group;
-            replica.betweenCommands(() -> replica.stateMachine.checkFiles(Optional.empty()));
+            last = replica.group();
+            replica.checkFiles();
           });
       long pause = withFiles.isEmpty() ? 0 : PERIOD.toNanos() / withFiles.size();
       dueAt = now + Math.max(PAUSE_MIN.toNanos(), pause);

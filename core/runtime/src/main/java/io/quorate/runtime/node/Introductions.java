@@ -10,8 +10,19 @@ import io.quorate.runtime.codec.Lineage.Generation;
 import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.peer.KnownPeers;
+import io.quorate.runtime.peer.Marks;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.LineageException;
+import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.wal.snapshot.SnapshotStore;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -29,7 +40,16 @@ import java.util.stream.Stream;
 ///
 /// Owned by the node's thread.
 public final class Introductions {
-  private final Node node;
+  private final NodeContext context;
+  private final RecoveredState recovery;
+  private final SnapshotStore store;
+  private final Writes writes;
+  private final RecordCodec codec;
+  private final ClusterUpgrade upgrade;
+  private final KnownPeers knownPeers;
+  private final Marks marks;
+  private final Outbox outbox;
+  private final Replicas replicas;
   private Lineage lineage;
 
   /// That of this node's disk; empty before [#begin].
@@ -42,9 +62,24 @@ public final class Introductions {
   private long startMillis;
   private boolean isRestored;
 
-  Introductions(Node node) {
-    this.node = node;
-    this.lineage = node.recovery.lineage();
+  Introductions(
+      NodeContext context,
+      RecoveredState recovery,
+      SnapshotStore store,
+      NodeLog log,
+      Peers peers,
+      Replicas replicas) {
+    this.context = context;
+    this.recovery = recovery;
+    this.store = store;
+    this.writes = log.writes();
+    this.codec = log.codec();
+    this.upgrade = peers.upgrade();
+    this.knownPeers = peers.knownPeers();
+    this.marks = peers.marks();
+    this.outbox = peers.outbox();
+    this.replicas = replicas;
+    this.lineage = recovery.lineage();
   }
 
   /// Records this start. To be called before groups are hosted, by a driver that passes on
@@ -56,31 +91,32 @@ public final class Introductions {
     this.incarnation = Optional.of(incarnation);
     isDeferred =
         lineage.equals(Lineage.FIRST)
-            && node.marks.of(node.self).isEmpty()
-            && !node.recovery.groups().isEmpty();
-    node.ports.snapshots().sealFiles(!isDeferred);
+            && marks.of(context.self()).isEmpty()
+            && !recovery.groups().isEmpty();
+    store.sealFiles(!isDeferred);
     if (!isDeferred) {
       recordStart();
     }
   }
 
-  /// See [NodeHandle#markRestored].
+  /// See [io.quorate.runtime.NodeHandle#markRestored].
   public void markRestored() {
     isRestored = true;
   }
 
   /// To be called whenever the node runs.
   void run() {
-    if (isDeferred && node.peers.areAtLeast(PeerMessage.Version.MARKS, node.peers.members())) {
+    if (isDeferred && knownPeers.areAtLeast(PeerMessage.Version.MARKS, knownPeers.members())) {
       isDeferred = false;
-      node.ports.snapshots().sealFiles(true);
+      store.sealFiles(true);
       recordStart();
     }
   }
 
   private void recordStart() {
-    change(node.marks.of(node.self).map(lineage::after).orElse(lineage));
-    node.marks.begin();
+    change(marks.of(context.self()).map(lineage::after).orElse(lineage));
+    marks.begin();
+    writes.whenDurable(() -> knownPeers.members().forEach(outbox::sendMarks));
   }
 
   /// A group is hosted. Its founders are known as long as its members have not changed.
@@ -114,15 +150,15 @@ public final class Introductions {
   private void change(Lineage next) {
     lineage = next;
     if (!isDeferred || next.standing() != Standing.GOOD) {
-      node.writes.add(node.codec.encode(next));
+      writes.add(codec.encode(next));
     }
   }
 
   private boolean hasHadLeader() {
     return lineage
         .founders()
-        .flatMap(founders -> node.replicas.get(founders.group()))
-        .filter(replica -> replica.engine.status().lastIndex() > 0)
+        .flatMap(founders -> replicas.get(founders.group()))
+        .filter(replica -> replica.engineStatus().lastIndex() > 0)
         .isPresent();
   }
 
@@ -132,38 +168,37 @@ public final class Introductions {
         isBlank() ? Optional.empty() : Optional.of(lineage.generation()),
         lineage.founders(),
         hasHadLeader(),
-        node.recovery
+        recovery
             .incarnation(peer)
             .filter(_ -> lineage.standing() == Standing.GOOD)
-            .flatMap(disk -> node.marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))),
+            .flatMap(disk -> marks.of(peer).map(mark -> Introduction.Seen.of(disk, mark))),
         ClusterVersion.LATEST,
-        node.upgrade.version());
+        upgrade.version());
   }
 
   /// Whether this node waits to be added, and belongs to no generation yet.
   private boolean isBlank() {
     return lineage.generation().equals(Generation.FIRST)
-        && node.peers.members().isEmpty()
-        && node.recovery.groups().isEmpty();
+        && knownPeers.members().isEmpty()
+        && recovery.groups().isEmpty();
   }
 
   /// Why a peer of the same cluster must be refused. This node may also stop.
   public Optional<String> objection(
       NodeId peer, long peerIncarnation, Introduction said, boolean isDialed) {
-    boolean isKnown =
-        isDialed && node.recovery.incarnation(peer).equals(Optional.of(peerIncarnation));
+    boolean isKnown = isDialed && recovery.incarnation(peer).equals(Optional.of(peerIncarnation));
     if (lineage.standing() != Standing.GOOD) {
-      return Optional.of("node %s is stopping".formatted(node.self));
+      return Optional.of("node %s is stopping".formatted(context.self()));
     }
     if (isSecondCluster(peer, peerIncarnation, said)) {
-      node.fail(LineageException.secondCluster(node.names.of(peer)));
-      return Optional.of(KnownPeers.diskWasReplaced(node.self));
+      context.fail(LineageException.secondCluster(context.names().of(peer)));
+      return Optional.of(KnownPeers.diskWasReplaced(context.self()));
     }
     return said.generation()
         .flatMap(generation -> objectionToGeneration(generation, isKnown))
         .or(() -> objectionToFounders(peer, said))
         .or(() -> incarnation.flatMap(said::markOf).flatMap(mark -> objectionToMark(peer, mark)))
-        .or(() -> ClusterUpgrade.objection(node.upgrade.version(), said));
+        .or(() -> ClusterUpgrade.objection(upgrade.version(), said));
   }
 
   /// Whether this node has founded its groups after it had lost a disk that the peer knows. A peer
@@ -177,7 +212,7 @@ public final class Introductions {
         && !isRestored
         && lineage.generation().equals(Generation.FIRST)
         && lineage.founders().filter(own -> own.sinceMillis() > peerSince).isPresent()
-        && node.recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;
+        && recovery.incarnation(peer).orElse(peerIncarnation) == peerIncarnation;
   }
 
   /// Only a known disk at the member's address supersedes this one. Elsewhere it may be a copy for
@@ -189,7 +224,7 @@ public final class Introductions {
     }
     if (isBlank()) {
       change(lineage.with(other));
-      node.ports.wakeUp().run();
+      context.wakeUp();
       return Optional.empty();
     }
     if (other.number() > own.number() && isKnown) {
@@ -210,7 +245,7 @@ public final class Introductions {
   /// Why a peer must be refused that this node has never met. A server derives the id of its
   /// cluster from the founders, so the peer may be of another cluster.
   public Optional<String> objectionToFounders(NodeId peer, Introduction said) {
-    if (node.peers.hasMet(peer) || lineage.founders().isEmpty() || said.founders().isEmpty()) {
+    if (knownPeers.hasMet(peer) || lineage.founders().isEmpty() || said.founders().isEmpty()) {
       return Optional.empty();
     }
     Founders own = lineage.founders().get();
@@ -219,10 +254,10 @@ public final class Introductions {
       return Optional.empty();
     }
     boolean isLater = !hasHadLeader() || own.sinceMillis() > others.sinceMillis();
-    if (said.hasHadLeader() && isLater && node.peers.members().contains(peer)) {
-      node.fail(
+    if (said.hasHadLeader() && isLater && knownPeers.members().contains(peer)) {
+      context.fail(
           LineageException.otherFounders(
-              node.names.of(peer), own.group(), own.count(), others.count()));
+              context.names().of(peer), own.group(), own.count(), others.count()));
     }
     return Optional.of(
         "the nodes were started with different founders of group %d; a new node must join the existing cluster instead"
@@ -230,7 +265,7 @@ public final class Introductions {
   }
 
   private Optional<String> objectionToMark(NodeId peer, Mark seen) {
-    Optional<Mark> current = node.marks.current();
+    Optional<Mark> current = marks.current();
     boolean isMissing =
         seen.start() > current.map(Mark::start).orElse(0L)
             || Stream.concat(lineage.runs().stream(), current.stream())
@@ -238,15 +273,15 @@ public final class Introductions {
     if (!isMissing) {
       return Optional.empty();
     }
-    stop(lineage.with(Standing.ROLLED_BACK), LineageException.rolledBack(node.names.of(peer)));
+    stop(lineage.with(Standing.ROLLED_BACK), LineageException.rolledBack(context.names().of(peer)));
     return Optional.of(
-        "the disk of node %s is an older copy, and has to be rebuilt".formatted(node.self));
+        "the disk of node %s is an older copy, and has to be rebuilt".formatted(context.self()));
   }
 
   /// The next start must know the reason, also if it reaches no peer.
   private void stop(Lineage last, LineageException why) {
     change(last);
-    node.writes.whenDurable(() -> node.fail(why));
-    node.ports.wakeUp().run();
+    writes.whenDurable(() -> context.fail(why));
+    context.wakeUp();
   }
 }

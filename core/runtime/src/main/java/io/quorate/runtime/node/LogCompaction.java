@@ -1,19 +1,29 @@
 package io.quorate.runtime.node;
 
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.DiskState;
+import io.quorate.runtime.log.EntryMemory;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.wal.LogRecord;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
-/// Limits the length of a node's log on the disk. All groups write into one log, so the group that
-/// needs the oldest segment decides which segments stay.
+/// Limits the length of a node's log, on the disk and in memory. All groups write into one log, so
+/// the group that needs the oldest segment decides which segments stay.
 ///
 /// Groups make the log shorter by taking snapshots
 /// ([io.quorate.runtime.snapshot.Snapshots#shortenLog]).
 ///
 /// Owned by the node's thread.
-public final class LogCompaction {
+final class LogCompaction {
   /// By this factor a group may need more segments while a member fetches a snapshot of it.
   private static final int WHILE_FETCHED = 4;
 
@@ -21,8 +31,14 @@ public final class LogCompaction {
   /// may make some for the next one.
   private static final Duration RELIEF_AGAIN = Duration.ofMinutes(1);
 
-  private final Node node;
-  private final Ports.Log log;
+  private final Writes writes;
+  private final RecordCodec codec;
+  private final DiskState disk;
+  private final EntryMemory entryMemory;
+  private final ClusterUpgrade upgrade;
+  private final RegisterGroups registers;
+  private final Introductions introductions;
+  private final Ports.Log port;
   private final RecoveredState recovery;
   private final Replicas replicas;
   private final int segmentsMax;
@@ -36,84 +52,126 @@ public final class LogCompaction {
   /// Segments before this one are deleted, or will be soon.
   private long droppedBefore;
 
-  LogCompaction(Node node) {
-    this.node = node;
-    this.log = node.log;
-    this.recovery = node.recovery;
-    this.replicas = node.replicas;
-    this.segmentsMax = node.options.snapshots().segmentsMax();
+  LogCompaction(
+      NodeContext context,
+      Ports.Log port,
+      RecoveredState recovery,
+      NodeLog log,
+      ClusterUpgrade upgrade,
+      Replicas replicas,
+      RegisterGroups registers,
+      Introductions introductions) {
+    this.port = port;
+    this.recovery = recovery;
+    this.writes = log.writes();
+    this.codec = log.codec();
+    this.disk = log.disk();
+    this.entryMemory = log.entryMemory();
+    this.upgrade = upgrade;
+    this.replicas = replicas;
+    this.registers = registers;
+    this.introductions = introductions;
+    this.segmentsMax = context.options().snapshots().segmentsMax();
   }
 
-  /// Checks the limits: the length after each new segment, and whether the disk is full.
+  /// Checks the limits.
   ///
   /// @return whether a group was asked for a snapshot
   boolean run(long now) {
-    long segment = log.segment();
-    boolean told = false;
-    if (!node.disk.isFull()) {
+    boolean isSnapshotRequested = entryMemory.run() && limitMemory();
+    return limitSegments(now) || isSnapshotRequested;
+  }
+
+  /// Asks the groups with most applied entries for snapshots, if these entries take too much
+  /// memory.
+  private boolean limitMemory() {
+    long bytesMax =
+        entryMemory.appliedBytesMax(
+            replicas.all().stream().mapToLong(Replica::unappliedBytes).sum());
+    long appliedBytes = replicas.all().stream().mapToLong(Replica::replaceableBytes).sum();
+    if (appliedBytes <= bytesMax) {
+      return false;
+    }
+    List<Replica<?, ?>> largestFirst = new ArrayList<>(replicas.all());
+    largestFirst.sort(
+        Comparator.<Replica<?, ?>>comparingLong(Replica::replaceableBytes).reversed());
+    for (Replica<?, ?> replica : largestFirst) {
+      if (appliedBytes <= bytesMax / 2) {
+        break;
+      }
+      appliedBytes -= replica.replaceableBytes();
+      replica.shortenLog();
+    }
+    return true;
+  }
+
+  /// Checks the length after each new segment, and whether the disk is full.
+  private boolean limitSegments(long now) {
+    long segment = port.segment();
+    boolean isSnapshotRequested = false;
+    if (!disk.isFull()) {
       relieveAt = now;
     } else if (relieveAt - now <= 0) {
       relieveAt = now + RELIEF_AGAIN.toNanos();
-      told = relieve(segment);
+      isSnapshotRequested = relieve(segment);
     }
     if (segment == segmentSeen) {
-      return told;
+      return isSnapshotRequested;
     }
     segmentSeen = segment;
-    boolean isWrittenAgain = !node.registers.isEmpty() || !recovery.coordinator().isEmpty();
+    boolean isWrittenAgain = !registers.isEmpty() || !recovery.coordinator().isEmpty();
     for (Replica<?, ?> replica : replicas.all()) {
-      replica.log.segmentBegins(segment);
-      long max =
-          replica.snapshots.isBeingFetched() ? (long) WHILE_FETCHED * segmentsMax : segmentsMax;
-      if (segment - replica.log.firstNeededSegment() >= max) {
-        if (replica.log.isSettled()) {
+      replica.segmentBegins(segment);
+      long max = replica.isBeingFetched() ? (long) WHILE_FETCHED * segmentsMax : segmentsMax;
+      if (segment - replica.firstNeededSegment() >= max) {
+        if (replica.isSettled()) {
           isWrittenAgain |= writeAgain(replica, segment);
         } else {
-          replica.snapshots.shortenLog();
-          told = true;
+          replica.shortenLog();
+          isSnapshotRequested = true;
         }
       }
     }
     if (isWrittenAgain && segment - droppedBefore >= segmentsMax) {
-      needsLess(); // no snapshot will lead to it
+      dropUnneededSegments(); // no snapshot will lead to it
     }
-    return told;
+    return isSnapshotRequested;
   }
 
   /// Asks all groups for snapshots because the disk is full. A snapshot is mostly smaller than the
   /// segments that it replaces. While the disk is full the log takes no commands, so nothing else
   /// would make it shorter.
   private boolean relieve(long segment) {
-    boolean told = false;
+    boolean isSnapshotRequested = false;
     for (Replica<?, ?> replica : replicas.all()) {
-      told |= replica.snapshots.freeSpace();
-      if (replica.log.firstNeededSegment() < segment && !replica.log.isSettled()) {
-        replica.snapshots.shortenLog();
-        told = true;
+      isSnapshotRequested |= replica.freeSpace();
+      if (replica.firstNeededSegment() < segment && !replica.isSettled()) {
+        replica.shortenLog();
+        isSnapshotRequested = true;
       }
     }
-    return told;
+    return isSnapshotRequested;
   }
 
   /// Writes what is left of a replica's log once more, so that it needs no old segment. This must
   /// be one record: after a crash the first of several records might be there alone, and would
   /// replace all entries that had followed it.
   private boolean writeAgain(Replica<?, ?> replica, long segment) {
-    List<LogRecord> rest = node.codec.encodeWhole(replica.group, replica.engine.retainedLog());
-    boolean isShort = rest.isEmpty() || (rest.size() == 1 && log.fits(rest.getFirst()));
+    List<LogRecord> rest = codec.encodeWhole(replica.group(), replica.retainedLog());
+    boolean isShort = rest.isEmpty() || (rest.size() == 1 && port.fits(rest.getFirst()));
     if (isShort) {
-      node.writes.addAll(rest);
-      replica.log.writtenAgain(segment);
+      writes.addAll(rest);
+      replica.writtenAgain(segment);
     }
     return isShort;
   }
 
   /// Some replica needs less of the log than before. Records in old segments that are not entries
   /// are written again, and then the segments are deleted.
-  public void needsLess() {
-    long needed = Math.min(log.segment(), recovery.firstNeededSegment());
+  void dropUnneededSegments() {
+    long needed = Math.min(port.segment(), recovery.firstNeededSegment());
     for (Replica<?, ?> replica : replicas.all()) {
-      needed = Math.min(needed, replica.log.firstNeededSegment());
+      needed = Math.min(needed, replica.firstNeededSegment());
     }
     if (needed <= droppedBefore) {
       return;
@@ -121,21 +179,18 @@ public final class LogCompaction {
     droppedBefore = needed;
     long before = needed;
     for (Replica<?, ?> replica : replicas.all()) {
-      node.writes.addAll(node.codec.encode(replica.group, replica.engine.checkpoint()));
+      writes.addAll(codec.encode(replica.group(), replica.checkpoint()));
     }
-    node.registers.recordAgain();
-    node.introductions.recordAgain();
-    node.upgrade.recordAgain();
+    registers.recordAgain();
+    introductions.recordAgain();
+    upgrade.recordAgain();
 
-    recovery.dropped().forEach(group -> node.writes.add(node.codec.encodeDropped(group)));
+    recovery.dropped().forEach(group -> writes.add(codec.encodeDropped(group)));
     recovery
         .incarnations()
-        .forEach((peer, incarnation) ->
-            node.writes.add(node.codec.encodeIncarnation(peer, incarnation)));
-    recovery
-        .addresses()
-        .forEach((peer, where) -> node.writes.add(node.codec.encodeAddresses(peer, where)));
-    node.writes.addAll(recovery.coordinator().encode(node.codec));
-    node.writes.whenDurable(() -> log.dropBefore(before));
+        .forEach((peer, incarnation) -> writes.add(codec.encodeIncarnation(peer, incarnation)));
+    recovery.addresses().forEach((peer, where) -> writes.add(codec.encodeAddresses(peer, where)));
+    writes.addAll(recovery.coordinator().encode(codec));
+    writes.whenDurable(() -> port.dropBefore(before));
   }
 }

@@ -1,49 +1,53 @@
 package io.quorate.runtime.node;
 
+import io.quorate.bytes.Parcel;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
+import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
-import io.quorate.protocol.RequestId;
 import io.quorate.runtime.CoordinatorLog;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.Registers;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.codec.RecordCodec;
-import io.quorate.runtime.event.LogNames;
+import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.MemberNotice;
+import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.recovery.RecoveredSnapshot;
+import io.quorate.runtime.log.EntryMemory;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.MemberVersion;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
-import io.quorate.runtime.recovery.SegmentIndex;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterReplica;
-import io.quorate.runtime.replica.KnownMembers;
 import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.replica.SharedParts;
 import io.quorate.runtime.request.RequestFuture;
 import io.quorate.runtime.request.RequestQueue;
-import io.quorate.runtime.snapshot.SnapshotTurns;
-import io.quorate.runtime.snapshot.TransferPorts;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.LogRecord;
-import io.quorate.wal.snapshot.CopyRateLimit;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// One process of a cluster: its replicas, and the network, disk and time that they share.
 ///
@@ -51,69 +55,37 @@ import org.jspecify.annotations.Nullable;
 /// always on the same thread. One run takes everything that has arrived since the last, steps each
 /// replica concerned once, and then hands out one frame for each peer and one batch of log records.
 /// So work that piles up while a disk or a processor is busy is done together, and nothing ever
-/// waits for a batch to fill.
-///
-/// [RequestQueue#submit], [#durable] and [DiskState#stalls] may be called by any thread, everything
-/// else on the driving thread only.
+/// waits for a batch to fill. Requests may be submitted by any thread. Methods are for the driving
+/// thread only, unless they say otherwise.
 @SuppressWarnings("deprecation") // LogNames is deprecated for users only
 public final class Node {
   /// Between two steps of the state machines' maintenance. A step takes a fraction of that, so that
   /// the requests on all nodes of a machine hardly wait for it.
   private static final long MAINTENANCE_PAUSE_NANOS = 1_000_000;
 
-  // The parts of the node. Its replicas and their requests use them directly.
-
   public final NodeId self;
-  public final LogNames names = new LogNames();
   public final NodeOptions options;
-  public final MemoryAccounts memory;
-  public final Ports ports;
-  public final Ports.Log log;
 
-  /// Tells subscribers what has happened.
-  public final Consumer<NodeEvent> events;
-
-  /// Identifies this run of the process in the requests that it makes: random, and another one
-  /// after each start. An even number: the next one is for [commands that may overtake
-  /// others][io.quorate.runtime.codec.PeerMessage.Forward#mayOvertake(RequestId)].
-  public final long origin;
+  private final NodeContext context;
+  private final Ports ports;
 
   /// What this node's log held.
-  final RecoveredState recovery;
+  private final RecoveredState recovery;
 
-  public final RequestQueue requests;
-  public final Replicas replicas = new Replicas();
-  public final RecordCodec codec = new RecordCodec();
-  public final Writes writes;
-  public final CommitIndexes commitIndexes = new CommitIndexes(this);
-  public final DiskState disk;
-  public final LogCompaction compaction;
-  public final LogMemory logMemory;
-  public final KnownPeers peers;
-  public final Introductions introductions;
-  final Marks marks;
-
-  /// Has the cluster version. It stays as it was stored until the driver starts this part.
-  public final ClusterUpgrade upgrade;
-
-  public final PeerVersions versions;
-  public final LeaderPlacement placement;
-  public final Outbox outbox;
-  public final NodeHeartbeats heartbeats;
-  public final TransferPorts transfers;
-  public final SnapshotTurns snapshotTurns = new SnapshotTurns();
-
-  /// All groups of a node see the same slow network, so it warns of one of them at a time.
-  public final RateLimiter slowQuorumWarnings = new RateLimiter(Duration.ofMinutes(1));
-
-  /// The commits of this node's coordinator of classic two-phase commit.
-  public final CoordinatorLog coordinatorLog;
-
-  public final Inbox inbox = new Inbox(this);
-  final RegisterGroups registers;
+  private final NodeLog log;
+  private final Writes writes;
+  private final Peers peers;
+  private final RequestQueue requests;
+  private final SharedParts sharedParts;
+  private final Replicas replicas = new Replicas();
   private final FileChecks fileChecks = new FileChecks(replicas);
-  private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
-  private long now;
+  private final RegisterGroups registers;
+  private final Introductions introductions;
+  private final CommitIndexes commitIndexes;
+  private final LogCompaction compaction;
+  private final LeaderTransfers transfers;
+  private final CoordinatorLog coordinatorLog;
+  private final Inbox inbox;
 
   /// A node without groups, with [its own accounts][#accountsFor].
   public Node(NodeId self, NodeOptions options, Ports ports, RecoveredState recovery) {
@@ -131,50 +103,37 @@ public final class Node {
       RecoveredState recovery) {
     this.self = self;
     this.options = options;
-    this.memory = memory;
     this.ports = ports;
-    this.log = ports.log();
-    this.events = ports.events();
     this.recovery = recovery;
-    this.origin = ports.random().nextLong() & ~1L;
+    this.context = new NodeContext(self, options, ports);
+    this.log =
+        NodeLog.create(context, ports.log(), new EntryMemory(memory, replicas::isAnyFetched));
+    this.writes = log.writes();
+    this.peers = Peers.create(context, ports.network(), recovery, log, replicas::notSent);
     this.requests =
         new RequestQueue(
             options.requestsMax(),
             memory.of(Share.COMMANDS),
             options.requestBytesMax(),
             ports.wakeUp());
-    this.writes = new Writes(log, options.requestBytesMax());
-    this.disk =
-        new DiskState(
-            log, writes, options.engineOptions().electionTimeout(), events, ports.wakeUp());
-    this.upgrade = new ClusterUpgrade(this);
-    this.versions = new PeerVersions(ports.network(), upgrade::version);
-    this.placement = new LeaderPlacement(this);
-    this.peers = new KnownPeers(this);
-    this.marks = new Marks(this);
-    this.introductions = new Introductions(this);
-    this.outbox = new Outbox(this);
-    this.heartbeats = new NodeHeartbeats(options.engineOptions(), outbox);
-    this.registers = new RegisterGroups(this);
-    this.compaction = new LogCompaction(this);
-    this.logMemory = new LogMemory(memory, replicas);
-    this.coordinatorLog = new NodeCoordinatorLog(this);
-    this.transfers =
-        new TransferPorts(
-            ports.snapshots(),
-            this::background,
-            (to, message) -> {
-              outbox.send(to, message);
-              return true;
-            },
-            versions,
-            this::now,
-            names,
-            options.engineOptions(),
-            ports
-                .snapshots()
-                .rateLimit()
-                .begin(CopyRateLimit.Kind.FETCH, options.snapshots().fetchBytesPerSecond()));
+    this.sharedParts = SharedParts.create(context, ports, log, peers, requests);
+    this.registers = new RegisterGroups(context, recovery, log, peers.outbox());
+    this.introductions =
+        new Introductions(context, recovery, ports.snapshots(), log, peers, replicas);
+    this.commitIndexes = new CommitIndexes(context, log, peers.upgrade());
+    this.compaction =
+        new LogCompaction(
+            context,
+            ports.log(),
+            recovery,
+            log,
+            peers.upgrade(),
+            replicas,
+            registers,
+            introductions);
+    this.transfers = new LeaderTransfers(context, peers.placement(), replicas);
+    this.coordinatorLog = new NodeCoordinatorLog(context, log, recovery.coordinator());
+    this.inbox = new Inbox(context, recovery, writes, peers, replicas, registers);
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }
@@ -190,39 +149,9 @@ public final class Node {
             .with(Share.LOG, options.snapshots().memoryBytesMax()));
   }
 
-  /// The id of a command that this run of the process proposes or forwards.
-  ///
-  /// @param mayOvertake see [io.quorate.runtime.codec.PeerMessage.Forward#mayOvertake(RequestId)]
-  public RequestId commandId(long number, boolean mayOvertake) {
-    return new RequestId(mayOvertake ? origin + 1 : origin, number);
-  }
-
-  /// Whether this run of the process has made the request.
-  public boolean hasMade(RequestId id) {
-    return (id.origin() & ~1L) == origin;
-  }
-
   /// When this run of the node began.
   public long now() {
-    return now;
-  }
-
-  /// Does some work on another thread, and then hands its result to `done` on the node's thread.
-  public <T> void background(Callable<T> work, Consumer<T> done) {
-    ports
-        .background()
-        .run(
-            work,
-            result -> {
-              done.accept(result);
-              ports.wakeUp().run();
-            });
-  }
-
-  /// Stops the node because of a failure. May be called by any thread.
-  public void fail(RuntimeException cause) {
-    failure.compareAndSet(null, cause);
-    ports.wakeUp().run();
+    return context.now();
   }
 
   // ---- groups
@@ -247,61 +176,42 @@ public final class Node {
             .orElseGet(() -> kind.found(self, options.engineOptions(), founders));
     List<LogRecord> beginning =
         recovered
-            .map(known -> known.log().newBeginning(codec))
-            .orElseGet(() -> List.of(kind.founding(codec, group, founders)));
-    Optional<RecoveredSnapshot> snapshot = recovered.flatMap(RecoveredState.Group::snapshot);
-    Replica<S, R> replica =
-        new Replica<>(
-            this,
-            group,
-            kind,
-            engine,
-            stateMachine,
-            snapshot,
-            recovered
-                .map(RecoveredState.Group::segments)
-                .orElseGet(() -> new SegmentIndex(log.segment())),
-            new KnownMembers(
-                self,
-                recovered
-                    .map(known -> known.log().configurations())
-                    .orElseGet(() -> List.of(founders))));
-    stateMachine.useFiles(replica.snapshots.stateFiles());
-    snapshot.ifPresent(from -> restore(replica, from.stored()));
+            .map(known -> known.log().newBeginning(log.codec()))
+            .orElseGet(() -> List.of(kind.founding(log.codec(), group, founders)));
+    Replica.Start start =
+        recovered
+            .map(known ->
+                new Replica.Start(
+                    group,
+                    kind,
+                    engine,
+                    known.log().configurations(),
+                    known.segments(),
+                    known.snapshot()))
+            .orElseGet(
+                () -> Replica.Start.founded(group, kind, engine, founders, ports.log().segment()));
+    Replica<S, R> replica = new Replica<>(sharedParts, start, stateMachine, replicas::activate);
     recovery.hosted(group);
     writes.addAll(beginning);
     replicas.add(replica);
-    replica.snapshots.dropFirstEntry();
-    events.accept(new NodeEvent.GroupHosted(group));
+    replica.begin();
+    context.report(new NodeEvent.GroupHosted(group));
     Engine.Status begun = engine.status();
     introductions.hosted(group, begun);
     if (!begun.configuration().equals(Configuration.UNKNOWN)) {
-      events.accept(
+      context.report(
           new NodeEvent.MembersChanged(group, begun.configurationIndex(), begun.configuration()));
     }
-    peers.membersChanged();
-    peers.members().stream().filter(peer -> !peer.equals(self)).forEach(replica::connected);
-    ports.wakeUp().run();
-    return new Group<>(this, replica);
+    peers.knownPeers().groupHosted(group, replica.members());
+    members().stream().filter(peer -> !peer.equals(self)).forEach(replica::connected);
+    context.wakeUp();
+    return new Group<>(context, peers.placement(), replica);
   }
 
   /// As [#host(long, EngineKind, Configuration, StateMachine)], with the engine of [NodeOptions].
   public <S extends StateMachine<R>, R> Group<S, R> host(
       long group, Configuration founders, S stateMachine) {
     return host(group, options.engine(), founders, stateMachine);
-  }
-
-  private void restore(Replica<?, ?> replica, Snapshot snapshot) {
-    try (InputStream content = ports.snapshots().content(snapshot)) {
-      replica.snapshots.load(content, ports.snapshots().files(snapshot)).run();
-      replica.state.tellTime();
-    } catch (IOException e) {
-      replica.snapshots.cannotLoad(snapshot, e);
-      throw new UncheckedIOException(
-          "the snapshot %s cannot be read: %s"
-              .formatted(ports.snapshots().path(snapshot), e.getMessage()),
-          e);
-    }
   }
 
   /// The groups that the log knows and that are not hosted yet. The log keeps what they need until
@@ -322,15 +232,15 @@ public final class Node {
       throw new IllegalArgumentException("group %d is not known".formatted(group));
     }
     recovery.drop(group);
-    writes.add(codec.encodeDropped(group));
+    writes.add(log.codec().encodeDropped(group));
     writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     replica.ifPresent(commitIndexes::dropped);
-    replica.ifPresent(dropped -> dropped.leave(now));
-    events.accept(new NodeEvent.GroupDropped(group));
-    peers.membersChanged();
-    upgrade.groupDropped();
-    compaction.needsLess();
-    ports.wakeUp().run();
+    replica.ifPresent(dropped -> dropped.leave(now()));
+    context.report(new NodeEvent.GroupDropped(group));
+    peers.knownPeers().groupDropped(group);
+    peers.upgrade().groupDropped();
+    compaction.dropUnneededSegments();
+    context.wakeUp();
   }
 
   /// Whether this node has dropped the group, before or after it was started.
@@ -345,7 +255,7 @@ public final class Node {
     if (snapshots.isEmpty()) {
       return;
     }
-    background(
+    context.background(
         () -> {
           for (Snapshot snapshot : snapshots) {
             ports.snapshots().delete(snapshot);
@@ -365,7 +275,8 @@ public final class Node {
   public Registers hostRegisters(long group, Configuration founders, RegisterLimits limits) {
     requireNew(group);
     RegisterReplica replica = registers.host(group, founders, limits);
-    events.accept(new NodeEvent.GroupHosted(group));
+    peers.upgrade().registersHosted(replica.states().acceptors());
+    context.report(new NodeEvent.GroupHosted(group));
     return new Registers(requests, options.requestTimeout(), replica);
   }
 
@@ -399,44 +310,42 @@ public final class Node {
   private long runOnce(LongSupplier clock) {
     requests.take();
     long now = clock.getAsLong();
-    this.now = now;
-    RuntimeException cause = failure.get();
-    if (cause != null) {
-      throw cause;
-    }
+    context.beginRun(now);
     writes.complete();
-    long upgradeDeadline = upgrade.run(now);
+    long upgradeDeadline = peers.upgrade().run(now, members());
     introductions.run();
     requests.enter(now);
-    heartbeats.run(now);
+    peers.heartbeats().run(now);
     replicas.active().forEach(replica -> replica.expireTimers(now));
-    disk.run(now);
-    if (placement.run(now, disk.room())) {
-      replicas.all().forEach(replica -> replica.requests.roomChanged());
+    log.disk().run(now);
+    boolean hasRoomChanged = peers.placement().updateOwnHealth(now, log.disk().room());
+    transfers.run(now);
+    if (hasRoomChanged) {
+      replicas.all().forEach(Replica::roomChanged);
     }
     do {
       stepAll();
     } while (writes.passBarriers());
     long deadline =
         Math.min(
-            fileChecks.run(now), Math.min(heartbeats.nextDeadline(), placement.nextDeadline()));
+            fileChecks.run(now),
+            Math.min(peers.heartbeats().nextDeadline(), peers.placement().nextDeadline()));
     boolean runsAgain = false;
     for (Replica<?, ?> replica : replicas.active()) {
       boolean hasMore = replica.runMaintenance();
       runsAgain |= hasMore;
       deadline = Math.min(deadline, replica.nextDeadline());
       if (replica.isDue()) {
-        ports.wakeUp().run(); // a replica that was stepped after it has asked for that
+        context.wakeUp(); // a replica that was stepped after it has asked for that
       } else if (!hasMore && replica.nextDeadline() == Long.MAX_VALUE) {
         replicas.deactivate(replica);
       }
     }
     deadline = Math.min(deadline, Math.min(registers.run(now), upgradeDeadline));
-    boolean needsSnapshots = logMemory.run();
-    if (compaction.run(now) || needsSnapshots) {
-      ports.wakeUp().run();
+    if (compaction.run(now)) {
+      context.wakeUp();
     }
-    outbox.flush(now);
+    peers.outbox().flush(now);
     deadline = Math.min(deadline, commitIndexes.run(now));
     submitBatch();
     if (runsAgain) {
@@ -448,15 +357,20 @@ public final class Node {
 
   private void submitBatch() {
     if (writes.hasBatch()) {
-      marks.addToBatch();
+      peers.marks().addToBatch();
     }
-    writes.submit(now);
+    writes.submit(now());
   }
 
   private void stepAll() {
     for (Replica<?, ?> replica : replicas.active()) {
-      while (replica.isDue() && replicas.hosts(replica)) {
-        replica.step(now);
+      while (replica.isDue() && replica.isHosted()) {
+        Engine.Status before = replica.status().engine();
+        Engine.Status after = replica.step(now());
+        commitIndexes.stepped(replica, before, after);
+        if (after.baseIndex() > before.baseIndex()) {
+          compaction.dropUnneededSegments();
+        }
       }
     }
   }
@@ -464,7 +378,7 @@ public final class Node {
   /// All records up to this ticket are durable. May be called by any thread.
   public void durable(long upTo) {
     writes.durable(upTo);
-    ports.wakeUp().run();
+    context.wakeUp();
   }
 
   /// Gives the log the commit indexes that it lacks. To be called before an orderly [#stop].
@@ -487,11 +401,16 @@ public final class Node {
 
   // ---- connections
 
+  /// A frame has arrived from a peer.
+  public void received(NodeId from, Parcel frame) {
+    inbox.received(from, frame);
+  }
+
   /// Frames can be sent to a peer, which was not so before.
   public void connected(NodeId peer) {
-    versions.connected(peer);
-    upgrade.askAgain(peer);
-    peers.connected(peer);
+    peers.versions().connected(peer);
+    peers.upgrade().askAgain(peer);
+    peers.knownPeers().connected(peer);
     replicas
         .all()
         .forEach(replica -> {
@@ -502,12 +421,163 @@ public final class Node {
 
   /// A connection to or from a peer is lost, and with it an unknown part of what was sent.
   public void disconnected(NodeId peer) {
-    upgrade.askAgain(peer);
+    peers.upgrade().askAgain(peer);
     replicas.all().forEach(replica -> replica.input(new Input.Disconnected(peer)));
   }
 
   /// Whether the leader of a group may still send entries that have been committed.
   public boolean expectsEntries(long time) {
     return replicas.all().stream().anyMatch(replica -> replica.expectsEntries(time));
+  }
+
+  // ---- handshakes
+
+  /// See [Introductions#begin].
+  public void recordStart(long incarnation, long millis) {
+    introductions.begin(incarnation, millis);
+  }
+
+  /// See [io.quorate.runtime.NodeHandle#markRestored].
+  public void markRestored() {
+    introductions.markRestored();
+  }
+
+  /// See [Introductions#resumption].
+  public OptionalLong resumption() {
+    return introductions.resumption();
+  }
+
+  public Introduction introductionTo(NodeId peer) {
+    return introductions.to(peer);
+  }
+
+  /// See [Introductions#objection].
+  public Optional<String> checkIntroduction(
+      NodeId peer, long incarnation, Introduction said, boolean isDialed) {
+    return introductions.objection(peer, incarnation, said, isDialed);
+  }
+
+  Optional<String> checkFounders(NodeId peer, Introduction said) {
+    return introductions.objectionToFounders(peer, said);
+  }
+
+  boolean hasMet(NodeId peer) {
+    return peers.knownPeers().hasMet(peer);
+  }
+
+  /// See [io.quorate.runtime.peer.KnownPeers#meet].
+  public void meet(NodeId peer, long incarnation, Consumer<Optional<String>> verdict) {
+    boolean mayLead = replicas.all().stream().anyMatch(replica -> replica.mayFollow(peer));
+    peers.knownPeers().meet(peer, incarnation, mayLead, verdict);
+  }
+
+  // ---- members and leaders
+
+  /// See [io.quorate.runtime.peer.KnownPeers#members].
+  public Set<NodeId> members() {
+    return peers.knownPeers().members();
+  }
+
+  /// Whether every group has removed this node, as far as it has applied their logs. While it
+  /// [expects more][#expectsEntries], it may have been added again later.
+  public boolean isRemoved() {
+    return replicas.haveRemovedThisNode();
+  }
+
+  /// The addresses that [#locate] has stored, before or after this node was started.
+  public Map<NodeId, List<HostPort>> addresses() {
+    return peers.knownPeers().addresses();
+  }
+
+  public void locate(NodeId peer, List<HostPort> addresses) {
+    peers.knownPeers().locate(peer, addresses);
+  }
+
+  public void useNames(EventNames names) {
+    context.names().use(names);
+  }
+
+  /// Sets the listener for the notices of embedded nodes about their members.
+  public void onMemberNotice(BiConsumer<NodeId, MemberNotice> listener) {
+    inbox.onMemberNotice(listener);
+  }
+
+  /// Transfers one leadership if this node leads at least two more of these groups than an equally
+  /// healthy voter. Each transfer makes the numbers more even, so repeated calls come to rest.
+  ///
+  /// @param fixed a group that counts, and whose leader stays where it is
+  public void spreadLeaders(long fixed, List<Long> movable) {
+    transfers.spread(fixed, movable);
+  }
+
+  /// Transfers the leadership of the groups that this node leads, as far as another voter could
+  /// take over at once.
+  ///
+  /// @return whether one of these groups has no other leader yet; to be asked on the node's thread
+  public BooleanSupplier handOver() {
+    return transfers.handOver();
+  }
+
+  // ---- releases
+
+  /// May be called by any thread.
+  public ClusterVersion clusterVersion() {
+    return peers.upgrade().version();
+  }
+
+  /// See [io.quorate.runtime.peer.ClusterUpgrade#members].
+  public List<MemberVersion> memberVersions() {
+    return peers.upgrade().members();
+  }
+
+  public void pinClusterVersion(ClusterVersion version) {
+    peers.upgrade().pin(version);
+  }
+
+  /// Begins to negotiate the cluster version. Until then it stays as it was stored.
+  public void startUpgrade() {
+    peers.upgrade().start();
+  }
+
+  /// See [io.quorate.runtime.peer.ClusterUpgrade#follow].
+  public Optional<String> followClusterVersion(ClusterVersion version) {
+    return peers.upgrade().follow(version);
+  }
+
+  /// See [io.quorate.runtime.peer.KnownPeers#areAtLeast].
+  public boolean areAtLeast(int version, Collection<NodeId> nodes) {
+    return peers.knownPeers().areAtLeast(version, nodes);
+  }
+
+  /// See [io.quorate.runtime.peer.PeerVersions#of].
+  public int versionOf(NodeId peer) {
+    return peers.versions().of(peer);
+  }
+
+  /// See [io.quorate.runtime.peer.PeerVersions#isBefore].
+  public boolean isBefore(int version, NodeId peer) {
+    return peers.versions().isBefore(version, peer);
+  }
+
+  // ---- the disk
+
+  /// See [io.quorate.runtime.log.DiskState#stalls].
+  public boolean diskStalls() {
+    return log.disk().stalls();
+  }
+
+  /// See [io.quorate.runtime.log.DiskState#areFilesFull].
+  public boolean areFilesFull() {
+    return log.disk().areFilesFull();
+  }
+
+  /// Runs an action when all that the node has written until now is durable.
+  public void whenDurable(Runnable action) {
+    writes.whenDurable(action);
+  }
+
+  /// The commits of this node's coordinator of classic two-phase commit.
+  public CoordinatorLog coordinatorLog() {
+    return coordinatorLog;
   }
 }

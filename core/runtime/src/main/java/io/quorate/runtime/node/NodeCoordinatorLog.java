@@ -3,6 +3,11 @@ package io.quorate.runtime.node;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.TransactionId;
 import io.quorate.runtime.CoordinatorLog;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.DiskState;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import java.util.List;
 import java.util.OptionalLong;
@@ -11,12 +16,18 @@ import java.util.TreeMap;
 
 /// The [CoordinatorLog] of a node: records in the node's log, which share its writes and syncs.
 final class NodeCoordinatorLog implements CoordinatorLog {
-  private final Node node;
+  private final NodeContext context;
+  private final Writes writes;
+  private final RecordCodec codec;
+  private final DiskState disk;
   private final CoordinatorRecords records;
 
-  NodeCoordinatorLog(Node node) {
-    this.node = node;
-    this.records = node.recovery.coordinator();
+  NodeCoordinatorLog(NodeContext context, NodeLog log, CoordinatorRecords records) {
+    this.context = context;
+    this.writes = log.writes();
+    this.codec = log.codec();
+    this.disk = log.disk();
+    this.records = records;
   }
 
   @Override
@@ -29,8 +40,8 @@ final class NodeCoordinatorLog implements CoordinatorLog {
   public void end(TransactionId transaction) {
     if (records.commits().containsKey(transaction)) {
       records.ended(transaction);
-      node.writes.add(node.codec.encodeCommitEnded(transaction));
-      node.ports.wakeUp().run();
+      writes.add(codec.encodeCommitEnded(transaction));
+      context.wakeUp();
     }
   }
 
@@ -40,7 +51,7 @@ final class NodeCoordinatorLog implements CoordinatorLog {
     if (all) {
       records.completeFrom(0);
     }
-    node.writes.addAll(records.encode(node.codec));
+    writes.addAll(records.encode(codec));
     whenDurable(durable);
   }
 
@@ -59,7 +70,7 @@ final class NodeCoordinatorLog implements CoordinatorLog {
   public void begin(long epoch, Runnable then) {
     if (records.completeFrom().isEmpty()) {
       records.completeFrom(epoch);
-      node.writes.add(node.codec.encodeCommitsComplete(epoch));
+      writes.add(codec.encodeCommitsComplete(epoch));
     }
     whenDurable(then);
   }
@@ -67,19 +78,19 @@ final class NodeCoordinatorLog implements CoordinatorLog {
   @Override
   @Deprecated
   public boolean hasRoom() {
-    return !node.ports.log().reserveExhausted();
+    return !disk.isReserveExhausted();
   }
 
   @Override
   @Deprecated
   public void commit(TransactionId transaction, List<NodeId> participants, Runnable durable) {
     records.committed(transaction, participants);
-    node.writes.add(node.codec.encodeCommitted(transaction, participants));
+    writes.add(codec.encodeCommitted(transaction, participants));
     whenDurable(durable);
   }
 
   private void whenDurable(Runnable action) {
-    node.writes.whenDurable(action);
-    node.ports.wakeUp().run();
+    writes.whenDurable(action);
+    context.wakeUp();
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.runtime.node;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvent;
 import java.time.Duration;
@@ -26,7 +25,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 ///
 /// Owned by the node's thread.
 public final class NodeEventLog {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
+  private static final Logger LOG = LoggerFactory.getLogger("io.quorate.runtime.LiveNode");
   private static final String GROUP = "group";
   private static final int LINES_MAX = 5;
   private static final Duration PERIOD = Duration.ofSeconds(1);

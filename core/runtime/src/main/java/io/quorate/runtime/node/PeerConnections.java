@@ -81,7 +81,7 @@ public final class PeerConnections implements PeerListener, Admission {
 
   @Override
   public Bytes introduction(long peer) {
-    return node.introductions.to(new NodeId(peer)).encode();
+    return node.introductionTo(new NodeId(peer)).encode();
   }
 
   @Override
@@ -91,8 +91,8 @@ public final class PeerConnections implements PeerListener, Admission {
       Introduction said = Introduction.decode(introduction);
       introduced = said.clusterVersion();
       return identity.cluster() == settings.cluster()
-          ? node.introductions.objection(peer, identity.incarnation(), said, isDialed)
-          : node.introductions.objectionToFounders(peer, said);
+          ? node.checkIntroduction(peer, identity.incarnation(), said, isDialed)
+          : node.checkFounders(peer, said);
     } catch (MalformedException e) {
       return Optional.of("its introduction is malformed: " + e.getMessage());
     }
@@ -102,13 +102,13 @@ public final class PeerConnections implements PeerListener, Admission {
   public void admit(NodeIdentity identity, Consumer<Optional<String>> verdict) {
     ClusterVersion version = introduced;
     // A node that is refused must not raise the version: it may be of another cluster.
-    meet(identity, refusal -> verdict.accept(refusal.or(() -> node.upgrade.follow(version))));
+    meet(identity, refusal -> verdict.accept(refusal.or(() -> node.followClusterVersion(version))));
   }
 
   private void meet(NodeIdentity identity, Consumer<Optional<String>> verdict) {
     NodeId peer = new NodeId(identity.node());
-    if (node.peers.hasMet(peer)) {
-      node.peers.meet(peer, identity.incarnation(), verdict);
+    if (node.hasMet(peer)) {
+      node.meet(peer, identity.incarnation(), verdict);
       return;
     }
     newPeers.check(
@@ -128,7 +128,7 @@ public final class PeerConnections implements PeerListener, Admission {
     if (refusal.isPresent()) {
       verdict.accept(refusal);
     } else if (!closed) {
-      node.peers.meet(new NodeId(peer.node()), peer.incarnation(), verdict);
+      node.meet(new NodeId(peer.node()), peer.incarnation(), verdict);
     }
   }
 
@@ -172,8 +172,8 @@ public final class PeerConnections implements PeerListener, Admission {
 
   /// Follows changes of the members. To be called after each run of the node.
   public void follow() {
-    if (!node.peers.members().equals(membersSeen)) {
-      membersSeen = node.peers.members();
+    if (!node.members().equals(membersSeen)) {
+      membersSeen = node.members();
       suggested = new TreeMap<>(suggested);
       suggested.keySet().retainAll(membersSeen);
       dial();
@@ -197,9 +197,9 @@ public final class PeerConnections implements PeerListener, Admission {
       return;
     }
     Map<NodeId, List<HostPort>> addresses = new TreeMap<>(settings.members());
-    addresses.putAll(node.peers.addresses());
-    if (node.peers.members().contains(settings.self())) {
-      addresses.keySet().retainAll(node.peers.members());
+    addresses.putAll(node.addresses());
+    if (node.members().contains(settings.self())) {
+      addresses.keySet().retainAll(node.members());
     }
     suggested.forEach((peer, where) -> addresses.merge(peer, where, PeerConnections::either));
     addresses.values().removeIf(List::isEmpty);
@@ -236,7 +236,7 @@ public final class PeerConnections implements PeerListener, Admission {
 
   @Override
   public void received(long from, Parcel frame) {
-    node.inbox.received(new NodeId(from), frame);
+    node.received(new NodeId(from), frame);
     wakeUp.run();
   }
 

@@ -7,27 +7,39 @@ import io.quorate.protocol.paxos.PaxosMessage;
 import io.quorate.protocol.paxos.PaxosWrite;
 import io.quorate.protocol.paxos.ProposerOptions;
 import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.log.DiskState;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterReplica;
 import io.quorate.runtime.register.RegisterStates;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// The groups of write-once registers for which a node is an acceptor.
 ///
 /// Owned by the node's thread.
 final class RegisterGroups {
-  private final Node node;
+  private final NodeContext context;
+  private final Writes writes;
+  private final RecordCodec codec;
+  private final DiskState disk;
+  private final Outbox outbox;
   private final RecoveredState recovery;
   private final Map<Long, RegisterReplica> replicas = new TreeMap<>();
 
-  RegisterGroups(Node node) {
-    this.node = node;
-    this.recovery = node.recovery;
+  RegisterGroups(NodeContext context, RecoveredState recovery, NodeLog log, Outbox outbox) {
+    this.context = context;
+    this.recovery = recovery;
+    this.writes = log.writes();
+    this.codec = log.codec();
+    this.disk = log.disk();
+    this.outbox = outbox;
   }
 
   boolean hosts(long group) {
@@ -39,13 +51,6 @@ final class RegisterGroups {
     return replicas.isEmpty() && recovery.registers().isEmpty();
   }
 
-  /// Of all hosted groups.
-  Set<NodeId> acceptors() {
-    Set<NodeId> all = new TreeSet<>();
-    replicas.values().forEach(replica -> all.addAll(replica.states().acceptors().members()));
-    return all;
-  }
-
   RegisterReplica host(long group, Configuration founders, RegisterLimits limits) {
     Optional<RegisterStates> recovered = recovery.registers(group);
     if (recovered.filter(states -> states.acceptors().equals(Configuration.UNKNOWN)).isPresent()) {
@@ -54,15 +59,15 @@ final class RegisterGroups {
     }
     RegisterStates states = recovered.orElseGet(() -> new RegisterStates(founders));
     if (recovered.isEmpty()) {
-      node.writes.add(node.codec.encodeRegistersCreated(group, founders));
+      writes.add(codec.encodeRegistersCreated(group, founders));
     }
     RegisterReplica replica =
         new RegisterReplica(
-            node.self,
+            context.self(),
             states,
             limits,
             ProposerOptions.DEFAULT,
-            node.ports.random(),
+            context.random(),
             new OfGroup(group));
     replicas.put(group, replica);
     return replica;
@@ -77,18 +82,18 @@ final class RegisterGroups {
 
     @Override
     public void send(NodeId to, Bytes register, PaxosMessage message) {
-      node.outbox.send(to, new PeerMessage.Register(group, register, message));
+      outbox.send(to, new PeerMessage.Register(group, register, message));
     }
 
     @Override
     public void persist(Bytes register, PaxosWrite write, Runnable then) {
-      node.writes.add(node.codec.encode(group, register, write));
-      node.writes.whenDurable(then);
+      writes.add(codec.encode(group, register, write));
+      writes.whenDurable(then);
     }
 
     @Override
     public boolean logIsFull() {
-      return node.log.full();
+      return disk.isLogFull();
     }
   }
 
@@ -118,13 +123,11 @@ final class RegisterGroups {
   }
 
   private void recordAgain(long group, RegisterStates states) {
-    node.writes.add(node.codec.encodeRegistersCreated(group, states.acceptors()));
+    writes.add(codec.encodeRegistersCreated(group, states.acceptors()));
     states
         .all()
         .forEach((name, state) ->
-            state
-                .writes()
-                .forEach(write -> node.writes.add(node.codec.encode(group, name, write))));
+            state.writes().forEach(write -> writes.add(codec.encode(group, name, write))));
   }
 
   void stop() {

@@ -6,7 +6,7 @@ import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.PeerMessage;
-import io.quorate.runtime.node.PeerVersions;
+import io.quorate.runtime.peer.PeerVersions;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

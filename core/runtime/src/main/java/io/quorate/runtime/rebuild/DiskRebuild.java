@@ -15,8 +15,8 @@ import io.quorate.runtime.codec.PeerMessage.DiskRebuildResponse;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.event.LogNames;
-import io.quorate.runtime.node.PeerVersions;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.peer.PeerVersions;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.SalvagedMetadata;
@@ -208,7 +208,7 @@ public final class DiskRebuild {
 
   // ---- messages of peers
 
-  /// A peer has introduced itself; see [io.quorate.runtime.node.KnownPeers#meet]. A peer with
+  /// A peer has introduced itself; see [io.quorate.runtime.peer.KnownPeers#meet]. A peer with
   /// another disk than before is refused.
   public void meet(NodeId peer, long incarnation, Consumer<Optional<String>> verdict) {
     verdict.accept(peers.meet(peer, incarnation));

@@ -11,7 +11,6 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
-import io.quorate.runtime.snapshot.SnapshotContent;
 import io.quorate.wal.Disk;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;

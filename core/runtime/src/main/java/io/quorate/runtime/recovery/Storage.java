@@ -5,7 +5,6 @@ import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.recovery.Damage.DamagedSnapshot;
-import io.quorate.runtime.snapshot.SnapshotContent;
 import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.Disk;
 import io.quorate.wal.Identity;

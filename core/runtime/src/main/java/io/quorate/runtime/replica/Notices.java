@@ -3,40 +3,52 @@ package io.quorate.runtime.replica;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.PeerMessage;
-import io.quorate.runtime.node.Node;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownMembers;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.PeerVersions;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
 import java.util.function.BiConsumer;
 
 /// Notices that the members of a group send each other outside the log. They may be lost, and
 /// members of an older release do not get them.
 ///
 /// Owned by the node's thread.
-public final class Notices {
-  private final Replica<?, ?> replica;
+final class Notices {
+  private final NodeContext context;
+  private final PeerVersions versions;
+  private final Outbox outbox;
+  private final long group;
+  private final KnownMembers members;
   private BiConsumer<NodeId, Bytes> listener = (_, _) -> {};
 
-  Notices(Replica<?, ?> replica) {
-    this.replica = replica;
+  Notices(NodeContext context, Peers peers, GroupState state) {
+    this.context = context;
+    this.versions = peers.versions();
+    this.outbox = peers.outbox();
+    this.group = state.group();
+    this.members = state.members();
   }
 
   /// Sends a notice to all members.
-  public void send(Bytes notice) {
-    replica.members.members().forEach(member -> send(member, notice));
+  void send(Bytes notice) {
+    members.members().forEach(member -> send(member, notice));
   }
 
-  public void send(NodeId member, Bytes notice) {
-    Node node = replica.node;
-    if (node.versions.of(member) >= PeerMessage.Version.NOTICE) {
-      node.outbox.send(member, new PeerMessage.Notice(replica.group, notice));
-      node.ports.wakeUp().run();
+  void send(NodeId member, Bytes notice) {
+    if (versions.of(member) >= PeerMessage.Version.NOTICE) {
+      outbox.send(member, new PeerMessage.Notice(group, notice));
+      context.wakeUp();
     }
   }
 
   /// Sets the listener for the notices of other members, in place of an earlier one.
-  public void listen(BiConsumer<NodeId, Bytes> next) {
+  void listen(BiConsumer<NodeId, Bytes> next) {
     listener = next;
   }
 
-  public void received(NodeId from, Bytes notice) {
+  void received(NodeId from, Bytes notice) {
     listener.accept(from, notice);
   }
 }

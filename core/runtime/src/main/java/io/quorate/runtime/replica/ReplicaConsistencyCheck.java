@@ -1,13 +1,21 @@
 package io.quorate.runtime.replica;
 
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Divergence;
 import io.quorate.runtime.codec.ChecksumScope;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.node.Node;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownMembers;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.PeerVersions;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -73,20 +81,26 @@ public final class ReplicaConsistencyCheck {
   /// For how many entries the checksums of other members are kept.
   private static final int MAX_RECEIVED = 64;
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final PeerVersions versions;
+  private final Outbox outbox;
+  private final long group;
+  private final Engine engine;
+  private final Mailbox mailbox;
+  private final KnownMembers members;
+  private final ApplyQueue applyQueue;
 
   /// This replica's checksums, by entry.
-  private final TreeMap<Long, Long> own = new TreeMap<>();
+  private final TreeMap<Long, Long> ownChecksums = new TreeMap<>();
 
   /// The other members' checksums, by entry, from themselves or passed on by others.
-  private final TreeMap<Long, Map<NodeId, Long>> received = new TreeMap<>();
+  private final TreeMap<Long, Map<NodeId, Long>> receivedChecksums = new TreeMap<>();
 
   /// The entries for which something new was received since the last step.
-  private final Set<Long> changed = new TreeSet<>();
+  private final Set<Long> changedIndexes = new TreeSet<>();
 
   /// The last entry for which a member was sent this replica's checksum.
-  private final Map<NodeId, Long> sent = new TreeMap<>();
+  private final Map<NodeId, Long> sentIndexes = new TreeMap<>();
 
   private long checksum;
   private ChecksumScope scope;
@@ -97,15 +111,22 @@ public final class ReplicaConsistencyCheck {
   private Optional<Divergence> divergence = Optional.empty();
 
   /// The divergence that was last reported as an event.
-  private Optional<Divergence> reported = Optional.empty();
+  private Optional<Divergence> reportedDivergence = Optional.empty();
 
   private long foundAt;
   private long reportAt;
 
-  ReplicaConsistencyCheck(Replica<?, ?> replica) {
-    this.replica = replica;
-    this.node = replica.node;
-    this.scope = new ChecksumScope(VERSION << 16 | replica.stateMachine.fingerprintVersion(), 0);
+  ReplicaConsistencyCheck(
+      NodeContext context, Peers peers, GroupState state, int fingerprintVersion) {
+    this.context = context;
+    this.versions = peers.versions();
+    this.outbox = peers.outbox();
+    this.group = state.group();
+    this.engine = state.engine();
+    this.mailbox = state.mailbox();
+    this.members = state.members();
+    this.applyQueue = state.applyQueue();
+    this.scope = new ChecksumScope(VERSION << 16 | fingerprintVersion, 0);
   }
 
   /// The checksum over everything that was applied until now.
@@ -124,7 +145,7 @@ public final class ReplicaConsistencyCheck {
   }
 
   private long undecidedNanos() {
-    return 2 * node.options.engineOptions().electionTimeout().toNanos();
+    return 2 * context.electionTimeoutNanos();
   }
 
   // ---- the running checksum
@@ -144,13 +165,13 @@ public final class ReplicaConsistencyCheck {
   /// The group is quiescent since this entry, the last that was applied. All members are sent the
   /// checksum, even if they have it: it may have been lost, and nothing else will be sent.
   void becameQuiescentAt(long index, long now) {
-    sent.clear();
+    sentIndexes.clear();
     keepAt(index, now);
   }
 
   private void keepAt(long index, long now) {
-    keep(own, index, checksum, MAX_OWN);
-    if (received.containsKey(index)) {
+    keep(ownChecksums, index, checksum, MAX_OWN);
+    if (receivedChecksums.containsKey(index)) {
       compare(index, now);
     }
   }
@@ -177,13 +198,13 @@ public final class ReplicaConsistencyCheck {
 
   private void start(ChecksumScope newScope, long newChecksum) {
     if (!newScope.equals(scope)) {
-      received.clear();
-      changed.clear();
+      receivedChecksums.clear();
+      changedIndexes.clear();
     }
     scope = newScope;
     checksum = newChecksum;
     restartAt = NEVER;
-    own.clear();
+    ownChecksums.clear();
   }
 
   /// Another replica's checksum starts after another entry. The replica whose checksum started
@@ -191,7 +212,7 @@ public final class ReplicaConsistencyCheck {
   /// multiple of [#INTERVAL], of which the others will hear.
   private void alignWith(ChecksumScope other) {
     if (other.version() == scope.version() && other.afterIndex() > scope.afterIndex()) {
-      long applied = replica.state.appliedIndex();
+      long applied = applyQueue.appliedIndex();
       restartAt =
           other.afterIndex() >= applied ? other.afterIndex() : (applied / INTERVAL + 1) * INTERVAL;
       restartIfDue(applied);
@@ -213,45 +234,45 @@ public final class ReplicaConsistencyCheck {
 
   /// Adds the newest checksum to frames that are sent anyway, for members that do not have it.
   void sendAlong() {
-    if (own.isEmpty() || node.outbox.isEmpty()) {
+    if (ownChecksums.isEmpty() || outbox.isEmpty()) {
       return;
     }
-    long newest = own.lastKey();
-    node.outbox.sendAlong(peer -> {
+    long newest = ownChecksums.lastKey();
+    outbox.sendAlong(peer -> {
       boolean needsIt =
-          sent.getOrDefault(peer, 0L) < newest
-              && replica.members.members().contains(peer)
+          sentIndexes.getOrDefault(peer, 0L) < newest
+              && members.members().contains(peer)
               && understands(peer);
       if (!needsIt) {
         return Optional.empty();
       }
-      sent.put(peer, newest);
-      return Optional.of(message(newest, Map.of(node.self, ownAt(newest))));
+      sentIndexes.put(peer, newest);
+      return Optional.of(message(newest, Map.of(context.self(), ownAt(newest))));
     });
   }
 
   private PeerMessage message(long index, Map<NodeId, Long> checksums) {
-    return new PeerMessage.StateChecksum(replica.group, index, checksums, scope);
+    return new PeerMessage.StateChecksum(group, index, checksums, scope);
   }
 
   /// Whether a peer knows messages that tell the scope of checksums.
   public boolean understands(NodeId peer) {
-    return node.versions.of(peer) > 0 || scope.equals(ChecksumScope.DEFAULT);
+    return versions.of(peer) > 0 || scope.equals(ChecksumScope.DEFAULT);
   }
 
   /// Checksums have arrived. They are compared with the next step. A message without checksums asks
   /// for this replica's, and is answered at once if it has one for that entry.
   public void receive(NodeId from, PeerMessage.StateChecksum message) {
-    replica.requestStep();
+    mailbox.requestStep();
     if (!message.basis().equals(scope)) {
       alignWith(message.basis());
       return;
     }
     long index = message.index();
-    if (index == replica.state.appliedIndex()) {
-      keep(own, index, checksum, MAX_OWN);
+    if (index == applyQueue.appliedIndex()) {
+      keep(ownChecksums, index, checksum, MAX_OWN);
     }
-    if (index < replica.state.appliedIndex() && !own.containsKey(index)) {
+    if (index < applyQueue.appliedIndex() && !ownChecksums.containsKey(index)) {
       return; // too old
     }
     if (message.checksums().isEmpty()) {
@@ -262,25 +283,25 @@ public final class ReplicaConsistencyCheck {
   }
 
   private void answer(NodeId asker, long index) {
-    if (own.containsKey(index)) {
-      node.outbox.send(asker, message(index, Map.of(node.self, ownAt(index))));
-      sent.merge(asker, index, Math::max);
+    if (ownChecksums.containsKey(index)) {
+      outbox.send(asker, message(index, Map.of(context.self(), ownAt(index))));
+      sentIndexes.merge(asker, index, Math::max);
     }
   }
 
   private void note(NodeId from, long index, Map<NodeId, Long> checksums) {
-    Map<NodeId, Long> known = received.getOrDefault(index, new TreeMap<>());
+    Map<NodeId, Long> known = receivedChecksums.getOrDefault(index, new TreeMap<>());
     checksums.forEach((member, theirs) -> {
       boolean isNew =
           member.equals(from)
               ? !theirs.equals(known.get(member))
               : isNewFromOthers(index, known.get(member), theirs);
-      if (!member.equals(node.self) && isNew) {
+      if (!member.equals(context.self()) && isNew) {
         known.put(member, theirs);
-        changed.add(index);
+        changedIndexes.add(index);
       }
     });
-    keep(received, index, known, MAX_RECEIVED);
+    keep(receivedChecksums, index, known, MAX_RECEIVED);
   }
 
   /// A member that was repaired has another checksum for the same entry than before. Checksums that
@@ -288,29 +309,29 @@ public final class ReplicaConsistencyCheck {
   /// from this replica's is kept: otherwise two nodes with different checksums of it could send
   /// each other updates forever.
   private boolean isNewFromOthers(long index, @Nullable Long known, long theirs) {
-    Long mine = own.get(index);
+    Long mine = ownChecksums.get(index);
     return known == null || (mine == null ? theirs != known : known.equals(mine) && theirs != mine);
   }
 
   // ---- comparing them
 
   void compareReceived(long now) {
-    if (changed.isEmpty()) {
+    if (changedIndexes.isEmpty()) {
       return;
     }
-    List<Long> indexes = List.copyOf(changed);
-    changed.clear();
+    List<Long> indexes = List.copyOf(changedIndexes);
+    changedIndexes.clear();
     for (long index : indexes) {
-      if (own.containsKey(index) && received.containsKey(index)) {
+      if (ownChecksums.containsKey(index) && receivedChecksums.containsKey(index)) {
         compare(index, now);
       }
     }
   }
 
   private void compare(long index, long now) {
-    changed.remove(index);
+    changedIndexes.remove(index);
     long mine = ownAt(index);
-    Map<NodeId, Long> theirs = Optional.ofNullable(received.get(index)).orElseThrow();
+    Map<NodeId, Long> theirs = Optional.ofNullable(receivedChecksums.get(index)).orElseThrow();
     boolean allAgree = true;
     for (long each : theirs.values()) {
       allAgree &= each == mine;
@@ -319,7 +340,7 @@ public final class ReplicaConsistencyCheck {
       return;
     }
     Map<NodeId, Long> all = new TreeMap<>(theirs);
-    all.put(node.self, mine);
+    all.put(context.self(), mine);
     if (allAgree) {
       agreed(index, all);
     } else {
@@ -330,26 +351,26 @@ public final class ReplicaConsistencyCheck {
 
   private void sendToAll(long index, Map<NodeId, Long> all) {
     for (NodeId other : others()) {
-      node.outbox.send(other, message(index, all));
-      sent.merge(other, index, Math::max);
+      outbox.send(other, message(index, all));
+      sentIndexes.merge(other, index, Math::max);
     }
   }
 
   private List<NodeId> others() {
-    return replica.members.members().stream()
-        .filter(each -> !each.equals(node.self) && understands(each))
+    return members.members().stream()
+        .filter(each -> !each.equals(context.self()) && understands(each))
         .toList();
   }
 
   private long ownAt(long index) {
-    return Optional.ofNullable(own.get(index)).orElseThrow();
+    return Optional.ofNullable(ownChecksums.get(index)).orElseThrow();
   }
 
   /// All checksums that are known for this entry are equal. That ends a divergence if it covers
   /// each diverged replica that is still a member: they were repaired. The others are informed,
   /// since some may get their checksums only through this node.
   private void agreed(long index, Map<NodeId, Long> all) {
-    SortedSet<NodeId> missing = new TreeSet<>(replica.members.members());
+    SortedSet<NodeId> missing = new TreeSet<>(members.members());
     missing.removeAll(all.keySet());
     boolean repaired =
         divergence
@@ -357,14 +378,14 @@ public final class ReplicaConsistencyCheck {
             .isPresent();
     if (repaired) {
       divergence = Optional.empty();
-      reported = Optional.empty();
-      node.events.accept(new NodeEvent.ReplicasConsistent(replica.group, index));
+      reportedDivergence = Optional.empty();
+      context.report(new NodeEvent.ReplicasConsistent(group, index));
       sendToAll(index, all);
     }
   }
 
   private void judge(long index, Map<NodeId, Long> all, long now) {
-    Configuration voters = replica.engine.status().configuration();
+    Configuration voters = engine.status().configuration();
     Optional<Long> ofQuorum =
         all.values().stream()
             .filter(each -> voters.isQuorum(voter -> each.equals(all.get(voter))))
@@ -378,11 +399,11 @@ public final class ReplicaConsistencyCheck {
     SortedSet<NodeId> minority = new TreeSet<>(all.keySet());
     minority.removeIf(each -> ofQuorum.get().equals(all.get(each)));
     Divergence decided = new Divergence(index, minority, true);
-    if (minority.contains(node.self)) {
+    if (minority.contains(context.self())) {
       reportOnce(decided);
       // The others need these checksums to name this replica after it has stopped.
-      node.outbox.flush(node.now());
-      throw new DivergedException(node.names.of(replica.group), decided);
+      outbox.flush(context.now());
+      throw new DivergedException(context.names().of(group), decided);
     }
     found(decided, now);
   }
@@ -400,7 +421,7 @@ public final class ReplicaConsistencyCheck {
   /// Forgets what these replicas have sent for later entries: it is from before a restart, or they
   /// will be asked again. It must not count as a sign that they were repaired.
   private void found(Divergence found, long now) {
-    received
+    receivedChecksums
         .tailMap(found.index(), false)
         .values()
         .forEach(known -> known.keySet().removeAll(found.nodes()));
@@ -415,11 +436,10 @@ public final class ReplicaConsistencyCheck {
   // ---- reporting
 
   private void reportOnce(Divergence found) {
-    if (!reported.equals(Optional.of(found))) {
-      reported = Optional.of(found);
-      node.events.accept(
-          new NodeEvent.ReplicasDiverged(
-              replica.group, found.index(), found.nodes(), found.decided()));
+    if (!reportedDivergence.equals(Optional.of(found))) {
+      reportedDivergence = Optional.of(found);
+      context.report(
+          new NodeEvent.ReplicasDiverged(group, found.index(), found.nodes(), found.decided()));
     }
   }
 
@@ -436,18 +456,18 @@ public final class ReplicaConsistencyCheck {
             reportAt = now + REPORT_INTERVAL.toNanos();
             reportOnce(found);
             LOG.atError()
-                .addKeyValue("group", replica.group)
-                .log("{}: replicas differ: {}", node.names.of(replica.group), found);
+                .addKeyValue("group", group)
+                .log("{}: replicas differ: {}", context.names().of(group), found);
             askAll();
           });
     }
   }
 
   private void askAll() {
-    long index = replica.state.appliedIndex();
-    keep(own, index, checksum, MAX_OWN);
+    long index = applyQueue.appliedIndex();
+    keep(ownChecksums, index, checksum, MAX_OWN);
     for (NodeId other : others()) {
-      node.outbox.send(other, message(index, Map.of()));
+      outbox.send(other, message(index, Map.of()));
     }
   }
 }

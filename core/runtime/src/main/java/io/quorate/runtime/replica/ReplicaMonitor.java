@@ -3,7 +3,12 @@ package io.quorate.runtime.replica;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.node.Node;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownLeader;
+import io.quorate.runtime.group.Quiescence;
+import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.snapshot.Snapshots;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,20 +20,39 @@ import org.slf4j.LoggerFactory;
 final class ReplicaMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMonitor.class);
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final long group;
+  private final Engine engine;
+  private final KnownLeader leader;
+  private final Quiescence quiescence;
+  private final ApplyQueue applyQueue;
+  private final Snapshots snapshots;
+  private final ReplicaConsistencyCheck consistency;
+  private final RateLimiter slowQuorumWarnings;
   private final BroadcastTimes broadcasts;
   private final ApplyProgress progress;
   private final long hostedAt;
   private volatile ReplicaStatus status;
 
-  ReplicaMonitor(Replica<?, ?> replica) {
-    this.replica = replica;
-    this.node = replica.node;
-    this.broadcasts = new BroadcastTimes(node.options.engineOptions().electionTimeout());
-    this.hostedAt = node.now();
+  ReplicaMonitor(
+      NodeContext context,
+      GroupState state,
+      Snapshots snapshots,
+      ReplicaConsistencyCheck consistency,
+      RateLimiter slowQuorumWarnings) {
+    this.context = context;
+    this.group = state.group();
+    this.engine = state.engine();
+    this.leader = state.leader();
+    this.quiescence = state.quiescence();
+    this.applyQueue = state.applyQueue();
+    this.snapshots = snapshots;
+    this.consistency = consistency;
+    this.slowQuorumWarnings = slowQuorumWarnings;
+    this.broadcasts = new BroadcastTimes(context.options().engineOptions().electionTimeout());
+    this.hostedAt = context.now();
     this.progress = new ApplyProgress(hostedAt);
-    this.status = measure(replica.engine.status(), hostedAt);
+    this.status = measure(engine.status(), hostedAt);
   }
 
   /// The status after the last step. May be called by any thread.
@@ -38,14 +62,11 @@ final class ReplicaMonitor {
 
   /// To be called before the replica handles what has arrived since the last step.
   void stepBegins(long now) {
-    progress.note(
-        replica.state.appliedIndex(),
-        replica.engine.announcedCommitIndex(),
-        replica.leader.heardAt(now));
+    progress.note(applyQueue.appliedIndex(), engine.announcedCommitIndex(), leader.heardAt(now));
   }
 
   void stepEnds(Engine.Status stepped, long now) {
-    broadcasts.note(replica.engine.lastRound(), now);
+    broadcasts.note(engine.lastRound(), now);
     if (broadcasts.areTooLong()) {
       warnOfSlowQuorum(Duration.ofNanos(broadcasts.longestNanos()), now);
     }
@@ -53,14 +74,14 @@ final class ReplicaMonitor {
   }
 
   private void warnOfSlowQuorum(Duration longest, long now) {
-    if (node.slowQuorumWarnings.isDue(now)) {
-      node.events.accept(new NodeEvent.QuorumSlow(replica.group, longest));
+    if (slowQuorumWarnings.isDue(now)) {
+      context.report(new NodeEvent.QuorumSlow(group, longest));
       LOG.warn(
           "{}: it took {} ms to reach a quorum, more than a tenth of the election timeout of"
               + " {} ms; the network or a node is slow, or the timeout too short",
-          node.names.of(replica.group),
+          context.names().of(group),
           longest.toMillis(),
-          node.options.engineOptions().electionTimeout().toMillis());
+          context.options().engineOptions().electionTimeout().toMillis());
     }
   }
 
@@ -68,14 +89,14 @@ final class ReplicaMonitor {
     return new ReplicaStatus(
         engineStatus,
         hostedAt,
-        replica.state.appliedIndex(),
-        replica.engine.announcedCommitIndex() - replica.state.appliedIndex(),
+        applyQueue.appliedIndex(),
+        engine.announcedCommitIndex() - applyQueue.appliedIndex(),
         progress.currentAt(),
-        replica.snapshots.index(),
-        replica.snapshots.bytes(),
-        replica.leader.seen(),
+        snapshots.index(),
+        snapshots.bytes(),
+        leader.changeCount(),
         Duration.ofNanos(broadcasts.longestNanos()),
-        !replica.quiescence.isQuiescent() && broadcasts.areTooLong(),
-        replica.consistency.divergence(now));
+        !quiescence.isQuiescent() && broadcasts.areTooLong(),
+        consistency.divergence(now));
   }
 }

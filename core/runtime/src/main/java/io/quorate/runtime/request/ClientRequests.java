@@ -2,8 +2,12 @@ package io.quorate.runtime.request;
 
 import io.quorate.protocol.Event;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
+import java.util.function.BooleanSupplier;
 
 /// All requests that clients have given to one replica: [Commands], [Queries], and [LeaderRequests]
 /// about the group itself. Here is what concerns all of them: their timeouts, and changes of the
@@ -14,34 +18,59 @@ import io.quorate.runtime.replica.Replica;
 /// @param <S> the state machine
 /// @param <R> what its commands result in
 public final class ClientRequests<S extends StateMachine<R>, R> {
-  private final Replica<S, R> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final Mailbox mailbox;
   private final PendingRequests pending = new PendingRequests();
-  public final Commands<R> commands;
-  public final Queries<S> queries;
-
-  /// The queries that need the leader's confirmation.
-  public final ReadQueue<S> reads;
-
-  public final LeaderRequests leaderRequests;
+  private final Commands<R> commands;
+  private final Queries<S> queries;
+  private final ReadQueue<S> reads;
+  private final LeaderRequests leaderRequests;
 
   /// When overdue requests are looked for next, if there is any request.
   private long sweepAt;
 
-  public ClientRequests(Replica<S, R> replica, Node node) {
-    this.replica = replica;
-    this.node = node;
-    RequestQueue.GroupPart open = node.requests.newGroupPart();
-    this.commands = new Commands<>(replica, node, pending, open);
-    this.reads = new ReadQueue<>(node.origin);
-    this.queries = new Queries<>(replica, node, reads, open);
-    this.leaderRequests = new LeaderRequests(replica, node, pending, open);
+  /// @param mustSnapshotFirst whether members can be added only after the next snapshot
+  public ClientRequests(
+      NodeContext context,
+      NodeLog log,
+      Peers peers,
+      GroupState state,
+      S stateMachine,
+      RequestQueue queue,
+      BooleanSupplier mustSnapshotFirst) {
+    this.context = context;
+    this.mailbox = state.mailbox();
+    RequestQueue.GroupPart groupPart = queue.newGroupPart();
+    this.commands =
+        new Commands<>(context, log, peers, state, stateMachine, queue, pending, groupPart);
+    this.reads = new ReadQueue<>(context.origin());
+    this.queries = new Queries<>(context, state, stateMachine, queue, reads, groupPart);
+    this.leaderRequests =
+        new LeaderRequests(
+            context, peers.outbox(), state, queue, pending, groupPart, mustSnapshotFirst);
+  }
+
+  public Commands<R> commands() {
+    return commands;
+  }
+
+  public Queries<S> queries() {
+    return queries;
+  }
+
+  /// The queries that need the leader's confirmation.
+  public ReadQueue<S> reads() {
+    return reads;
+  }
+
+  public LeaderRequests leaderRequests() {
+    return leaderRequests;
   }
 
   /// The node's log is full, or is so no more.
   public void roomChanged() {
     if (!commands.isEmpty() || !pending.isEmpty()) {
-      replica.requestStep();
+      mailbox.requestStep();
     }
   }
 
@@ -55,9 +84,9 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
     commands.sweep(now);
     queries.endOverdue(now);
     leaderRequests.endOverdue(now);
-    reads.repeatIfOlderThan(now - node.options.engineOptions().electionTimeout().toNanos() / 2);
-    sweepAt = now + node.options.engineOptions().heartbeatInterval().toNanos();
-    replica.requestStep();
+    reads.repeatIfOlderThan(now - context.electionTimeoutNanos() / 2);
+    sweepAt = now + context.options().engineOptions().heartbeatInterval().toNanos();
+    mailbox.requestStep();
   }
 
   /// When [#expire] has something to do next, at the latest.

@@ -2,6 +2,7 @@ package io.quorate.runtime.request;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Content;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -12,9 +13,18 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.Forward;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.KnownLeader;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.HeldEntries;
+import io.quorate.runtime.group.KnownLeader;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.log.DiskState;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.LeaderPlacement;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,13 +62,22 @@ public final class Commands<R> {
   /// The client of a command that may continue any earlier one.
   public static final Object UNKNOWN_CLIENT = new Object();
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final Writes writes;
+  private final DiskState disk;
+  private final LeaderPlacement placement;
+  private final Outbox outbox;
+  private final long group;
+  private final Engine engine;
+  private final Mailbox mailbox;
+  private final ApplyQueue applyQueue;
+  private final HeldEntries heldEntries;
+  private final RequestQueue queue;
   private final PendingRequests pending;
-  private final RequestQueue.GroupPart open;
+  private final RequestQueue.GroupPart groupPart;
   private final KnownLeader leader;
   private final StateMachine<R> stateMachine;
-  private final ArrayDeque<PendingCommand<R>> waiting = new ArrayDeque<>();
+  private final ArrayDeque<PendingCommand<R>> waitingCommands = new ArrayDeque<>();
 
   /// Idempotent commands by the numbers of their earlier attempts, which may still be applied.
   private final Map<Long, PendingCommand<R>> earlierAttempts = new HashMap<>();
@@ -80,20 +99,37 @@ public final class Commands<R> {
   private long undecidedBytes;
 
   /// The leader has just refused commands: wait for the next sweep or another leader.
-  private boolean heldBack;
+  private boolean isRoutingPaused;
 
   /// The node that forwards commands under an origin, and the last of them that was seen.
   private record Forwarder(NodeId node, long lastSequence) {}
 
-  /// @param open counts the requests of the replica
-  Commands(Replica<?, R> replica, Node node, PendingRequests pending, RequestQueue.GroupPart open) {
-    this.replica = replica;
-    this.node = node;
+  /// @param groupPart counts the requests of the replica
+  Commands(
+      NodeContext context,
+      NodeLog log,
+      Peers peers,
+      GroupState state,
+      StateMachine<R> stateMachine,
+      RequestQueue queue,
+      PendingRequests pending,
+      RequestQueue.GroupPart groupPart) {
+    this.context = context;
+    this.writes = log.writes();
+    this.disk = log.disk();
+    this.placement = peers.placement();
+    this.outbox = peers.outbox();
+    this.group = state.group();
+    this.engine = state.engine();
+    this.mailbox = state.mailbox();
+    this.leader = state.leader();
+    this.applyQueue = state.applyQueue();
+    this.heldEntries = state.heldEntries();
+    this.stateMachine = stateMachine;
+    this.queue = queue;
     this.pending = pending;
-    this.open = open;
-    this.stateMachine = replica.stateMachine;
-    this.leader = replica.leader;
-    this.ledEpoch = replica.engine.status().epoch() + 1;
+    this.groupPart = groupPart;
+    this.ledEpoch = engine.status().epoch() + 1;
   }
 
   /// Submits a command, from any thread.
@@ -108,32 +144,32 @@ public final class Commands<R> {
         .ifPresent(objection -> {
           throw new IllegalArgumentException(objection);
         });
-    node.requests.submit(new PendingCommand<>(this, client, payload, idempotent, reply));
+    queue.submit(new PendingCommand<>(this, client, payload, idempotent, reply));
   }
 
-  RequestQueue.GroupPart open() {
-    return open;
+  RequestQueue.GroupPart groupPart() {
+    return groupPart;
   }
 
-  /// Whether commands wait for a leader.
+  /// Whether no command waits for a leader.
   public boolean isEmpty() {
-    return waiting.isEmpty();
+    return waitingCommands.isEmpty();
   }
 
   void enter(PendingCommand<R> command, long now) {
-    command.endAt(now + node.options.requestTimeout().toNanos());
-    waiting.add(command);
-    replica.requestStep();
+    command.endAt(now + context.options().requestTimeout().toNanos());
+    waitingCommands.add(command);
+    mailbox.requestStep();
   }
 
   // ---- to the leader
 
   /// Gives the waiting commands to the leader, if one is known.
   public void route(long now) {
-    if (waiting.isEmpty() || heldBack || !leader.isKnown()) {
+    if (waitingCommands.isEmpty() || isRoutingPaused || !leader.isKnown()) {
       return;
     }
-    if (node.log.reserveExhausted()) {
+    if (disk.isReserveExhausted()) {
       refuseWaiting(); // this node could not write their entries, and so not learn their outcome
       return;
     }
@@ -141,18 +177,19 @@ public final class Commands<R> {
       proposeWhatFreesSpace(now);
       return;
     }
-    if (leader.isSelf() && (node.disk.isFull() || hasTooMuch())) {
+    if (leader.isSelf() && (disk.isFull() || hasBacklog())) {
       return; // another leader may take them
     }
-    send(now, waiting);
-    waiting.clear();
+    send(now, waitingCommands);
+    waitingCommands.clear();
   }
 
   /// Without these commands a cluster whose disks are full of obsolete data could not get rid of
   /// them. The others are refused, apart from those that may have been executed already.
   private void proposeWhatFreesSpace(long now) {
     List<PendingCommand<R>> freeing = new ArrayList<>();
-    waiting.removeIf(command -> stateMachine.freesSpace(command.payload()) && freeing.add(command));
+    waitingCommands.removeIf(
+        command -> stateMachine.freesSpace(command.payload()) && freeing.add(command));
     if (!freeing.isEmpty()) {
       send(now, freeing);
     }
@@ -166,7 +203,7 @@ public final class Commands<R> {
       command.proposed(number, leader.epoch(), now);
       boolean mayOvertake =
           !leader.isSelf() && order.mayOvertake(command.client(), command.payload(), number);
-      commands.add(new Content.Command(node.commandId(number, mayOvertake), command.payload()));
+      commands.add(new Content.Command(context.commandId(number, mayOvertake), command.payload()));
     }
     if (leader.isSelf()) {
       propose(List.copyOf(commands));
@@ -177,18 +214,18 @@ public final class Commands<R> {
 
   private void propose(List<Content> commands) {
     commands.forEach(command -> countUndecided(command.size()));
-    replica.propose(commands);
+    mailbox.propose(commands);
   }
 
   private void countUndecided(long bytes) {
     undecidedBytes += bytes;
-    node.requests.countUndecided(bytes);
+    queue.countUndecided(bytes);
   }
 
   /// A command is decided, of whichever node. Those in front of this leader's no-op were proposed
   /// by others.
   public void decided(Content.Command command) {
-    if (node.hasMade(command.id()) && !Forward.mayOvertake(command.id())) {
+    if (context.hasMade(command.id()) && !Forward.mayOvertake(command.id())) {
       order.arrived(command.id().sequence());
     }
     if (leader.isSelf() && openedEpoch == ledEpoch) {
@@ -200,15 +237,15 @@ public final class Commands<R> {
   /// however much others have: they may need a slow member. It also takes more if it has written
   /// all that it took before, however much the node has to write: a leader whose disk stalls steps
   /// down only when the others have decided something that it has not written.
-  private boolean hasTooMuch() {
-    return (undecidedBytes > 0 && node.requests.hasTooMuchUndecided(undecidedBytes))
-        || (node.writes.hasTooMuch() && replica.awaitsDisk())
-        || node.logMemory.isFullFor(replica);
+  private boolean hasBacklog() {
+    return (undecidedBytes > 0 && queue.hasTooMuchUndecided(undecidedBytes))
+        || (writes.hasTooMuch() && mailbox.awaitsDisk())
+        || heldEntries.isFull();
   }
 
   /// Whether enough members have room in their logs to decide a command, as far as is known.
   private boolean quorumHasRoom() {
-    return node.placement.allLogsHaveRoom() || replica.engine.isQuorum(node.placement::hasRoom);
+    return placement.allLogsHaveRoom() || engine.isQuorum(placement::hasRoom);
   }
 
   /// Forwards the commands that may overtake others apart from them.
@@ -224,15 +261,14 @@ public final class Commands<R> {
 
   /// The length of a frame is limited, however much has waited.
   private void forwardInPieces(List<Content.Command> commands) {
-    int bytesMax = node.options.engineOptions().maxMessageBytes();
+    int bytesMax = context.options().engineOptions().maxMessageBytes();
     for (int from = 0, to; from < commands.size(); from = to) {
       to = from;
       for (long bytes = 0; to < commands.size() && bytes < bytesMax; to++) {
         bytes += commands.get(to).size();
       }
       List<Content.Command> piece = commands.subList(from, to);
-      node.outbox.send(
-          leader.id().orElseThrow(), new Forward(replica.group, leader.epoch(), piece));
+      outbox.send(leader.id().orElseThrow(), new Forward(group, leader.epoch(), piece));
     }
   }
 
@@ -248,11 +284,11 @@ public final class Commands<R> {
     }
     boolean leadsThem = leader.isSelf() && leader.epoch() == forward.epoch();
     boolean logIsFull = leadsThem && !quorumHasRoom();
-    boolean takesThem = leadsThem && !node.disk.isFull() && !logIsFull && !hasTooMuch();
+    boolean takesThem = leadsThem && !disk.isFull() && !logIsFull && !hasBacklog();
     List<RequestId> refused = new ArrayList<>();
     List<Content> taken = new ArrayList<>();
     for (Content.Command command : forward.commands()) {
-      if (isNew(from, command.id())) {
+      if (recordIfNew(from, command.id())) {
         if (isReadable(command) && (takesThem || (logIsFull && fitsReserve(command)))) {
           taken.add(command);
         } else {
@@ -261,16 +297,16 @@ public final class Commands<R> {
       }
     }
     if (!refused.isEmpty()) {
-      node.outbox.send(from, new PeerMessage.ForwardRefused(replica.group, refused, logIsFull));
+      outbox.send(from, new PeerMessage.ForwardRefused(group, refused, logIsFull));
     }
     if (!taken.isEmpty()) {
       propose(taken);
-      replica.requestStep();
+      mailbox.requestStep();
     }
   }
 
   private boolean fitsReserve(Content.Command command) {
-    return !node.log.reserveExhausted() && stateMachine.freesSpace(command.payload());
+    return !disk.isReserveExhausted() && stateMachine.freesSpace(command.payload());
   }
 
   /// Members of earlier releases forward everything, and stop when they apply what they cannot
@@ -279,7 +315,7 @@ public final class Commands<R> {
     return stateMachine.objectionTo(command.payload()).isEmpty();
   }
 
-  private boolean isNew(NodeId from, RequestId id) {
+  private boolean recordIfNew(NodeId from, RequestId id) {
     Forwarder forwarder = forwarders.get(id.origin());
     if (forwarder != null && id.sequence() <= forwarder.lastSequence) {
       return false;
@@ -305,14 +341,14 @@ public final class Commands<R> {
 
   /// The leader has refused these commands, so another one may get them.
   public void notTaken(List<RequestId> commands) {
-    heldBack = true;
-    node.replicas.activate(replica);
+    isRoutingPaused = true;
+    mailbox.activate();
     for (RequestId id : commands.reversed()) {
-      if (node.hasMade(id)) {
+      if (context.hasMade(id)) {
         takeInFlight(id.sequence())
             .ifPresent(command -> {
               command.notTaken();
-              waiting.addFirst(command);
+              waitingCommands.addFirst(command);
             });
       }
     }
@@ -330,9 +366,8 @@ public final class Commands<R> {
     notTaken(ids);
     for (RequestId id : ids) {
       Forwarder forwarder = forwarders.get(id.origin());
-      if (!node.hasMade(id) && forwarder != null) {
-        node.outbox.send(
-            forwarder.node, new PeerMessage.ForwardRefused(replica.group, List.of(id), false));
+      if (!context.hasMade(id) && forwarder != null) {
+        outbox.send(forwarder.node, new PeerMessage.ForwardRefused(group, List.of(id), false));
       }
     }
   }
@@ -346,7 +381,7 @@ public final class Commands<R> {
       command = takeByEarlierAttempt(sequence, result);
     }
     if (command.isPresent()) {
-      node.requests.end(command.get(), new Outcome.Done<>(result, index));
+      queue.end(command.get(), new Outcome.Done<>(result, index));
     }
   }
 
@@ -356,7 +391,7 @@ public final class Commands<R> {
             .filter(command -> !command.hasEnded() && isLast(command, sequence, result));
     found.ifPresent(command -> {
       if (takeInFlight(command.number()).isEmpty()) {
-        waiting.remove(command);
+        waitingCommands.remove(command);
       }
     });
     return found;
@@ -374,7 +409,7 @@ public final class Commands<R> {
     openedEpoch = epoch;
     proposeAgainIf(command -> command.epoch() < epoch);
     for (PendingCommand<R> lost : takeInFlightIf(command -> command.epoch() < epoch)) {
-      node.requests.end(lost, new Outcome.Refused<>(Reason.LEADER_CHANGED));
+      queue.end(lost, new Outcome.Refused<>(Reason.LEADER_CHANGED));
     }
   }
 
@@ -394,20 +429,20 @@ public final class Commands<R> {
       forwarders.clear();
     }
     proposeAgainIf(command -> command.epoch() < current.epoch());
-    heldBack = false;
+    isRoutingPaused = false;
   }
 
   /// Ends overdue commands, and proposes idempotent ones again whose answer is late, unless that is
   /// because this replica cannot execute a command at once. To be called regularly.
   public void sweep(long now) {
-    heldBack = false;
+    isRoutingPaused = false;
     endWaitingIf(
         command -> command.isOverdue(now),
-        leader.isSelf() && node.disk.isFull() ? Reason.LOG_FULL : Reason.NO_LEADER);
+        leader.isSelf() && disk.isFull() ? Reason.LOG_FULL : Reason.NO_LEADER);
     endInFlightIf(command -> command.isOverdue(now), Doubt.TIMED_OUT);
     earlierAttempts.values().removeIf(PendingCommand::hasEnded);
-    if (!leader.isSelf() && !replica.state.isDelayed()) {
-      long timeout = node.options.engineOptions().electionTimeout().toNanos();
+    if (!leader.isSelf() && !applyQueue.isDelayed()) {
+      long timeout = context.electionTimeoutNanos();
       proposeAgainIf(command -> command.isLate(now, timeout));
     }
   }
@@ -420,10 +455,9 @@ public final class Commands<R> {
 
   private void endWaitingIf(Predicate<PendingCommand<R>> condition, Reason reason) {
     List<PendingCommand<R>> ended = new ArrayList<>();
-    waiting.removeIf(command -> condition.test(command) && ended.add(command));
+    waitingCommands.removeIf(command -> condition.test(command) && ended.add(command));
     for (PendingCommand<R> command : ended) {
-      node.requests.end(
-          command, command.isInDoubt() ? unknown(reason) : new Outcome.Refused<>(reason));
+      queue.end(command, command.isInDoubt() ? unknown(reason) : new Outcome.Refused<>(reason));
     }
   }
 
@@ -437,14 +471,14 @@ public final class Commands<R> {
         takeInFlightIf(each -> each.isIdempotent() && condition.test(each))) {
       command.doubt();
       earlierAttempts.put(command.number(), command);
-      waiting.add(command);
-      replica.requestStep();
+      waitingCommands.add(command);
+      mailbox.requestStep();
     }
   }
 
   private void endInFlightIf(Predicate<PendingCommand<R>> condition, Doubt doubt) {
     for (PendingCommand<R> command : takeInFlightIf(condition)) {
-      node.requests.end(command, new Outcome.Unknown<>(doubt));
+      queue.end(command, new Outcome.Unknown<>(doubt));
     }
   }
 

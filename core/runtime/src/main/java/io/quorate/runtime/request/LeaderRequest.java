@@ -18,7 +18,7 @@ abstract sealed class LeaderRequest<E> extends PendingRequest<Optional<E>> {
   private final Consumer<Outcome<Optional<E>>> reply;
 
   LeaderRequest(LeaderRequests requests, Consumer<Outcome<Optional<E>>> reply) {
-    super(0, requests.open());
+    super(0, requests.groupPart());
     this.requests = requests;
     this.reply = reply;
   }

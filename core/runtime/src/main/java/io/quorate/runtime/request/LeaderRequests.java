@@ -1,6 +1,7 @@
 package io.quorate.runtime.request;
 
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.protocol.Event.TransferRefused;
@@ -11,14 +12,19 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownLeader;
+import io.quorate.runtime.group.KnownMembers;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.request.LeaderRequest.Change;
 import io.quorate.runtime.request.LeaderRequest.ChangeCheck;
 import io.quorate.runtime.request.LeaderRequest.Transfer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -33,25 +39,46 @@ public final class LeaderRequests {
   /// known in which epoch the engine has judged the request.
   private static final long NOT_YET = Long.MAX_VALUE;
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final Outbox outbox;
+  private final long group;
+  private final Engine engine;
+  private final Mailbox mailbox;
+  private final KnownLeader leader;
+  private final KnownMembers members;
+  private final RequestQueue queue;
+  private final BooleanSupplier mustSnapshotFirst;
   private final PendingRequests pending;
-  private final RequestQueue.GroupPart open;
+  private final RequestQueue.GroupPart groupPart;
 
   /// What the engine gets with the next step.
   private final List<LeaderRequest<?>> forNextStep = new ArrayList<>();
 
-  /// @param open counts the requests of the replica
-  public LeaderRequests(
-      Replica<?, ?> replica, Node node, PendingRequests pending, RequestQueue.GroupPart open) {
-    this.replica = replica;
-    this.node = node;
+  /// @param groupPart counts the requests of the replica
+  /// @param mustSnapshotFirst whether members can be added only after the next snapshot
+  LeaderRequests(
+      NodeContext context,
+      Outbox outbox,
+      GroupState state,
+      RequestQueue queue,
+      PendingRequests pending,
+      RequestQueue.GroupPart groupPart,
+      BooleanSupplier mustSnapshotFirst) {
+    this.context = context;
+    this.outbox = outbox;
+    this.group = state.group();
+    this.engine = state.engine();
+    this.mailbox = state.mailbox();
+    this.leader = state.leader();
+    this.members = state.members();
+    this.queue = queue;
     this.pending = pending;
-    this.open = open;
+    this.groupPart = groupPart;
+    this.mustSnapshotFirst = mustSnapshotFirst;
   }
 
-  RequestQueue.GroupPart open() {
-    return open;
+  RequestQueue.GroupPart groupPart() {
+    return groupPart;
   }
 
   /// See [io.quorate.runtime.Group#changeMembers].
@@ -66,10 +93,10 @@ public final class LeaderRequests {
   /// As [#changeMembers(Configuration, long, boolean, Consumer)].
   ///
   /// @param input tells the change when the request enters, given the number of the request
-  public void changeMembers(
+  private void changeMembers(
       LongFunction<Input.ChangeMembers> input,
       Consumer<Outcome<Optional<ChangeRefused.Reason>>> reply) {
-    node.requests.submit(new Change(this, input, reply));
+    queue.submit(new Change(this, input, reply));
   }
 
   /// See [io.quorate.runtime.Group#objectionTo].
@@ -78,33 +105,31 @@ public final class LeaderRequests {
       long basis,
       boolean strict,
       Consumer<Outcome<Optional<ChangeRefused.Reason>>> reply) {
-    node.requests.submit(new ChangeCheck(this, changeTo(target, basis, strict), reply));
+    queue.submit(new ChangeCheck(this, changeTo(target, basis, strict), reply));
   }
 
   private LongFunction<Input.ChangeMembers> changeTo(
       Configuration target, long basis, boolean strict) {
     return number ->
-        new Input.ChangeMembers(new RequestId(node.origin, number), target, basis, strict);
+        new Input.ChangeMembers(new RequestId(context.origin(), number), target, basis, strict);
   }
 
   /// See [io.quorate.runtime.Group#transferLeadership].
   public void transferLeadership(
       NodeId target, Consumer<Outcome<Optional<TransferRefused.Reason>>> reply) {
-    node.requests.submit(new Transfer(this, target, reply));
+    queue.submit(new Transfer(this, target, reply));
   }
 
   void enter(LeaderRequest<?> request, long now) {
     switch (request) {
-      case Change change -> replica.changeMembers(change.input.apply(add(change, now)));
-      case Transfer transfer ->
-          replica.transferLeadership(
-              new Input.TransferLeadership(add(transfer, now), transfer.target));
+      case Change change -> beginChange(change.input.apply(add(change, now)));
+      case Transfer transfer -> beginTransfer(add(transfer, now), transfer.target);
       case ChangeCheck check -> ask(check, now);
     }
   }
 
   private long add(LeaderRequest<?> request, long now) {
-    request.endAt(now + node.options.requestTimeout().toNanos());
+    request.endAt(now + context.options().requestTimeout().toNanos());
     request.givenIn(NOT_YET);
     forNextStep.add(request);
     return pending.add(request);
@@ -119,6 +144,54 @@ public final class LeaderRequests {
   }
 
   // ---- changes
+
+  /// Gives a change of the members to the engine with the next step.
+  private void beginChange(Input.ChangeMembers change) {
+    if (mustFollowSnapshot(change)) {
+      refused(new Event.ChangeRefused(change.id(), ChangeRefused.Reason.CHANGE_UNDER_WAY));
+    } else {
+      mailbox.add(change);
+    }
+  }
+
+  /// The objection to a change of the members now, if this replica leads.
+  private Optional<ChangeRefused.Reason> objectionTo(Input.ChangeMembers change) {
+    return mustFollowSnapshot(change)
+        ? Optional.of(ChangeRefused.Reason.CHANGE_UNDER_WAY)
+        : engine.objectionTo(change);
+  }
+
+  private boolean mustFollowSnapshot(Input.ChangeMembers change) {
+    return !members.members().containsAll(change.target().members())
+        && mustSnapshotFirst.getAsBoolean();
+  }
+
+  /// A member rebuilds its disk. The leader proposes the present members once more: when that is
+  /// committed, the group has decided something without the votes and entries that the member has
+  /// lost. Other replicas leave this to the leader.
+  ///
+  /// The engine is told that the member is disconnected, though the leader may just have heard of
+  /// it. So the leader does not count on it when it judges whether the others can decide.
+  public void rejoinRequested(NodeId member, long number) {
+    if (!engine.status().leads()) {
+      return;
+    }
+    changeMembers(
+        change -> {
+          mailbox.add(new Input.Disconnected(member));
+          Engine.Status now = engine.status();
+          return new Input.ChangeMembers(
+              new RequestId(context.origin(), change),
+              now.configuration().withoutOutgoing(),
+              now.commitIndex(),
+              true);
+        },
+        outcome -> {
+          if (outcome instanceof Outcome.Done(var objection, var index)) {
+            outbox.send(member, new PeerMessage.RejoinResponse(group, number, index, objection));
+          }
+        });
+  }
 
   public void refused(Event.ChangeRefused refusal) {
     pending
@@ -154,10 +227,21 @@ public final class LeaderRequests {
 
   // ---- transfers
 
+  /// Gives a transfer to the engine with the next step.
+  ///
+  /// @param number of the client's request, or [PendingRequests#NONE]
+  public void beginTransfer(long number, NodeId target) {
+    leader.transferBegins(target);
+    mailbox.add(new Input.TransferLeadership(number, target));
+  }
+
   public void refused(Event.TransferRefused refusal) {
     pending
         .remove(refusal.number(), Transfer.class)
         .ifPresent(transfer -> object(transfer, refusal.reason()));
+    if (refusal.reason() != TransferRefused.Reason.TRANSFER_UNDER_WAY) {
+      leader.transferFailed();
+    }
   }
 
   /// A node leads this epoch. That ends the transfers of earlier epochs.
@@ -176,23 +260,19 @@ public final class LeaderRequests {
 
   /// Sends the check to the leader, which may be another node. An answer names the check by number
   /// only, and may be one to an earlier run of this process. So the numbers in messages begin at
-  /// [Node#origin].
+  /// [NodeContext#origin].
   private void ask(ChangeCheck check, long now) {
-    check.endAt(now + node.options.engineOptions().electionTimeout().toNanos());
+    check.endAt(now + context.electionTimeoutNanos());
     long number = pending.add(check);
     Input.ChangeMembers change = check.input.apply(number);
-    node.replicas.activate(replica);
-    if (replica.leader.isSelf()) {
-      answered(number + node.origin, replica.objectionTo(change));
-    } else if (replica.leader.isKnown()) {
-      node.outbox.send(
-          replica.leader.id().orElseThrow(),
+    mailbox.activate();
+    if (leader.isSelf()) {
+      answered(number + context.origin(), objectionTo(change));
+    } else if (leader.isKnown()) {
+      outbox.send(
+          leader.id().orElseThrow(),
           new PeerMessage.ChangeCheckRequest(
-              replica.group,
-              number + node.origin,
-              change.target(),
-              change.basis(),
-              change.strict()));
+              group, number + context.origin(), change.target(), change.basis(), change.strict()));
     } else {
       pending
           .remove(number, ChangeCheck.class)
@@ -205,16 +285,14 @@ public final class LeaderRequests {
     Input.ChangeMembers change =
         new Input.ChangeMembers(
             RequestId.NONE, request.target(), request.basis(), request.strict());
-    node.outbox.send(
-        from,
-        new PeerMessage.ChangeCheckResponse(
-            replica.group, request.number(), replica.objectionTo(change)));
+    outbox.send(
+        from, new PeerMessage.ChangeCheckResponse(group, request.number(), objectionTo(change)));
   }
 
   public void answered(long number, Optional<ChangeRefused.Reason> objection) {
     pending
-        .remove(number - node.origin, ChangeCheck.class)
-        .ifPresent(check -> node.requests.end(check, new Outcome.Done<>(objection, 0)));
+        .remove(number - context.origin(), ChangeCheck.class)
+        .ifPresent(check -> queue.end(check, new Outcome.Done<>(objection, 0)));
   }
 
   // ---- how they end
@@ -240,25 +318,25 @@ public final class LeaderRequests {
   }
 
   private <E> void endUnknown(LeaderRequest<E> request, Doubt doubt) {
-    node.requests.end(request, new Outcome.Unknown<>(doubt));
+    queue.end(request, new Outcome.Unknown<>(doubt));
   }
 
   private <E> void object(LeaderRequest<E> request, E objection) {
-    node.requests.end(request, new Outcome.Done<>(Optional.of(objection), 0));
+    queue.end(request, new Outcome.Done<>(Optional.of(objection), 0));
   }
 
   private <E> void done(LeaderRequest<E> request, long index) {
-    node.requests.end(request, new Outcome.Done<>(Optional.empty(), index));
+    queue.end(request, new Outcome.Done<>(Optional.empty(), index));
   }
 
   private <E> void refuse(LeaderRequest<E> request, Reason reason) {
-    node.requests.end(request, new Outcome.Refused<>(reason));
+    queue.end(request, new Outcome.Refused<>(reason));
   }
 
   private <E, T extends LeaderRequest<E>> void endIf(
       Class<T> kind, Predicate<T> condition, Doubt doubt) {
     for (LeaderRequest<E> request : pending.removeIf(kind, condition)) {
-      node.requests.end(request, new Outcome.Unknown<>(doubt));
+      queue.end(request, new Outcome.Unknown<>(doubt));
     }
   }
 }

@@ -29,7 +29,7 @@ final class PendingCommand<R> extends PendingRequest<R> {
       Bytes payload,
       boolean idempotent,
       Consumer<Attempts<R>> reply) {
-    super(payload.length(), commands.open());
+    super(payload.length(), commands.groupPart());
     this.commands = commands;
     this.client = client;
     this.payload = payload;

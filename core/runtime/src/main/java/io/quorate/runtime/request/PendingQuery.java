@@ -27,7 +27,7 @@ final class PendingQuery<S extends StateMachine<?>, A> extends PendingRequest<A>
       BiFunction<S, Staleness, A> question,
       Consumer<Outcome<A>> reply,
       Consumer<Throwable> onError) {
-    super(0, queries.open());
+    super(0, queries.groupPart());
     this.queries = queries;
     this.consistency = consistency;
     this.awaited = awaited;

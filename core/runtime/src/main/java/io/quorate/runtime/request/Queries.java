@@ -1,12 +1,16 @@
 package io.quorate.runtime.request;
 
+import io.quorate.protocol.Engine;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.Staleness;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownLeader;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.port.NodeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -19,27 +23,41 @@ import java.util.function.Predicate;
 ///
 /// Owned by the node's thread, except for [#submit].
 public final class Queries<S extends StateMachine<?>> {
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final Engine engine;
+  private final Mailbox mailbox;
+  private final KnownLeader leader;
+  private final ApplyQueue applyQueue;
+  private final RequestQueue queue;
   private final ReadQueue<S> reads;
   private final S stateMachine;
-  private final RequestQueue.GroupPart open;
+  private final RequestQueue.GroupPart groupPart;
 
   /// The state is new enough for these, but is just being changed, or does not satisfy their
   /// condition.
-  private final List<PendingQuery<S, ?>> awaiting = new ArrayList<>();
+  private final List<PendingQuery<S, ?>> awaitingQueries = new ArrayList<>();
 
-  /// @param open counts the requests of the replica
-  Queries(Replica<S, ?> replica, Node node, ReadQueue<S> reads, RequestQueue.GroupPart open) {
-    this.replica = replica;
-    this.node = node;
+  /// @param groupPart counts the requests of the replica
+  Queries(
+      NodeContext context,
+      GroupState state,
+      S stateMachine,
+      RequestQueue queue,
+      ReadQueue<S> reads,
+      RequestQueue.GroupPart groupPart) {
+    this.context = context;
+    this.engine = state.engine();
+    this.mailbox = state.mailbox();
+    this.leader = state.leader();
+    this.applyQueue = state.applyQueue();
+    this.stateMachine = stateMachine;
+    this.queue = queue;
     this.reads = reads;
-    this.stateMachine = replica.stateMachine;
-    this.open = open;
+    this.groupPart = groupPart;
   }
 
-  RequestQueue.GroupPart open() {
-    return open;
+  RequestQueue.GroupPart groupPart() {
+    return groupPart;
   }
 
   /// Submits a query, from any thread.
@@ -52,15 +70,15 @@ public final class Queries<S extends StateMachine<?>> {
       BiFunction<S, Staleness, A> question,
       Consumer<Outcome<A>> reply,
       Consumer<Throwable> onError) {
-    node.requests.submit(new PendingQuery<>(this, consistency, awaited, question, reply, onError));
+    queue.submit(new PendingQuery<>(this, consistency, awaited, question, reply, onError));
   }
 
   public boolean isEmpty() {
-    return reads.isEmpty() && awaiting.isEmpty();
+    return reads.isEmpty() && awaitingQueries.isEmpty();
   }
 
   void enter(PendingQuery<S, ?> query, Consistency consistency, long now) {
-    query.endAt(now + node.options.requestTimeout().toNanos());
+    query.endAt(now + context.options().requestTimeout().toNanos());
     boolean isNewEnough =
         switch (consistency) {
           case Consistency.Linearizable _ -> false;
@@ -68,36 +86,36 @@ public final class Queries<S extends StateMachine<?>> {
           case Consistency.Bounded(var bound) -> reads.isWithin(bound, now);
         };
     if (isNewEnough) {
-      answer(query, replica.staleness(now));
+      answer(query, staleness(now));
     } else {
       reads.add(query);
-      replica.requestStep();
+      mailbox.requestStep();
     }
   }
 
   private void answer(PendingQuery<S, ?> query, Staleness staleness) {
     if (!isStateReadable() || query.waits(stateMachine)) {
-      awaiting.add(query);
-      node.replicas.activate(replica);
+      awaitingQueries.add(query);
+      mailbox.activate();
     } else {
-      node.requests.left(query);
+      queue.left(query);
       try {
-        query.answerFrom(stateMachine, replica.state.appliedIndex(), staleness);
+        query.answerFrom(stateMachine, applyQueue.appliedIndex(), staleness);
       } catch (RuntimeException | Error e) {
-        node.requests.callbackFailed(e);
+        queue.callbackFailed(e);
       }
     }
   }
 
   private boolean isStateReadable() {
-    return !replica.state.isBusy() && !replica.state.isReplaying();
+    return !applyQueue.isBusy() && !applyQueue.isReplaying();
   }
 
   /// Answers the queries that the state can answer by now.
   ///
   /// @param stateIsNew whether the state has changed since the last time
   public void answer(long now, boolean stateIsNew) {
-    boolean isIdle = awaiting.isEmpty() && !reads.isReady(replica.state.appliedIndex());
+    boolean isIdle = awaitingQueries.isEmpty() && !reads.isReady(applyQueue.appliedIndex());
     if (isIdle || !isStateReadable()) {
       return;
     }
@@ -105,9 +123,9 @@ public final class Queries<S extends StateMachine<?>> {
     if (stateIsNew) {
       ready.addAll(takeAwaitingIf(query -> !query.waits(stateMachine)));
     }
-    ready.addAll(reads.ready(replica.state.appliedIndex()));
+    ready.addAll(reads.ready(applyQueue.appliedIndex()));
     if (!ready.isEmpty()) {
-      Staleness staleness = replica.staleness(now);
+      Staleness staleness = staleness(now);
       ready.forEach(query -> answer(query, staleness));
     }
   }
@@ -124,12 +142,19 @@ public final class Queries<S extends StateMachine<?>> {
   }
 
   private <A> void refuse(PendingQuery<S, A> query, Reason reason) {
-    node.requests.end(query, new Outcome.Refused<>(reason));
+    queue.end(query, new Outcome.Refused<>(reason));
   }
 
   private List<PendingQuery<S, ?>> takeAwaitingIf(Predicate<PendingQuery<S, ?>> condition) {
     List<PendingQuery<S, ?>> taken = new ArrayList<>();
-    awaiting.removeIf(query -> condition.test(query) && taken.add(query));
+    awaitingQueries.removeIf(query -> condition.test(query) && taken.add(query));
     return taken;
+  }
+
+  private Staleness staleness(long now) {
+    return new Staleness(
+        engine.announcedCommitIndex() - applyQueue.appliedIndex(),
+        leader.heardAgo(now),
+        reads.age(now));
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.PeerMessage.SnapshotBlock;
 import io.quorate.runtime.codec.SnapshotMetadata;
+import io.quorate.runtime.recovery.SnapshotContent;
 import io.quorate.wal.DiskFullException;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.Snapshot;

@@ -1,5 +1,6 @@
 package io.quorate.runtime.snapshot;
 
+import io.quorate.runtime.group.Mailbox;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -13,33 +14,34 @@ import java.util.Set;
 ///
 /// A group that executes a long command when its turn comes cannot use it. The next group goes on,
 /// and the late one begins as soon as it can, even beside another one: such commands may follow
-/// each other, and it would hardly ever be free at the right moment.
-///
-/// Owned by the node's thread.
+/// each other, and it would hardly ever be free at the right moment. A group is represented by its
+/// [Mailbox]. Owned by the node's thread.
 public final class SnapshotTurns {
-  private final SequencedSet<Snapshots> waiting = new LinkedHashSet<>();
+  private final SequencedSet<Mailbox> waitingGroups = new LinkedHashSet<>();
 
-  /// Those whose turn has come while they executed a long command.
-  private final Set<Snapshots> late = new HashSet<>();
+  /// The groups whose turn has come while they executed a long command.
+  private final Set<Mailbox> lateGroups = new HashSet<>();
 
   private int underWay;
 
-  /// Whether a snapshot that is due may begin now. If not, its group waits for its turn.
-  boolean mayBegin(Snapshots group) {
-    if (late.contains(group) || isTurnOf(group) || (underWay == 0 && waiting.isEmpty())) {
+  /// Returns true if the group may begin its snapshot now, and otherwise queues the group.
+  boolean claim(Mailbox group) {
+    if (lateGroups.contains(group)
+        || isTurnOf(group)
+        || (underWay == 0 && waitingGroups.isEmpty())) {
       return true;
     }
-    waiting.add(group);
+    waitingGroups.add(group);
     return false;
   }
 
-  private boolean isTurnOf(Snapshots group) {
-    return underWay == 0 && !waiting.isEmpty() && waiting.getFirst() == group;
+  private boolean isTurnOf(Mailbox group) {
+    return underWay == 0 && !waitingGroups.isEmpty() && waitingGroups.getFirst() == group;
   }
 
-  void begin(Snapshots group) {
-    waiting.remove(group);
-    late.remove(group);
+  void begin(Mailbox group) {
+    waitingGroups.remove(group);
+    lateGroups.remove(group);
     underWay++;
   }
 
@@ -49,25 +51,25 @@ public final class SnapshotTurns {
   }
 
   /// The group executes a long command.
-  void cannotBegin(Snapshots group) {
+  void passTurn(Mailbox group) {
     if (isTurnOf(group)) {
-      waiting.removeFirst();
-      late.add(group);
+      waitingGroups.removeFirst();
+      lateGroups.add(group);
       callNext();
     }
   }
 
   /// The group needs no snapshot any more.
-  void withdraw(Snapshots group) {
-    late.remove(group);
-    if (!waiting.isEmpty() && waiting.remove(group)) {
+  void withdraw(Mailbox group) {
+    lateGroups.remove(group);
+    if (!waitingGroups.isEmpty() && waitingGroups.remove(group)) {
       callNext();
     }
   }
 
   private void callNext() {
-    if (underWay == 0 && !waiting.isEmpty()) {
-      waiting.getFirst().requestStep();
+    if (underWay == 0 && !waitingGroups.isEmpty()) {
+      waitingGroups.getFirst().requestStep();
     }
   }
 }

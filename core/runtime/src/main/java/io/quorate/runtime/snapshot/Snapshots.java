@@ -1,15 +1,25 @@
 package io.quorate.runtime.snapshot;
 
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.SnapshotOptions;
-import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.runtime.event.NodeEvent;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownMembers;
+import io.quorate.runtime.group.Mailbox;
+import io.quorate.runtime.log.DiskState;
+import io.quorate.runtime.log.NodeLog;
+import io.quorate.runtime.log.Writes;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.PeerVersions;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.recovery.SnapshotContent;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Reason;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Taking;
@@ -17,9 +27,11 @@ import io.quorate.wal.DiskFullException;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
+import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -35,61 +47,80 @@ import org.slf4j.LoggerFactory;
 public final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final Writes writes;
+  private final DiskState disk;
+  private final PeerVersions versions;
+  private final Outbox outbox;
+  private final SnapshotTurns turns;
+  private final long group;
+  private final Engine engine;
+  private final Mailbox mailbox;
+  private final KnownMembers members;
+  private final ApplyQueue applyQueue;
+  private final StateMachine<?> stateMachine;
+  private final StateDamage stateDamage;
+  private final SnapshotStore store;
   private final SnapshotOptions options;
   private final SnapshotPolicy policy;
   private final SnapshotPolicy.Situation situation = new ReplicaSituation();
   private final SnapshotFiles files;
-  private final StateParts parts;
-  private final GroupStateFiles stateFiles;
   private final SnapshotSender sender;
   private final SnapshotFetcher fetcher;
 
-  public Snapshots(Replica<?, ?> replica, Node node, Optional<Snapshot> newest) {
-    this.replica = replica;
-    this.node = node;
-    this.options = node.options.snapshots();
+  /// Present from the end of a fetch to the end of the next step, in which the engine may install
+  /// it.
+  private Optional<FetchedState> pendingState = Optional.empty();
+
+  /// The state in another member's snapshot, which is durable here.
+  ///
+  /// @param install makes it the replica's state
+  public record FetchedState(SnapshotMetadata metadata, Runnable install) {}
+
+  public Snapshots(
+      NodeContext context,
+      NodeLog log,
+      Peers peers,
+      TransferPorts transfers,
+      SnapshotTurns turns,
+      GroupState state,
+      StateMachine<?> stateMachine,
+      StateDamage stateDamage,
+      Optional<Snapshot> newest) {
+    this.context = context;
+    this.writes = log.writes();
+    this.disk = log.disk();
+    this.versions = peers.versions();
+    this.outbox = peers.outbox();
+    this.turns = turns;
+    this.group = state.group();
+    this.engine = state.engine();
+    this.mailbox = state.mailbox();
+    this.members = state.members();
+    this.applyQueue = state.applyQueue();
+    this.stateMachine = stateMachine;
+    this.stateDamage = stateDamage;
+    this.store = transfers.store();
+    this.options = context.options().snapshots();
     this.policy = new SnapshotPolicy(options);
     this.files =
-        new SnapshotFiles(
-            replica.group,
-            node.transfers.store(),
-            node.transfers.background(),
-            newest,
-            this::isBeingWritten);
-    this.parts = new StateParts(replica, node, this);
-    this.stateFiles = new GroupStateFiles(replica, node, files, parts, this);
+        new SnapshotFiles(group, store, transfers.background(), newest, this::isBeingWritten);
     this.sender =
-        new SnapshotSender(
-            node.transfers, files, () -> Optional.of(replica.engine.epoch()), this::sendEnded);
-    this.fetcher = new SnapshotFetcher(node.transfers);
+        new SnapshotSender(transfers, files, () -> Optional.of(engine.epoch()), this::sendEnded);
+    this.fetcher = new SnapshotFetcher(transfers);
   }
 
   private boolean isBeingWritten() {
     return policy.isTaking() || fetcher.isFetching();
   }
 
-  /// The files of the state machine.
-  public StateFiles stateFiles() {
-    return stateFiles;
+  SnapshotFiles files() {
+    return files;
   }
 
   /// Whether a part of the present state is in files.
   public boolean hasStateFiles() {
     return files.isAnyUsed();
-  }
-
-  /// What is fetched of the state because it is damaged here.
-  public StateParts parts() {
-    return parts;
-  }
-
-  /// The node cannot start with this snapshot. The snapshot itself was checked before, so a state
-  /// file that it needs is damaged. The next start fetches the state from other members if there
-  /// are any.
-  public void cannotLoad(Snapshot snapshot, IOException why) {
-    stateFiles.cannotLoad(why);
   }
 
   /// The last entry that a durable snapshot covers, or 0.
@@ -102,9 +133,20 @@ public final class Snapshots {
     return files.newest().isPresent() ? files.newest().get().bytes() : 0;
   }
 
+  /// Gives the state machine the state in a snapshot of this node, at a start.
+  public void restore(Snapshot snapshot) {
+    try (InputStream content = store.content(snapshot)) {
+      load(content, store.files(snapshot)).run();
+    } catch (IOException e) {
+      stateDamage.cannotLoad(e);
+      throw new UncheckedIOException(
+          "the snapshot %s cannot be read: %s".formatted(store.path(snapshot), e.getMessage()), e);
+    }
+  }
+
   /// See [StateMachine#load].
-  public Runnable load(InputStream content, List<StateFile.Part> parts) throws IOException {
-    Runnable state = replica.stateMachine.load(content, parts);
+  private Runnable load(InputStream content, List<StateFile.Part> parts) throws IOException {
+    Runnable state = stateMachine.load(content, parts);
     return () -> {
       parts.forEach(part -> files.use(part.file()));
       state.run();
@@ -113,12 +155,11 @@ public final class Snapshots {
 
   /// When [#due] has something to do next.
   public long nextDeadline() {
-    return Math.min(fetcher.nextDeadline(), parts.nextDeadline());
+    return fetcher.nextDeadline();
   }
 
   public void due(long now) {
     fetcher.due(now);
-    parts.due(now);
   }
 
   // ---- transfers
@@ -126,13 +167,15 @@ public final class Snapshots {
   /// A member requests blocks. One of an earlier release may not be able to read this replica's
   /// snapshots. Members of its own release can help it: the leader names another source after a
   /// while.
-  public void requested(NodeId from, PeerMessage.SnapshotRequest request) {
-    replica.requestStep(); // takes a snapshot if one is wanted now
-    if (!replica.consistency.understands(from)) {
-      node.outbox.send(from, request.refusal());
-    } else if (!sender.respond(from, request, !replica.stateMachine.repairsFiles())) {
+  ///
+  /// @param canReadMetadata whether the member understands the checksum in the metadata
+  public void requested(NodeId from, PeerMessage.SnapshotRequest request, boolean canReadMetadata) {
+    mailbox.requestStep(); // takes a snapshot if one is wanted now
+    if (!canReadMetadata) {
+      outbox.send(from, request.refusal());
+    } else if (!sender.respond(from, request, !stateMachine.repairsFiles())) {
       sender.recordRefusal(from, request.atLeast()).ifPresent(this::requestForMember);
-      long appliedIndex = replica.state.appliedIndex();
+      long appliedIndex = applyQueue.appliedIndex();
       if (appliedIndex >= request.atLeast() && appliedIndex > index()) {
         requestForMember(Format.PRESENT_FILES);
       }
@@ -144,12 +187,12 @@ public final class Snapshots {
   private void sendEnded(SnapshotSender.Result result) {
     switch (result) {
       case SnapshotSender.Sent(var to, var snapshot) ->
-          node.events.accept(new NodeEvent.SnapshotSent(replica.group, to, snapshot.index()));
+          context.report(new NodeEvent.SnapshotSent(group, to, snapshot.index()));
       case SnapshotSender.Unreadable(var snapshot, var file, var damage) -> {
         Optional<String> name = file.map(FileReference::name);
-        damage.ifPresent(cause -> stateFiles.damaged(name.orElseThrow(), cause));
+        damage.ifPresent(cause -> stateDamage.damaged(name.orElseThrow(), cause));
         if (file.filter(files::isUsed).isPresent()) {
-          replica.betweenCommands(() -> replica.stateMachine.checkFiles(name));
+          applyQueue.betweenCommands(() -> stateMachine.checkFiles(name));
         } else if (!isTaking() && files.newest().equals(Optional.of(snapshot))) {
           requestForMember(Format.PRESENT_FILES);
         }
@@ -169,11 +212,11 @@ public final class Snapshots {
     if (fetcher.canBegin()) {
       LOG.info(
           "{}: fetching a snapshot that reaches {} from {}",
-          node.names.of(replica.group),
+          context.names().of(group),
           atLeast,
-          node.names.of(source));
+          context.names().of(source));
       fetcher.begin(
-          new SnapshotFetcher.Target(replica.group, atLeast, source), this::load, this::fetchEnded);
+          new SnapshotFetcher.Target(group, atLeast, source), this::load, this::fetchEnded);
     }
     fetcher.repeatRequest();
   }
@@ -209,22 +252,31 @@ public final class Snapshots {
         }
         add(snapshot);
         if (!isDropped()) {
-          LOG.info("{}: got a snapshot at {}", node.names.of(replica.group), snapshot.index());
-          replica.fetched(metadata, install, sourceEpoch);
+          LOG.info("{}: got a snapshot at {}", context.names().of(group), snapshot.index());
+          pendingState = Optional.of(new FetchedState(metadata, install));
+          mailbox.add(new Input.SnapshotReceived(metadata.head(), sourceEpoch));
         }
       }
       case SnapshotFetcher.Failed(var reason) -> {
-        LOG.warn("{}: cannot fetch a snapshot: {}", node.names.of(replica.group), reason);
+        LOG.warn("{}: cannot fetch a snapshot: {}", context.names().of(group), reason);
         files.makeRoom();
       }
     }
+  }
+
+  public Optional<FetchedState> pendingState() {
+    return pendingState;
+  }
+
+  /// The pending state is installed, or not needed.
+  public void clearPendingState() {
+    pendingState = Optional.empty();
   }
 
   // ---- reasons for a snapshot
 
   public void applied(long commandBytes) {
     policy.applied(commandBytes);
-    node.logMemory.changed(commandBytes + SnapshotOptions.ENTRY_OVERHEAD);
   }
 
   /// The disk is full: frees the state files that only snapshots keep. Only other members may need
@@ -235,10 +287,10 @@ public final class Snapshots {
     if (files.bytesOfPrevious() > 0) {
       files.makeRoom();
     }
-    policy.retryNow(node.now());
+    policy.retryNow(context.now());
     boolean isDue = policy.applies(Reason.DISK_SPACE, situation);
     if (isDue) {
-      replica.requestStep();
+      mailbox.requestStep();
     }
     return isDue;
   }
@@ -246,7 +298,7 @@ public final class Snapshots {
   /// Whether a member may need the log that follows the last snapshot: it is fetching that snapshot
   /// or another member's, or has done so and is still behind.
   public boolean isBeingFetched() {
-    return !node.log.full() && (sender.isSending() || replica.engine.hasCatchingUpFollower());
+    return !disk.isLogFull() && (sender.isSending() || engine.hasCatchingUpFollower());
   }
 
   /// The node's log has grown too long because of this group, so it has to keep nothing. If the
@@ -257,28 +309,28 @@ public final class Snapshots {
   /// and the next snapshot waits behind that. So the older snapshot, which only other members may
   /// need, is deleted at once.
   public void shortenLog() {
-    if (node.log.full() && node.disk.stalls()) {
+    if (disk.isLogFull() && disk.stalls()) {
       files.makeRoom();
     }
     long covered = index();
-    if (replica.state.appliedIndex() > covered) {
+    if (applyQueue.appliedIndex() > covered) {
       policy.requestForNodeLog();
-    } else if (replica.state.appliedIndex() == covered && covered > 0) {
-      node.writes.whenDurable(() -> replica.input(new Input.Snapshotted(covered, 0, 0)));
+    } else if (applyQueue.appliedIndex() == covered && covered > 0) {
+      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(covered, 0, 0)));
     }
-    replica.requestStep();
+    mailbox.requestStep();
   }
 
-  /// See [StateFiles#requestSnapshot].
-  void request() {
+  /// See [io.quorate.runtime.StateFiles#requestSnapshot].
+  public void request() {
     policy.requestForStateMachine();
-    replica.requestStep();
+    mailbox.requestStep();
   }
 
   /// Takes a snapshot as soon as possible, for a member that can read this format.
   void requestForMember(Format format) {
     policy.requestForMember(format);
-    replica.requestStep();
+    mailbox.requestStep();
   }
 
   /// The other members have left. The newest snapshot may have no copy, so another takes its place.
@@ -323,14 +375,14 @@ public final class Snapshots {
   /// finds the entry again.
   public void dropFirstEntry() {
     if (keepsFirstEntry()) {
-      node.writes.whenDurable(() -> replica.input(new Input.Snapshotted(1, 0, 0)));
+      writes.whenDurable(() -> mailbox.add(new Input.Snapshotted(1, 0, 0)));
     }
   }
 
   private boolean keepsFirstEntry() {
     return files.newest().filter(snapshot -> !snapshot.files().isEmpty()).isPresent()
-        && replica.state.appliedIndex() > 0
-        && replica.engine.status().baseIndex() == 0;
+        && applyQueue.appliedIndex() > 0
+        && engine.status().baseIndex() == 0;
   }
 
   // ---- taking a snapshot
@@ -339,13 +391,13 @@ public final class Snapshots {
   ///
   /// @return whether its turn has come; the caller then has to [#take] or [#postpone] the snapshot
   public boolean claimTurn() {
-    if (fetcher.isSupersededAt(replica.state.appliedIndex())) {
+    if (fetcher.isSupersededAt(applyQueue.appliedIndex())) {
       abandonFetch(); // the replica could continue by the log after all
     }
     boolean wasWaiting = policy.isWaiting();
     policy.update(situation);
     if (policy.isWaiting() && !isDropped()) {
-      return node.snapshotTurns.mayBegin(this);
+      return turns.claim(mailbox);
     }
     if (wasWaiting) {
       postpone();
@@ -354,20 +406,15 @@ public final class Snapshots {
   }
 
   /// The state machine is executing a command on another thread. Other groups do not wait for it.
-  public void cannotBegin() {
-    node.snapshotTurns.cannotBegin(this);
+  public void passTurn() {
+    turns.passTurn(mailbox);
   }
 
   /// Gives up the turn, for example because the engine cannot describe a snapshot of the present
   /// state yet.
   public void postpone() {
     policy.withdraw();
-    node.snapshotTurns.withdraw(this);
-  }
-
-  /// It is this group's turn.
-  void requestStep() {
-    replica.requestStep();
+    turns.withdraw(mailbox);
   }
 
   boolean isTaking() {
@@ -379,39 +426,40 @@ public final class Snapshots {
     return policy.indexBeingTaken();
   }
 
-  public void take(SnapshotMetadata facts, StateMachine.View view) {
+  public void take(SnapshotMetadata metadata, StateMachine.View view) {
     Taking taking = policy.begin(situation);
-    node.snapshotTurns.begin(this);
-    node.writes.whenDurable(() -> {
+    turns.begin(mailbox);
+    writes.whenDurable(() -> {
       if (isDropped()) {
-        policy.failed(node.now());
-        node.snapshotTurns.end();
+        policy.failed(context.now());
+        turns.end();
       } else {
-        node.background(() -> write(facts, view, taking.format()), done -> ended(taking, done));
+        context.background(
+            () -> write(metadata, view, taking.format()), done -> ended(taking, done));
       }
     });
   }
 
   /// Returns nothing if the disk is full, or a state file is damaged. The log stays as it is, and
   /// the next attempt comes in its time.
-  private Optional<Snapshot> write(SnapshotMetadata facts, StateMachine.View view, Format format)
+  private Optional<Snapshot> write(SnapshotMetadata metadata, StateMachine.View view, Format format)
       throws IOException {
     try {
       return Optional.of(
           SnapshotContent.write(
-              node.ports.snapshots(),
-              replica.group,
-              facts,
+              store,
+              group,
+              metadata,
               format == Format.FORMER_FILES ? view.inFormerFormat() : view,
               format == Format.COMPLETE));
     } catch (DiskFullException | DamagedSnapshotException e) {
-      LOG.warn("cannot write a snapshot of {}: {}", node.names.of(replica.group), e.getMessage());
+      LOG.warn("cannot write a snapshot of {}: {}", context.names().of(group), e.getMessage());
       return Optional.empty();
     }
   }
 
   private void ended(Taking taking, Optional<Snapshot> written) {
-    node.snapshotTurns.end();
+    turns.end();
     if (taking.format() == Format.FORMER_FILES) {
       files.setInFormerFormat(written);
     }
@@ -421,31 +469,30 @@ public final class Snapshots {
     if (written.isPresent()) {
       taken(taking, written.get());
     } else {
-      policy.failed(node.now());
+      policy.failed(context.now());
       files.makeRoom();
-      replica.requestStep(); // the state machine has memory again
+      mailbox.requestStep(); // the state machine has memory again
     }
   }
 
   private void taken(Taking taking, Snapshot snapshot) {
-    policy.written(snapshot.index() >= index(), node.now());
+    policy.written(snapshot.index() >= index(), context.now());
     add(snapshot);
     if (isDropped()) {
       return;
     }
-    node.events.accept(
-        new NodeEvent.SnapshotTaken(replica.group, snapshot.index(), snapshot.bytes()));
+    context.report(new NodeEvent.SnapshotTaken(group, snapshot.index(), snapshot.bytes()));
     if (!isBeingFetched() && SnapshotPolicy.isWorthFreeing(files.bytesOfPrevious(), situation)) {
       files.makeRoom();
     }
     if (taking.overridesFetch() || !isBeingFetched()) {
-      replica.input(
+      mailbox.add(
           taking.keepsNoEntries()
               ? new Input.Snapshotted(snapshot.index(), 0, 0)
               : new Input.Snapshotted(
                   snapshot.index(), options.keptCommands(), options.keptBytes()));
     } else {
-      replica.requestStep(); // its status tells of the snapshot
+      mailbox.requestStep(); // its status tells of the snapshot
     }
   }
 
@@ -454,30 +501,30 @@ public final class Snapshots {
   private void add(Snapshot snapshot) {
     files.add(snapshot);
     if (isDropped()) {
-      node.writes.whenDurable(files::deleteAll);
+      writes.whenDurable(files::deleteAll);
     }
   }
 
   private boolean isDropped() {
-    return !node.replicas.hosts(replica);
+    return !mailbox.isOpen();
   }
 
   /// The node has dropped the group and is writing that down. All files of the group are deleted.
   public void drop() {
     postpone();
     abandonFetch();
-    node.writes.whenDurable(files::deleteAll);
+    writes.whenDurable(files::deleteAll);
   }
 
   private final class ReplicaSituation implements SnapshotPolicy.Situation {
     @Override
     public long now() {
-      return node.now();
+      return context.now();
     }
 
     @Override
     public long appliedIndex() {
-      return replica.state.appliedIndex();
+      return applyQueue.appliedIndex();
     }
 
     @Override
@@ -507,7 +554,7 @@ public final class Snapshots {
 
     @Override
     public boolean isDiskFull() {
-      return node.log.full();
+      return disk.isLogFull();
     }
 
     @Override
@@ -522,13 +569,13 @@ public final class Snapshots {
 
     @Override
     public boolean isOnlyMember() {
-      return replica.members.members().size() == 1;
+      return members.members().size() == 1;
     }
 
     @Override
     public boolean hasMemberWithoutStateFiles() {
-      return replica.members.members().stream()
-          .anyMatch(member -> node.versions.isBefore(PeerMessage.Version.STATE_FILES, member));
+      return members.members().stream()
+          .anyMatch(member -> versions.isBefore(PeerMessage.Version.STATE_FILES, member));
     }
   }
 }

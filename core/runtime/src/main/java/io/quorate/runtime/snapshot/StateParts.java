@@ -1,16 +1,24 @@
 package io.quorate.runtime.snapshot;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.repair.PartSearch;
 import io.quorate.protocol.repair.SearchEffect;
 import io.quorate.protocol.repair.Situation;
 import io.quorate.protocol.repair.Situation.Ability;
 import io.quorate.runtime.StateFiles.MissingParts;
+import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
-import io.quorate.runtime.node.Node;
-import io.quorate.runtime.replica.Replica;
+import io.quorate.runtime.group.ApplyQueue;
+import io.quorate.runtime.group.GroupState;
+import io.quorate.runtime.group.KnownMembers;
+import io.quorate.runtime.peer.KnownPeers;
+import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.PeerVersions;
+import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.NodeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +38,15 @@ public final class StateParts {
   private static final Logger LOG = LoggerFactory.getLogger(StateParts.class);
   private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final Replica<?, ?> replica;
-  private final Node node;
+  private final NodeContext context;
+  private final PeerVersions versions;
+  private final KnownPeers knownPeers;
+  private final Outbox outbox;
+  private final long group;
+  private final Engine engine;
+  private final KnownMembers members;
+  private final ApplyQueue applyQueue;
+  private final StateMachine<?> stateMachine;
   private final Snapshots snapshots;
   private final PartSearch search;
   private final PartSender sender;
@@ -43,28 +58,41 @@ public final class StateParts {
   /// When to report for whom commands wait, if they do.
   private long reportAt = Long.MAX_VALUE;
 
-  StateParts(Replica<?, ?> replica, Node node, Snapshots snapshots) {
-    this.replica = replica;
-    this.node = node;
+  public StateParts(
+      NodeContext context,
+      Peers peers,
+      TransferPorts transfers,
+      GroupState state,
+      StateMachine<?> stateMachine,
+      Snapshots snapshots) {
+    this.context = context;
+    this.versions = peers.versions();
+    this.knownPeers = peers.knownPeers();
+    this.outbox = peers.outbox();
+    this.group = state.group();
+    this.engine = state.engine();
+    this.members = state.members();
+    this.applyQueue = state.applyQueue();
+    this.stateMachine = stateMachine;
     this.snapshots = snapshots;
     this.search =
         new PartSearch(
-            node.self,
-            node.origin,
-            node.transfers.sourceTimeoutNanos(),
+            context.self(),
+            context.origin(),
+            transfers.sourceTimeoutNanos(),
             text -> Question.of(text).digest());
-    this.sender = new PartSender(node.transfers);
+    this.sender = new PartSender(transfers);
   }
 
   /// Another member misses a part.
   public void requested(NodeId from, PeerMessage.StatePartRequest request) {
-    replica.betweenCommands(() -> {
+    applyQueue.betweenCommands(() -> {
       long partsTaken = search.partsTaken();
       sender.respond(
           from,
           request,
-          replica.stateMachine,
-          replica.state.appliedIndex(),
+          stateMachine,
+          applyQueue.appliedIndex(),
           lackingSince -> {
             snapshots.cover(lackingSince);
             return snapshots.covers(lackingSince) && search.saysLacking(partsTaken);
@@ -83,14 +111,14 @@ public final class StateParts {
     carryOut(search.commandWaits(situation()));
   }
 
-  long nextDeadline() {
+  public long nextDeadline() {
     return isDue ? Long.MAX_VALUE : search.deadline();
   }
 
-  void due(long now) {
+  public void due(long now) {
     if (nextDeadline() <= now) {
       isDue = true;
-      replica.betweenCommands(() -> {
+      applyQueue.betweenCommands(() -> {
         isDue = false;
         carryOut(search.due(situation()));
       });
@@ -99,7 +127,7 @@ public final class StateParts {
 
   /// A member has answered.
   public void arrived(NodeId from, StatePart part) {
-    replica.betweenCommands(() -> answered(from, part));
+    applyQueue.betweenCommands(() -> answered(from, part));
   }
 
   private void answered(NodeId from, StatePart part) {
@@ -135,8 +163,7 @@ public final class StateParts {
     for (SearchEffect effect : effects) {
       switch (effect) {
         case SearchEffect.Ask(var member, var number, var question) ->
-            node.outbox.send(
-                member, new PeerMessage.StatePartRequest(replica.group, number, question));
+            outbox.send(member, new PeerMessage.StatePartRequest(group, number, question));
         case SearchEffect.NextQuestion _ -> carryOut(search.ask(question(), situation()));
         case SearchEffect.FetchState(var member, var atLeast) -> snapshots.fetch(member, atLeast);
         case SearchEffect.GiveUp(var index) -> {
@@ -160,29 +187,29 @@ public final class StateParts {
 
   private Situation situation() {
     SortedMap<NodeId, Situation.Member> others = new TreeMap<>();
-    for (NodeId member : replica.members.members()) {
+    for (NodeId member : members.members()) {
       // Members tell each other whom they have met.
       boolean mayHaveState =
-          node.peers.hasMet(member) || replica.engine.status().configuration().isVoter(member);
+          knownPeers.hasMet(member) || engine.status().configuration().isVoter(member);
       others.put(member, new Situation.Member(abilityOf(member), mayHaveState));
     }
-    others.remove(node.self);
+    others.remove(context.self());
     return new Situation(
-        node.now(),
+        context.now(),
         others,
-        replica.state.appliedIndex(),
-        replica.state.hasPostponed(),
+        applyQueue.appliedIndex(),
+        applyQueue.hasPostponed(),
         missing.map(MissingParts::lostElsewhere).orElse(Long.MAX_VALUE));
   }
 
   private Ability abilityOf(NodeId member) {
-    if (node.versions.of(member) >= PeerMessage.Version.NO_STATE) {
+    if (versions.of(member) >= PeerMessage.Version.NO_STATE) {
       return Ability.GIVING_UP;
     }
-    if (node.versions.of(member) >= PeerMessage.Version.STATE_PARTS) {
+    if (versions.of(member) >= PeerMessage.Version.STATE_PARTS) {
       return Ability.PARTS;
     }
-    return node.versions.isBefore(PeerMessage.Version.STATE_PARTS, member)
+    return versions.isBefore(PeerMessage.Version.STATE_PARTS, member)
         ? Ability.SNAPSHOTS
         : Ability.UNKNOWN;
   }
@@ -190,16 +217,16 @@ public final class StateParts {
   /// Tells the operator for whom commands wait. Not at once: members give up a part after some
   /// seconds.
   private void report(Set<NodeId> silent, Set<NodeId> undecided) {
-    long next = node.now() + REPORT_INTERVAL_NANOS;
-    boolean commandWaits = replica.state.hasPostponed();
+    long next = context.now() + REPORT_INTERVAL_NANOS;
+    boolean commandWaits = applyQueue.hasPostponed();
     if (!commandWaits || reportAt == Long.MAX_VALUE) {
       reportAt = commandWaits ? next : Long.MAX_VALUE;
-    } else if (reportAt - node.now() <= 0) {
+    } else if (reportAt - context.now() <= 0) {
       reportAt = next;
       LOG.warn(
           "{}: commands wait for a damaged part of the state that no member has sent. Without an"
               + " answer: {}. Not given up yet, maybe because the disk is full: {}",
-          node.names.of(replica.group),
+          context.names().of(group),
           names(silent),
           names(undecided));
     }
@@ -208,6 +235,6 @@ public final class StateParts {
   private String names(Set<NodeId> members) {
     return members.isEmpty()
         ? "none"
-        : members.stream().map(node.names::of).collect(Collectors.joining(", "));
+        : members.stream().map(context.names()::of).collect(Collectors.joining(", "));
   }
 }

@@ -45,7 +45,7 @@ import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.GroupLog;

@@ -13,7 +13,6 @@ import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
-import io.quorate.runtime.snapshot.SnapshotContent;
 import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.Disk;
 import io.quorate.wal.Identity;

@@ -2,7 +2,7 @@ package io.quorate.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;

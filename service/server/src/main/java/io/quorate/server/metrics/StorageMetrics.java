@@ -1,6 +1,6 @@
 package io.quorate.server.metrics;
 
-import io.quorate.runtime.node.NodeHandle;
+import io.quorate.runtime.NodeHandle;
 import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.wal.WriteStatistics;
 import java.util.function.LongSupplier;

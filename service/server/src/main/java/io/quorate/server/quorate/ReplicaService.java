@@ -11,7 +11,7 @@ import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
-import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.status.GroupHealthSummary;

@@ -1,7 +1,7 @@
 package io.quorate.server.quorate;
 
 import io.quorate.memory.MemoryAccounts;
-import io.quorate.runtime.node.MemberVersion;
+import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
 import java.time.Duration;
 import java.util.List;

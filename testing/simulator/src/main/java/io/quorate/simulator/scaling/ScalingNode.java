@@ -6,7 +6,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.simulator.event.Alarm;
 import io.quorate.simulator.event.EventQueue;
@@ -95,7 +95,7 @@ final class ScalingNode implements Ports.Network, Ports.Log, Ports.Background {
 
   /// Connects to all nodes that share a group with it.
   void connect() {
-    for (NodeId peer : node.peers.members()) {
+    for (NodeId peer : node.members()) {
       if (!peer.equals(id)) {
         node.connected(peer);
       }
@@ -188,7 +188,7 @@ final class ScalingNode implements Ports.Network, Ports.Log, Ports.Background {
   private void receive(NodeId from, Parcel frame, int count) {
     arrives(() -> {
       messagesOfRun += count;
-      node.inbox.received(from, frame);
+      node.received(from, frame);
     });
   }
 

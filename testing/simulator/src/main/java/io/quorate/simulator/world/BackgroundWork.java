@@ -1,6 +1,6 @@
 package io.quorate.simulator.world;
 
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.wal.memory.MemoryDisk;
 import java.io.IOException;
 import java.io.InterruptedIOException;

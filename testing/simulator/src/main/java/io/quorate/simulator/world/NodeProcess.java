@@ -16,9 +16,9 @@ import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.StoredVersion;
-import io.quorate.runtime.node.MemberVersion;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.peer.MemberVersion;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.simulator.event.Alarm;
@@ -55,6 +55,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   private final BackgroundWork work;
   private final Wal wal;
   private final SimulatedLog log;
+  private final MemoryAccounts memory;
   private final Node node;
   private final Alarm alarm;
   private final RecoveredLog recovered;
@@ -118,7 +119,8 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
             machine::time, (nanos, ring) -> machine.afterOwnTime(nanos, this, ring), this::run);
     NodeOptions usual = settings.nodeOptions(machine.priority());
     NodeOptions options = application.map(its -> its.options(machine.id(), usual)).orElse(usual);
-    this.node = new Node(machine.id(), options, ports, recovery);
+    this.memory = Node.accountsFor(options);
+    this.node = new Node(machine.id(), options, memory, ports, recovery);
   }
 
   /// Hosts the first group at once and learns of the others later. An application hosts its own
@@ -127,7 +129,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     machine.memberships().all().forEach(recovered::restore);
     versions.onStart(machine, versionAtStart);
     if (isPinned) {
-      node.upgrade.pin(ClusterVersion.INITIAL);
+      node.pinClusterVersion(ClusterVersion.INITIAL);
     }
     if (application.isPresent()) {
       application.get().start(this);
@@ -138,7 +140,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
       }
     }
     if (versions.areNegotiated()) {
-      node.upgrade.start();
+      node.startUpgrade();
     }
   }
 
@@ -245,32 +247,32 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
 
   @Override
   public void locate(NodeId peer, List<HostPort> addresses) {
-    node.peers.locate(peer, addresses);
+    node.locate(peer, addresses);
   }
 
   @Override
   public Map<NodeId, List<HostPort>> addresses() {
-    return node.peers.addresses();
+    return node.addresses();
   }
 
   @Override
   public boolean areAtLeast(int version, Collection<NodeId> nodes) {
-    return node.peers.areAtLeast(version, nodes);
+    return node.areAtLeast(version, nodes);
   }
 
   @Override
   public ClusterVersion clusterVersion() {
-    return node.upgrade.version();
+    return node.clusterVersion();
   }
 
   @Override
   public List<MemberVersion> memberVersions() {
-    return node.upgrade.members();
+    return node.memberVersions();
   }
 
   @Override
   public CoordinatorLog coordinatorLog() {
-    return node.coordinatorLog;
+    return node.coordinatorLog();
   }
 
   @Override
@@ -315,7 +317,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
 
   /// Whether every group has removed this node.
   public boolean isRemoved() {
-    return node.peers.haveRemovedThisNode();
+    return node.isRemoved();
   }
 
   // ---- state
@@ -345,7 +347,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   MemoryAccounts memory() {
-    return node.memory;
+    return memory;
   }
 
   /// The number of the node's background tasks that have not ended.
@@ -373,7 +375,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
 
   @Override
   public void receive(NodeId from, Parcel frame) {
-    node.inbox.received(from, frame);
+    node.received(from, frame);
     scheduleRun();
   }
 
@@ -399,7 +401,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
 
   @Override
   public void meet(NodeId peer, long incarnation, Consumer<Optional<String>> verdict) {
-    machine.schedule(this, () -> node.peers.meet(peer, incarnation, verdict));
+    machine.schedule(this, () -> node.meet(peer, incarnation, verdict));
   }
 
   private void durable(long ticket) {

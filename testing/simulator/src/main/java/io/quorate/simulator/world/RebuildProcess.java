@@ -3,7 +3,7 @@ package io.quorate.simulator.world;
 import io.quorate.bytes.Parcel;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.rebuild.DiskRebuild;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.wal.snapshot.SnapshotStore;

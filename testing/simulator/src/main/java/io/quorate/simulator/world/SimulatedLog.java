@@ -3,7 +3,7 @@ package io.quorate.simulator.world;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.StoredVersion;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
 import java.util.ArrayDeque;

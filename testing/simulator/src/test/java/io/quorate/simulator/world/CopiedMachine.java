@@ -7,7 +7,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.node.Node;
-import io.quorate.runtime.node.Ports;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.rebuild.DiskRebuild;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.Storage;
@@ -89,7 +89,7 @@ final class CopiedMachine {
   }
 
   boolean hasResumed() {
-    return node != null && node.introductions.resumption().isPresent();
+    return node != null && node.resumption().isPresent();
   }
 
   void start() {
@@ -142,13 +142,13 @@ final class CopiedMachine {
             new SplittableRandom(world.random.nextLong()),
             this::wakeUp);
     node = new Node(id, world.options, ports, intact.recovery());
-    node.introductions.begin(id.value(), 0);
+    node.recordStart(id.value(), 0);
     for (long group : GROUPS) {
       Texts state = new Texts();
       states.put(group, state);
       groups.put(group, node.host(group, world.members, state));
     }
-    node.upgrade.start();
+    node.startUpgrade();
   }
 
   void kill() {
@@ -187,7 +187,7 @@ final class CopiedMachine {
 
   Introduction introduction(NodeId peer) {
     return node != null
-        ? node.introductions.to(peer)
+        ? node.introductionTo(peer)
         : Objects.requireNonNull(rebuild).introduction();
   }
 
@@ -196,12 +196,12 @@ final class CopiedMachine {
     Consumer<Optional<String>> verdict =
         refusal -> {
           if (refusal.isEmpty()
-              && (node == null || node.upgrade.follow(said.clusterVersion()).isEmpty())) {
+              && (node == null || node.followClusterVersion(said.clusterVersion()).isEmpty())) {
             later(admitted);
           }
         };
-    if (node != null && node.introductions.objection(peer, peer.value(), said, true).isEmpty()) {
-      node.peers.meet(peer, peer.value(), verdict);
+    if (node != null && node.checkIntroduction(peer, peer.value(), said, true).isEmpty()) {
+      node.meet(peer, peer.value(), verdict);
     } else if (rebuild != null && rebuild.objection(said).isEmpty()) {
       rebuild.meet(peer, peer.value(), verdict);
     }
@@ -217,9 +217,7 @@ final class CopiedMachine {
 
   void receive(NodeId from, Parcel frame) {
     later(() ->
-        tell(
-            running -> running.inbox.received(from, frame),
-            waiting -> waiting.received(from, frame)));
+        tell(running -> running.received(from, frame), waiting -> waiting.received(from, frame)));
   }
 
   private void tell(Consumer<Node> running, Consumer<DiskRebuild> waiting) {

@@ -14,7 +14,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
-import io.quorate.runtime.node.Writes;
+import io.quorate.runtime.log.Writes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,148 @@
+package io.quorate.runtime.log;
+
+import io.quorate.bytes.InvariantViolation;
+import io.quorate.runtime.port.Ports;
+import io.quorate.wal.LogRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// What a node writes to its log, and the actions that wait for it. The records of one run are one
+/// batch, with one sync.
+///
+/// Owned by the node's thread, except for [#durable].
+public final class Writes {
+  /// How many batches may be under way. While a disk stalls the node continues: further records
+  /// gather and become the next batch.
+  public static final int UNDER_WAY_MAX = 1 << 14;
+
+  /// How many actions may wait for the disk before the node ignores its peers and is silent: most
+  /// messages would only add more.
+  public static final int WAITING_MAX = 1 << 18;
+
+  /// Records on their way to the disk, and the actions that wait for them.
+  private record Batch(long ticket, long begunAt, long bytes, List<Runnable> completions) {}
+
+  private final Ports.Log log;
+  private final long bytesMax;
+  private final AtomicLong durable = new AtomicLong();
+  private final ArrayDeque<Batch> underWay = new ArrayDeque<>();
+  private List<LogRecord> records = new ArrayList<>();
+  private List<Runnable> completions = new ArrayList<>();
+  private long ticket;
+
+  /// Bytes of the records that were not given to the log yet.
+  private long bytesAdded;
+
+  /// Bytes of all records that are not durable yet.
+  private long bytesWaiting;
+
+  /// How many actions wait.
+  private int waiting;
+
+  /// @param bytesMax how many bytes may wait before the node takes less
+  Writes(Ports.Log log, long bytesMax) {
+    this.log = log;
+    this.bytesMax = bytesMax;
+  }
+
+  public void add(LogRecord record) {
+    records.add(record);
+    long bytes = record.content().encodedLength();
+    bytesAdded += bytes;
+    bytesWaiting += bytes;
+  }
+
+  public void addAll(List<LogRecord> more) {
+    for (LogRecord record : more) {
+      add(record);
+    }
+  }
+
+  /// Whether the disk is so far behind that it should not be given more. The leader of each group
+  /// sends a window of entries to a node whose disk stalls, and there may be a thousand groups.
+  public boolean hasTooMuch() {
+    return bytesWaiting >= bytesMax;
+  }
+
+  /// Whether so many actions wait that no more should be added.
+  public boolean isOverloaded() {
+    return waiting >= WAITING_MAX;
+  }
+
+  /// Does something when all that was added until now is durable.
+  public void whenDurable(Runnable action) {
+    completions.add(action);
+    waiting++;
+  }
+
+  /// All records up to this ticket are durable. May be called by any thread.
+  public void durable(long upTo) {
+    durable.accumulateAndGet(upTo, Math::max);
+  }
+
+  /// Runs the actions whose records are durable.
+  public void complete() {
+    long upTo = durable.get();
+    if (upTo > ticket) {
+      throw new InvariantViolation(
+          "the log reports batch %d as durable, but got only %d".formatted(upTo, ticket));
+    }
+    while (!underWay.isEmpty() && underWay.peek().ticket <= upTo) {
+      Batch batch = underWay.remove();
+      bytesWaiting -= batch.bytes;
+      run(batch.completions);
+    }
+  }
+
+  /// Runs actions that wait for nothing more: no records were added with them, and all earlier ones
+  /// are durable. What they send still leaves with this run.
+  ///
+  /// @return whether there were any
+  public boolean passBarriers() {
+    if (completions.isEmpty() || !records.isEmpty() || !underWay.isEmpty()) {
+      return false;
+    }
+    List<Runnable> passed = completions;
+    completions = new ArrayList<>();
+    run(passed);
+    return true;
+  }
+
+  private void run(List<Runnable> passed) {
+    waiting -= passed.size();
+    passed.forEach(Runnable::run);
+  }
+
+  /// Whether [#submit] would write something.
+  public boolean hasBatch() {
+    return !records.isEmpty() && underWay.size() < UNDER_WAY_MAX;
+  }
+
+  /// Gives the records to the log, unless too many batches are under way.
+  public void submit(long now) {
+    if (underWay.size() >= UNDER_WAY_MAX) {
+      return; // the node runs again when some of that is durable
+    }
+    if (!records.isEmpty()) {
+      ticket++;
+      log.write(ticket, records);
+      underWay.add(new Batch(ticket, now, bytesAdded, completions));
+      bytesAdded = 0;
+      records = new ArrayList<>();
+      completions = new ArrayList<>();
+    } else if (!underWay.isEmpty()) {
+      underWay.peekLast().completions.addAll(completions);
+      completions.clear();
+    }
+  }
+
+  /// Since when the oldest batch under way has waited for the disk.
+  Optional<Long> waitingSince() {
+    @Nullable Batch oldest = underWay.peek();
+    return Optional.ofNullable(oldest).map(Batch::begunAt);
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.runtime.node;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.peer.LeaderPlacement;
+import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/// Transfers the leaderships of a node's replicas as its [LeaderPlacement] decides.
+///
+/// Owned by the node's thread.
+final class LeaderTransfers {
+  private final NodeContext context;
+  private final LeaderPlacement placement;
+  private final Replicas replicas;
+
+  LeaderTransfers(NodeContext context, LeaderPlacement placement, Replicas replicas) {
+    this.context = context;
+    this.placement = placement;
+    this.replicas = replicas;
+  }
+
+  /// Transfers leaderships to healthier nodes, if that is due.
+  void run(long now) {
+    if (placement.run(now)) {
+      for (Replica<?, ?> replica : replicas.all()) {
+        placement
+            .chooseHealthier(replica.group(), replica.transferCandidates(), now)
+            .ifPresent(replica::transferLeadershipTo);
+      }
+    }
+  }
+
+  /// See [Node#spreadLeaders].
+  void spread(long fixed, List<Long> movable) {
+    List<Replica<?, ?>> counted = new ArrayList<>(replicas.all());
+    counted.removeIf(replica -> replica.group() != fixed && !movable.contains(replica.group()));
+    Map<NodeId, Integer> leaderships = new TreeMap<>();
+    for (Replica<?, ?> replica : counted) {
+      replica
+          .engineStatus()
+          .leader()
+          .ifPresent(leader -> leaderships.merge(leader, 1, Integer::sum));
+    }
+    placement.forgetExpired(context.now());
+    counted.removeIf(replica -> replica.group() == fixed);
+    for (Replica<?, ?> replica : counted) {
+      Optional<NodeId> target =
+          placement.chooseLessBusy(replica.group(), replica.transferCandidates(), leaderships);
+      if (target.isPresent()) {
+        replica.transferLeadershipTo(target.get());
+        context.wakeUp();
+        return;
+      }
+    }
+  }
+
+  /// See [Node#handOver].
+  BooleanSupplier handOver() {
+    List<Replica<?, ?>> handedOver = new ArrayList<>();
+    for (Replica<?, ?> replica : replicas.all()) {
+      placement.warmestFirst(replica.transferCandidates()).stream()
+          .filter(placement::hasRoom)
+          .findFirst()
+          .ifPresent(candidate -> {
+            replica.transferLeadershipTo(candidate);
+            handedOver.add(replica);
+          });
+    }
+    context.wakeUp();
+    return () -> handedOver.stream().anyMatch(replica -> replica.mayFollow(context.self()));
+  }
+}

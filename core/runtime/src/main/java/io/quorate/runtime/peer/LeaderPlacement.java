@@ -1,0 +1,257 @@
+package io.quorate.runtime.peer;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.PeerMessage.NodeHealth;
+import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
+import io.quorate.runtime.port.NodeContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a leadership moves to a healthier node (Raft thesis §3.10): to a node that its
+/// operator prefers, or to any other if this node's own log is full.
+///
+/// Each node reports its [health][NodeHealth] along with what it sends anyway, and again after each
+/// election timeout. A node of ordinary health reports nothing. So no report needs an answer, and a
+/// report that is not repeated expires, whatever has happened to the node.
+///
+/// A leader transfers the leadership to a voter that could take over at once and has been healthier
+/// for some time. If that node loses the leadership again, it is not tried for a longer time, so
+/// that the leadership does not move back and forth. A wrong report costs only time: it never
+/// decides who may lead.
+///
+/// A node that has restarted beside a warm leader is slow until the JIT compilers have caught up.
+/// During that warm-up it gets a leadership only if the leader has to give it up and no warm voter
+/// can take it. Elections ignore the warm-up.
+///
+/// Owned by the node's thread.
+public final class LeaderPlacement {
+  // All of these in election timeouts.
+
+  /// How long a node has to be healthier before it gets the leadership.
+  public static final int HEALTHIER_TIMEOUTS = 3;
+
+  /// How long a report of a node counts.
+  public static final int REPORT_TIMEOUTS = 3;
+
+  /// How long a node that was tried is not tried again.
+  public static final int RETRY_TIMEOUTS = 20;
+
+  /// How long a node is warming up after its start.
+  public static final int WARM_UP_TIMEOUTS = 20;
+
+  /// The health that a node has reported, since when, and when it did so last.
+  private record Report(NodeHealth health, long since, long reportedAt) {}
+
+  private final NodeContext context;
+  private final long timeoutNanos;
+  private final int priority;
+  private final Map<NodeId, Report> reports = new TreeMap<>();
+
+  /// By group, the nodes that were tried or have led, and until when they are not tried again.
+  private final Map<Long, Map<NodeId, Long>> pausedUntil = new TreeMap<>();
+
+  /// When the peers' warm-ups end. A peer that started while this node was warming up has no entry:
+  /// it is hardly slower than this node.
+  private final Map<NodeId, Long> warmAt = new TreeMap<>();
+
+  private NodeHealth ownHealth;
+
+  /// Since when this node's log has had no room for commands, if it has none.
+  private long fullSince;
+
+  /// From then on this node reports nothing.
+  private long reportsUntil;
+
+  private final Map<NodeId, Long> sentAt = new TreeMap<>();
+  private long checkAt;
+
+  LeaderPlacement(NodeContext context) {
+    this.context = context;
+    this.timeoutNanos = context.electionTimeoutNanos();
+    this.priority = context.options().leaderPriority();
+    this.ownHealth = new NodeHealth(priority, LogSpace.COMMANDS);
+    this.reportsUntil = ownHealth.isDefault() ? 0 : Long.MAX_VALUE;
+  }
+
+  // ---- reports
+
+  public void heard(NodeId peer, NodeHealth health, long now) {
+    @Nullable Report before = reports.remove(peer);
+    if (!health.isDefault()) {
+      long since = before != null && before.health.equals(health) ? before.since : now;
+      reports.put(peer, new Report(health, since, now));
+    }
+  }
+
+  /// Takes the report that is due for a peer. After a node has recovered it reports ordinary health
+  /// for as long as its earlier reports may count.
+  Optional<NodeHealth> takeNews(NodeId peer, long now) {
+    if (now >= reportsUntil) {
+      return Optional.empty();
+    }
+    @Nullable Long last = sentAt.get(peer);
+    if (last != null && now - last < timeoutNanos) {
+      return Optional.empty();
+    }
+    sentAt.put(peer, now);
+    return Optional.of(ownHealth);
+  }
+
+  /// Another run of a peer's process has begun.
+  void started(NodeId peer, long now) {
+    long warmUpNanos = WARM_UP_TIMEOUTS * timeoutNanos;
+    if (now >= warmUpNanos) {
+      warmAt.put(peer, now + warmUpNanos);
+    }
+  }
+
+  // ---- what is known
+
+  private long remainingWarmUpNanos(NodeId peer) {
+    return Math.max(0, warmAt.getOrDefault(peer, 0L) - context.now());
+  }
+
+  private boolean isWarm(NodeId peer) {
+    return remainingWarmUpNanos(peer) == 0;
+  }
+
+  public List<NodeId> warmestFirst(List<NodeId> candidates) {
+    return candidates.stream()
+        .sorted(Comparator.comparingLong(this::remainingWarmUpNanos))
+        .toList();
+  }
+
+  /// The last report of another node.
+  private NodeHealth of(NodeId member) {
+    @Nullable Report report = reports.get(member);
+    return report == null ? NodeHealth.DEFAULT : report.health;
+  }
+
+  /// Whether no node has reported that its log has no room for commands, this one included.
+  public boolean allLogsHaveRoom() {
+    return ownHealth.acceptsCommands() && reports.isEmpty();
+  }
+
+  /// Whether a node's log has room for commands.
+  public boolean hasRoom(NodeId member) {
+    return (member.equals(context.self()) ? ownHealth : of(member)).acceptsCommands();
+  }
+
+  /// Whether another node's log has room for entries.
+  public boolean takesEntries(NodeId peer) {
+    return reports.isEmpty() || of(peer).acceptsEntries();
+  }
+
+  /// A node has lost the leadership of a group. Nodes of ordinary health may get it again at any
+  /// time.
+  public void lost(long group, NodeId former, long now) {
+    if (reports.containsKey(former)) {
+      pause(group, former, now);
+    }
+  }
+
+  private void pause(long group, NodeId candidate, long now) {
+    pausedUntil
+        .computeIfAbsent(group, _ -> new TreeMap<>())
+        .put(candidate, now + RETRY_TIMEOUTS * timeoutNanos);
+  }
+
+  // ---- transfers
+
+  /// Updates this node's own health.
+  ///
+  /// @param room what this node's log has room for
+  /// @return whether that has changed
+  public boolean updateOwnHealth(long now, LogSpace room) {
+    boolean changed = ownHealth.logSpace() != room;
+    if (changed) {
+      fullSince = ownHealth.acceptsCommands() ? now : fullSince;
+      ownHealth = new NodeHealth(priority, room);
+      reportsUntil = ownHealth.isDefault() ? now + REPORT_TIMEOUTS * timeoutNanos : Long.MAX_VALUE;
+      sentAt.clear();
+    }
+    return changed;
+  }
+
+  /// Checks the reports, once in an election timeout.
+  ///
+  /// @return whether the caller has to [#chooseHealthier] for each group
+  public boolean run(long now) {
+    if (now < checkAt) {
+      return false;
+    }
+    checkAt = now + timeoutNanos;
+    forgetExpired(now);
+    return !ownHealth.acceptsCommands()
+        || reports.values().stream().anyMatch(report -> isHealthier(report, now));
+  }
+
+  public void forgetExpired(long now) {
+    reports.values().removeIf(report -> now - report.reportedAt >= REPORT_TIMEOUTS * timeoutNanos);
+    warmAt.values().removeIf(at -> at <= now);
+    pausedUntil
+        .values()
+        .removeIf(group -> {
+          group.values().removeIf(until -> until <= now);
+          return group.isEmpty();
+        });
+  }
+
+  private boolean isHealthier(Report report, long now) {
+    return report.health.rank() > ownHealth.rank()
+        && now - report.since >= HEALTHIER_TIMEOUTS * timeoutNanos;
+  }
+
+  /// Chooses a voter that is healthier than this node. The caller has to transfer the group's
+  /// leadership to it.
+  public Optional<NodeId> chooseHealthier(long group, List<NodeId> candidates, long now) {
+    Optional<NodeId> target =
+        candidates.stream()
+            .filter(candidate -> !isPaused(group, candidate) && isBetter(candidate, now))
+            .max(
+                Comparator.comparing(this::isWarm)
+                    .thenComparingInt(candidate -> of(candidate).rank()));
+    target.ifPresent(candidate -> pause(group, candidate, now));
+    return target;
+  }
+
+  private boolean isPaused(long group, NodeId candidate) {
+    return pausedUntil.getOrDefault(group, Map.of()).containsKey(candidate);
+  }
+
+  /// A node without room waits for one election timeout before it moves leaderships, to hear which
+  /// other logs are full.
+  private boolean isBetter(NodeId candidate, long now) {
+    return !ownHealth.acceptsCommands()
+        ? of(candidate).acceptsCommands() && now - fullSince >= timeoutNanos
+        : Optional.ofNullable(reports.get(candidate))
+            .filter(report -> isHealthier(report, now) && isWarm(candidate))
+            .isPresent();
+  }
+
+  /// Chooses a voter that is as healthy as this node, and leads at least two groups fewer. The
+  /// caller has to transfer the group's leadership to it.
+  ///
+  /// @param leaderships the number of groups that each node leads
+  public Optional<NodeId> chooseLessBusy(
+      long group, List<NodeId> candidates, Map<NodeId, Integer> leaderships) {
+    int most = leaderships.getOrDefault(context.self(), 0) - 2;
+    Optional<NodeId> target =
+        candidates.stream()
+            .filter(candidate -> !isPaused(group, candidate) && isWarm(candidate))
+            .filter(candidate ->
+                of(candidate).equals(ownHealth) && leaderships.getOrDefault(candidate, 0) <= most)
+            .min(Comparator.comparingInt(candidate -> leaderships.getOrDefault(candidate, 0)));
+    target.ifPresent(candidate -> pause(group, candidate, context.now()));
+    return target;
+  }
+
+  /// When [#run] has something to do next, at the latest.
+  public long nextDeadline() {
+    return !ownHealth.acceptsCommands() || !reports.isEmpty() ? checkAt : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,115 @@
+package io.quorate.runtime.port;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.protocol.RequestId;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.runtime.event.LogNames;
+import io.quorate.runtime.event.NodeEvent;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The identity and options of a node, and the time and the wake-up of its thread. All layers use
+/// the context, and it leads to none of them.
+///
+/// Owned by the node's thread, except for [#wakeUp], [#fail] and the constant values.
+@SuppressWarnings("deprecation") // LogNames is deprecated for users only
+public final class NodeContext {
+  private final NodeId self;
+  private final NodeOptions options;
+  private final Ports ports;
+  private final long origin;
+  private final LogNames names = new LogNames();
+  private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+  private long now;
+
+  public NodeContext(NodeId self, NodeOptions options, Ports ports) {
+    this.self = self;
+    this.options = options;
+    this.ports = ports;
+    this.origin = ports.random().nextLong() & ~1L;
+  }
+
+  public NodeId self() {
+    return self;
+  }
+
+  public NodeOptions options() {
+    return options;
+  }
+
+  public long electionTimeoutNanos() {
+    return options.engineOptions().electionTimeout().toNanos();
+  }
+
+  public LogNames names() {
+    return names;
+  }
+
+  public RandomGenerator random() {
+    return ports.random();
+  }
+
+  /// Identifies this run of the process in the requests that it makes: random, and another one
+  /// after each start. An even number: the next one is for [commands that may overtake
+  /// others][io.quorate.runtime.codec.PeerMessage.Forward#mayOvertake(RequestId)].
+  public long origin() {
+    return origin;
+  }
+
+  /// The id of a command that this run of the process proposes or forwards.
+  ///
+  /// @param mayOvertake see [io.quorate.runtime.codec.PeerMessage.Forward#mayOvertake(RequestId)]
+  public RequestId commandId(long number, boolean mayOvertake) {
+    return new RequestId(mayOvertake ? origin + 1 : origin, number);
+  }
+
+  /// Whether this run of the process has made the request.
+  public boolean hasMade(RequestId id) {
+    return (id.origin() & ~1L) == origin;
+  }
+
+  /// Does some work on another thread, and then hands its result to `done` on the node's thread.
+  public <T> void background(Callable<T> work, Consumer<T> done) {
+    ports
+        .background()
+        .run(
+            work,
+            result -> {
+              done.accept(result);
+              wakeUp();
+            });
+  }
+
+  /// Stops the node because of a failure. May be called by any thread.
+  public void fail(RuntimeException cause) {
+    failure.compareAndSet(null, cause);
+    wakeUp();
+  }
+
+  /// Begins a run of the node at this time, or throws the first cause that [#fail] was given.
+  public void beginRun(long time) {
+    now = time;
+    RuntimeException cause = failure.get();
+    if (cause != null) {
+      throw cause;
+    }
+  }
+
+  /// When the present run of the node began.
+  public long now() {
+    return now;
+  }
+
+  /// Makes the node run soon.
+  public void wakeUp() {
+    ports.wakeUp().run();
+  }
+
+  /// Passes an event to the node's subscribers.
+  public void report(NodeEvent event) {
+    ports.events().accept(event);
+  }
+}
