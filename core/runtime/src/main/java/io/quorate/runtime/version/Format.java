@@ -36,7 +36,7 @@ public enum Format {
   DATABASE_DECISION(since("0.4", 1)),
   FINISHED_TRANSACTIONS(since("0.4", 1)),
   GROUP_BACKUP(since("0.4", 1)),
-  MEMBERS_AND_KEYSPACES(since("0.4", 4));
+  MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6));
 
   /// The newest version of a format that a release reads.
   private record Step(ClusterVersion release, int version) {}

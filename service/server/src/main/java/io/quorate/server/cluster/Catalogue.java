@@ -2,12 +2,14 @@ package io.quorate.server.cluster;
 
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// All keyspaces except the default one at one point of the log, and the rules for changing them.
 /// Immutable.
@@ -38,8 +40,7 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
   /// The same with a keyspace that is restored from a backup, in the [#lastGroup] of the result.
   public Catalogue withRestored(
       String name, Configuration founders, EngineName engine, Quota quota) {
-    return after(
-        new KeyspaceCommand.Create(name, founders, engine, quota, Integer.MAX_VALUE, false));
+    return with(new KeyspaceEntry(name, lastGroup + 1, founders, engine, quota));
   }
 
   public Catalogue {
@@ -51,46 +52,77 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
     return List.copyOf(byName.values());
   }
 
+  /// The keyspace that a group stores. Takes time in proportion to the number of keyspaces.
+  public Optional<KeyspaceEntry> ofGroup(long group) {
+    return byName.values().stream().filter(entry -> entry.group() == group).findFirst();
+  }
+
   /// Whether this is the group of a dropped keyspace.
   public boolean hasDropped(long group) {
-    return group > EMPTY.lastGroup
-        && group <= lastGroup
-        && byName.values().stream().noneMatch(entry -> entry.group() == group);
+    return group > EMPTY.lastGroup && group <= lastGroup && ofGroup(group).isEmpty();
   }
 
-  /// The reason to refuse this command, or empty if it is allowed.
-  Optional<Refusal> refusal(KeyspaceCommand command) {
+  /// The refusal of a command, or the keyspace as the command creates, changes or drops it.
+  ///
+  /// @param members of the cluster
+  KeyspaceAnswer answer(KeyspaceCommand command, List<NodeId> members) {
     return switch (command) {
-      case KeyspaceCommand.Create(var name, _, _, _, _, _) when byName.containsKey(name) ->
-          Optional.of(Refusal.EXISTS);
-      case KeyspaceCommand.Create(_, _, _, _, var max, _) ->
-          byName.size() < max ? Optional.empty() : Optional.of(Refusal.TOO_MANY);
+      case KeyspaceCommand.Create create -> created(create, members);
       case KeyspaceCommand.Drop(var name, var group) ->
-          Optional.ofNullable(byName.get(name))
-                  .filter(entry -> group.orElse(entry.group()) == entry.group())
-                  .isPresent()
-              ? Optional.empty()
-              : Optional.of(Refusal.NOT_FOUND);
+          changed(
+              Optional.ofNullable(byName.get(name))
+                  .filter(entry -> group.orElse(entry.group()) == entry.group()));
+      case KeyspaceCommand.Update(var group, var settings) ->
+          changed(ofGroup(group).map(entry -> updated(entry, settings)));
+      case KeyspaceCommand.Move(var group, var version, var targets) ->
+          members.containsAll(targets)
+              ? placed(group, version, placement -> placement.movedTo(targets, members))
+              : Refusal.MEMBER_GONE;
+      case KeyspaceCommand.Settle(var group, var version, var index) ->
+          placed(group, version, placement -> placement.settledAt(index));
     };
   }
 
-  /// The keyspace that a command creates or drops. The command must not be refused.
-  KeyspaceEntry subject(KeyspaceCommand command) {
-    return switch (command) {
-      case KeyspaceCommand.Create(var name, var founders, var engine, var quota, _, _) ->
-          new KeyspaceEntry(name, lastGroup + 1, founders, engine, quota);
-      case KeyspaceCommand.Drop(var name, _) -> Optional.ofNullable(byName.get(name)).orElseThrow();
-    };
-  }
-
-  /// The catalogue after a command that was not refused.
-  Catalogue after(KeyspaceCommand command) {
-    KeyspaceEntry subject = subject(command);
-    SortedMap<String, KeyspaceEntry> next = new TreeMap<>(byName);
-    switch (command) {
-      case KeyspaceCommand.Create _ -> next.put(subject.name(), subject);
-      case KeyspaceCommand.Drop _ -> next.remove(subject.name());
+  private KeyspaceAnswer created(KeyspaceCommand.Create create, List<NodeId> members) {
+    if (create.checked() && !members.containsAll(create.founders().voters())) {
+      return Refusal.FOUNDERS_CHANGED;
+    } else if (byName.containsKey(create.name())) {
+      return Refusal.EXISTS;
     }
-    return new Catalogue(next, Math.max(lastGroup, subject.group()));
+    return byName.size() < create.keyspacesMax()
+        ? new KeyspaceAnswer.Changed(create.entry(lastGroup + 1))
+        : Refusal.TOO_MANY;
+  }
+
+  private static KeyspaceEntry updated(KeyspaceEntry entry, List<KeyspaceSetting> settings) {
+    KeyspaceEntry updated = entry;
+    for (KeyspaceSetting setting : settings) {
+      updated = setting.applyTo(updated);
+    }
+    return updated;
+  }
+
+  private KeyspaceAnswer placed(long group, long expectedVersion, UnaryOperator<Placement> change) {
+    Optional<KeyspaceEntry> found = ofGroup(group);
+    return found.isPresent() && found.get().placement().version() != expectedVersion
+        ? Refusal.PLACEMENT_CHANGED
+        : changed(found.map(entry -> entry.withPlacement(change.apply(entry.placement()))));
+  }
+
+  private static KeyspaceAnswer changed(Optional<KeyspaceEntry> entry) {
+    return entry.<KeyspaceAnswer>map(KeyspaceAnswer.Changed::new).orElse(Refusal.NOT_FOUND);
+  }
+
+  /// Adds a keyspace, or replaces the one with the same name.
+  public Catalogue with(KeyspaceEntry entry) {
+    SortedMap<String, KeyspaceEntry> next = new TreeMap<>(byName);
+    next.put(entry.name(), entry);
+    return new Catalogue(next, Math.max(lastGroup, entry.group()));
+  }
+
+  Catalogue without(KeyspaceEntry entry) {
+    SortedMap<String, KeyspaceEntry> next = new TreeMap<>(byName);
+    next.remove(entry.name());
+    return new Catalogue(next, lastGroup);
   }
 }

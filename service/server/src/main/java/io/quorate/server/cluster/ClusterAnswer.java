@@ -4,4 +4,4 @@ import io.quorate.server.auth.AuthAnswer;
 
 /// The result of a command to [ClusterState].
 public sealed interface ClusterAnswer
-    permits MemberAnswer, KeyspaceAnswer, AuthAnswer, AlarmAnswer {}
+    permits MemberAnswer, KeyspaceAnswer, AuthAnswer, AlarmAnswer, PlacementAnswer {}

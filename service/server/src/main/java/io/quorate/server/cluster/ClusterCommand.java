@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /// A command to [ClusterState].
 public sealed interface ClusterCommand
-    permits MemberCommand, KeyspaceCommand, AuthCommand, AlarmCommand {
+    permits MemberCommand, KeyspaceCommand, AuthCommand, AlarmCommand, PlacementCommand {
   /// The command as stored in the log.
   Bytes encode();
 
@@ -30,7 +30,9 @@ public sealed interface ClusterCommand
       return KeyspaceCommand.decode(kind, in);
     } else if (kind < AlarmCommand.FIRST_KIND) {
       return AuthCommand.decode(kind, in);
+    } else if (kind < PlacementCommand.FIRST_KIND) {
+      return AlarmCommand.decode(kind, in);
     }
-    return AlarmCommand.decode(kind, in);
+    return PlacementCommand.decode(kind, in);
   }
 }

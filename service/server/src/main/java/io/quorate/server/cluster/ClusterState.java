@@ -3,8 +3,11 @@ package io.quorate.server.cluster;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.StateMachine;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
 import io.quorate.server.auth.AuthAnswer;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthFormat;
@@ -27,11 +30,14 @@ import java.util.zip.CheckedOutputStream;
 /// Both are in one state machine, so a joining server learns of them together and in the order of
 /// their changes.
 ///
-/// Earlier releases do not know users and alarms. So a snapshot has their format as long as there
-/// was never a user, and no alarm is active.
+/// A snapshot has the oldest format that can hold the state, so that earlier releases read it as
+/// long as the cluster uses nothing that they lack.
 public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots with users and alarms.
   private static final int VERSION_WITH_USERS = 5;
+
+  /// The format of snapshots that also have placements and limits.
+  private static final int VERSION_WITH_PLACEMENT = 6;
 
   /// Where the log of a restored cluster begins.
   public static final long FIRST_INDEX = 1;
@@ -42,6 +48,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile Catalogue catalogue = Catalogue.EMPTY;
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
+  private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
 
   /// Owned by the node's thread, like the following field.
   private Runnable snapshotRequest = () -> {};
@@ -57,6 +64,17 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     catalogue = keyspaces;
   }
 
+  /// Whether all members know the commands about placements and limits at this cluster version.
+  @SuppressWarnings("exports") // only this module submits such commands
+  public static boolean supportsPlacement(ClusterVersion version) {
+    return Format.MEMBERS_AND_KEYSPACES.newestAt(version) >= VERSION_WITH_PLACEMENT;
+  }
+
+  /// The ids of [#members].
+  public List<NodeId> memberIds() {
+    return memberList.byId().keySet().stream().map(NodeId::new).toList();
+  }
+
   /// All members, sorted by id. Empty until this replica has received them. Thread-safe.
   public List<Member> members() {
     return memberList.members();
@@ -70,6 +88,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// Returns the same instance until the keyspaces change.
   public Catalogue catalogue() {
     return catalogue;
+  }
+
+  /// Returns the same instance until a command changes the settings. Thread-safe.
+  public PlacementSettings placementSettings() {
+    return placementSettings;
   }
 
   /// The active alarms. Thread-safe.
@@ -112,6 +135,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         case KeyspaceCommand about -> apply(about);
         case AuthCommand about -> apply(index, about);
         case AlarmCommand about -> apply(about);
+        case PlacementCommand about -> apply(about);
       };
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the command at index " + index, e);
@@ -149,23 +173,29 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       return refusal.get();
     }
     memberList = memberList.after(command, index);
+    if (command instanceof MemberCommand.Remove remove) {
+      placementSettings = placementSettings.withoutMember(new NodeId(remove.id()));
+    }
     return new MemberAnswer.Members(memberList.members());
   }
 
   private KeyspaceAnswer apply(KeyspaceCommand command) {
-    if (command instanceof KeyspaceCommand.Create create
-        && create.checked()
-        && !create.founders().voters().stream()
-            .allMatch(founder -> memberList.byId().containsKey(founder.value()))) {
-      return KeyspaceAnswer.Refusal.FOUNDERS_CHANGED;
+    KeyspaceAnswer answer = catalogue.answer(command, memberIds());
+    if (answer instanceof KeyspaceAnswer.Changed(var entry)) {
+      catalogue =
+          command instanceof KeyspaceCommand.Drop
+              ? catalogue.without(entry)
+              : catalogue.with(entry);
     }
-    Optional<KeyspaceAnswer.Refusal> refusal = catalogue.refusal(command);
-    if (refusal.isPresent()) {
-      return refusal.get();
+    return answer;
+  }
+
+  private PlacementAnswer apply(PlacementCommand command) {
+    if (!memberIds().containsAll(command.namedMembers())) {
+      return new PlacementAnswer.MemberGone();
     }
-    KeyspaceEntry subject = catalogue.subject(command);
-    catalogue = catalogue.after(command);
-    return new KeyspaceAnswer.Changed(subject);
+    placementSettings = placementSettings.after(command);
+    return new PlacementAnswer.Changed(placementSettings);
   }
 
   private AuthAnswer apply(long index, AuthCommand command) {
@@ -185,16 +215,25 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return new AlarmAnswer(alarms, !alarms.equals(before));
   }
 
+  private int snapshotFormat() {
+    if (!placementSettings.equals(PlacementSettings.DEFAULT)
+        || catalogue.byName().values().stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement)) {
+      return VERSION_WITH_PLACEMENT;
+    }
+    return hasUsersOrAlarms() ? VERSION_WITH_USERS : MemberFormat.VERSION;
+  }
+
   @Override
   public View view() {
     MemberList now = memberList;
     Catalogue keyspaces = catalogue;
     AlarmList activeAlarms = alarms;
     AuthState users = auth;
-    boolean isForAll = !hasUsersOrAlarms();
+    PlacementSettings settings = placementSettings;
+    int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
-      out.u8(isForAll ? MemberFormat.VERSION : VERSION_WITH_USERS).u64(now.version());
+      out.u8(format).u64(now.version());
       MemberFormat.writeMembers(now.members(), out);
       out.u32(now.removed().size());
       for (long id : now.removed()) {
@@ -205,10 +244,17 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         out.text(entry.name()).u64(entry.group());
         KeyspaceCommand.writeFounders(entry.founders(), out);
         out.u8(KeyspaceCommand.number(entry.engine())).u64(entry.quota().number());
+        if (format >= VERSION_WITH_PLACEMENT) {
+          entry.limits().writeTo(out);
+          entry.placement().writeTo(out);
+        }
       }
-      if (!isForAll) {
+      if (format >= VERSION_WITH_USERS) {
         activeAlarms.writeTo(out);
         AuthFormat.write(users, out);
+      }
+      if (format >= VERSION_WITH_PLACEMENT) {
+        settings.writeTo(out);
       }
       out.writeTo(stream);
     };
@@ -218,9 +264,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   public Runnable load(InputStream stream) throws IOException {
     Decoder<IOException> in = Decoder.of(stream);
     int format = in.u8();
-    if (format != MemberFormat.VERSION && format != VERSION_WITH_USERS) {
+    if (format < MemberFormat.VERSION || format > VERSION_WITH_PLACEMENT) {
       throw new IOException(
-          "unknown format version %d, expected at most %d".formatted(format, VERSION_WITH_USERS));
+          "unknown format version %d, expected at most %d"
+              .formatted(format, VERSION_WITH_PLACEMENT));
     }
     long version = in.u64();
     SortedMap<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
@@ -230,19 +277,24 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       removed.add(in.u64());
     }
     MemberList loadedMembers = new MemberList(members, removed, version);
-    Catalogue loadedCatalogue = readCatalogue(in);
-    boolean hasUsers = format == VERSION_WITH_USERS;
+    boolean hasPlacement = format >= VERSION_WITH_PLACEMENT;
+    Catalogue loadedCatalogue = readCatalogue(in, hasPlacement);
+    boolean hasUsers = format >= VERSION_WITH_USERS;
     AlarmList loadedAlarms = hasUsers ? AlarmList.read(in) : AlarmList.EMPTY;
     AuthState loadedAuth = hasUsers ? AuthFormat.read(in) : AuthState.INITIAL;
+    PlacementSettings loadedSettings =
+        hasPlacement ? PlacementSettings.read(in) : PlacementSettings.DEFAULT;
     return () -> {
       memberList = loadedMembers;
       catalogue = loadedCatalogue;
       alarms = loadedAlarms;
       auth = loadedAuth;
+      placementSettings = loadedSettings;
     };
   }
 
-  private static Catalogue readCatalogue(Decoder<IOException> in) throws IOException {
+  private static Catalogue readCatalogue(Decoder<IOException> in, boolean hasPlacement)
+      throws IOException {
     long lastGroup = in.u64();
     SortedMap<String, KeyspaceEntry> byName = new TreeMap<>();
     for (int count = in.u32(); count > 0; count--) {
@@ -252,7 +304,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
               in.u64(),
               KeyspaceCommand.readFounders(in),
               KeyspaceCommand.engine(in.u8()),
-              Quota.of(in.u64()));
+              Quota.of(in.u64()),
+              hasPlacement ? KeyspaceLimits.read(in) : KeyspaceLimits.NONE,
+              hasPlacement ? Placement.read(in) : Placement.EVERYWHERE);
       byName.put(entry.name(), entry);
     }
     return new Catalogue(byName, lastGroup);

@@ -2,7 +2,7 @@ package io.quorate.server.cluster;
 
 /// The result of a change of the keyspaces.
 public sealed interface KeyspaceAnswer extends ClusterAnswer {
-  /// The keyspace was created or dropped.
+  /// The keyspace was created, changed or dropped.
   record Changed(KeyspaceEntry entry) implements KeyspaceAnswer {}
 
   /// The change was refused. Nothing has changed.
@@ -12,6 +12,12 @@ public sealed interface KeyspaceAnswer extends ClusterAnswer {
     TOO_MANY,
 
     /// A founder is not a member any more.
-    FOUNDERS_CHANGED
+    FOUNDERS_CHANGED,
+
+    /// A target of a move is not a member any more.
+    MEMBER_GONE,
+
+    /// The placement does not have the version that the command expects.
+    PLACEMENT_CHANGED
   }
 }

@@ -7,11 +7,14 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
-/// A command that changes the keyspaces in [ClusterState].
+/// A command that changes the keyspaces in [ClusterState]. [Update], [Move], [Settle], and [Create]
+/// with limits or a placement, may be submitted only if [ClusterState#supportsPlacement].
 public sealed interface KeyspaceCommand extends ClusterCommand {
   /// @param founders the first members of the group
   /// @param keyspacesMax largest number of keyspaces, including this one but not the default one
@@ -24,7 +27,71 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
       EngineName engine,
       Quota quota,
       int keyspacesMax,
-      boolean checked)
+      boolean checked,
+      KeyspaceLimits limits,
+      Placement placement)
+      implements KeyspaceCommand {
+    /// Creates a keyspace on every member, whose only limit is its quota.
+    public Create(
+        String name,
+        Configuration founders,
+        EngineName engine,
+        Quota quota,
+        int keyspacesMax,
+        boolean checked) {
+      this(
+          name,
+          founders,
+          engine,
+          quota,
+          keyspacesMax,
+          checked,
+          KeyspaceLimits.NONE,
+          Placement.EVERYWHERE);
+    }
+
+    KeyspaceEntry entry(long group) {
+      return new KeyspaceEntry(name, group, founders, engine, quota, limits, placement);
+    }
+
+    private void writeTo(Encoder out) {
+      boolean isPlain =
+          limits.equals(KeyspaceLimits.NONE) && placement.equals(Placement.EVERYWHERE);
+      out.u8(isPlain ? CREATE : CREATE_PLACED).text(name);
+      writeFounders(founders, out);
+      out.u8(number(engine)).u64(quota.number()).u32(keyspacesMax);
+      if (!isPlain) {
+        limits.writeTo(out.flag(checked));
+        placement.writeTo(out);
+      } else if (checked) {
+        out.flag(true);
+      }
+    }
+  }
+
+  record Update(long group, List<KeyspaceSetting> settings) implements KeyspaceCommand {
+    public Update {
+      settings = List.copyOf(settings);
+    }
+  }
+
+  /// Begins a move of a keyspace, or redirects the running one.
+  ///
+  /// @param expectedVersion of the [Placement] on which the move is based
+  /// @param members the wanted voters; empty for all members
+  record Move(long group, long expectedVersion, SortedSet<NodeId> members)
+      implements KeyspaceCommand {
+    public Move {
+      members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
+    }
+  }
+
+  /// Ends a move. The leader of the keyspace's group submits this command when its committed
+  /// configuration is exactly the wanted one.
+  ///
+  /// @param expectedVersion of the [Placement] that the group has reached
+  /// @param configurationIndex of that configuration in the group's log
+  record Settle(long group, long expectedVersion, long configurationIndex)
       implements KeyspaceCommand {}
 
   /// @param group the group of the keyspace to drop. It prevents dropping a new keyspace with the
@@ -38,20 +105,23 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
 
   int CREATE = FIRST_KIND;
   int DROP = FIRST_KIND + 1;
+  int CREATE_PLACED = FIRST_KIND + 2;
+  int UPDATE = FIRST_KIND + 3;
+  int MOVE = FIRST_KIND + 4;
+  int SETTLE = FIRST_KIND + 5;
 
   @Override
   default Bytes encode() {
     Encoder out = new Encoder();
     out.u8(MemberFormat.VERSION);
     switch (this) {
-      case Create(var name, var founders, var engine, var quota, var keyspacesMax, var checked) -> {
-        out.u8(CREATE).text(name);
-        writeFounders(founders, out);
-        out.u8(number(engine)).u64(quota.number()).u32(keyspacesMax);
-        if (checked) {
-          out.flag(true);
-        }
-      }
+      case Create create -> create.writeTo(out);
+      case Update(var group, var settings) ->
+          KeyspaceSetting.write(settings, out.u8(UPDATE).u64(group));
+      case Move(var group, var version, var members) ->
+          MemberFormat.writeIds(members, out.u8(MOVE).u64(group).u64(version));
+      case Settle(var group, var version, var index) ->
+          out.u8(SETTLE).u64(group).u64(version).u64(index);
       case Drop(var name, var group) -> {
         out.u8(DROP).text(name);
         if (group.isPresent()) {
@@ -65,14 +135,19 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   /// @throws IOException if the bytes are not a valid command of this kind
   static KeyspaceCommand decode(int kind, Decoder<IOException> in) throws IOException {
     return switch (kind) {
-      case CREATE ->
+      case CREATE, CREATE_PLACED ->
           new Create(
               in.text(),
               readFounders(in),
               engine(in.u8()),
               Quota.of(in.u64()),
               in.u32(),
-              !in.atEnd() && in.u8() != 0);
+              !in.atEnd() && in.u8() != 0,
+              kind == CREATE ? KeyspaceLimits.NONE : KeyspaceLimits.read(in),
+              kind == CREATE ? Placement.EVERYWHERE : Placement.read(in));
+      case UPDATE -> new Update(in.u64(), KeyspaceSetting.read(in));
+      case MOVE -> new Move(in.u64(), in.u64(), MemberFormat.readIds(in));
+      case SETTLE -> new Settle(in.u64(), in.u64(), in.u64());
       case DROP ->
           new Drop(in.text(), !in.atEnd() ? OptionalLong.of(in.u64()) : OptionalLong.empty());
       default -> throw new IOException("kind %d of command is unknown".formatted(kind));
@@ -96,17 +171,10 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
 
   /// Founders are always voters.
   static void writeFounders(Configuration founders, Encoder out) {
-    out.u16(founders.voters().size());
-    for (NodeId founder : founders.voters()) {
-      out.u64(founder.value());
-    }
+    MemberFormat.writeIds(founders.voters(), out);
   }
 
   static Configuration readFounders(Decoder<IOException> in) throws IOException {
-    List<NodeId> founders = new ArrayList<>();
-    for (int count = in.u16(); count > 0; count--) {
-      founders.add(new NodeId(in.u64()));
-    }
-    return Configuration.of(founders);
+    return Configuration.of(MemberFormat.readIds(in));
   }
 }

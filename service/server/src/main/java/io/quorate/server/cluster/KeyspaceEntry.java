@@ -11,7 +11,13 @@ import java.util.regex.Pattern;
 /// @param engine the consensus protocol of the group on all members, independent of their flag
 ///   `--engine`
 public record KeyspaceEntry(
-    String name, long group, Configuration founders, EngineName engine, Quota quota) {
+    String name,
+    long group,
+    Configuration founders,
+    EngineName engine,
+    Quota quota,
+    KeyspaceLimits limits,
+    Placement placement) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?");
 
   /// Describes valid names.
@@ -23,6 +29,29 @@ public record KeyspaceEntry(
       throw new IllegalArgumentException(
           "invalid keyspace name '%s': use %s".formatted(name, NAME_RULE));
     }
+  }
+
+  /// A keyspace on every member, whose only limit is its quota.
+  public KeyspaceEntry(
+      String name, long group, Configuration founders, EngineName engine, Quota quota) {
+    this(name, group, founders, engine, quota, KeyspaceLimits.NONE, Placement.EVERYWHERE);
+  }
+
+  public KeyspaceEntry withQuota(Quota changed) {
+    return new KeyspaceEntry(name, group, founders, engine, changed, limits, placement);
+  }
+
+  public KeyspaceEntry withLimits(KeyspaceLimits changed) {
+    return new KeyspaceEntry(name, group, founders, engine, quota, changed, placement);
+  }
+
+  public KeyspaceEntry withPlacement(Placement changed) {
+    return new KeyspaceEntry(name, group, founders, engine, quota, limits, changed);
+  }
+
+  /// Whether the formats of release 0.4 cannot hold this entry.
+  public boolean hasLimitsOrPlacement() {
+    return !limits.equals(KeyspaceLimits.NONE) || !placement.equals(Placement.EVERYWHERE);
   }
 
   /// Whether this is a valid name of a keyspace.

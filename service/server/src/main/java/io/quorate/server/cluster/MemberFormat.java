@@ -2,9 +2,13 @@ package io.quorate.server.cluster;
 
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.protocol.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// Binary format of members in the log, in snapshots and in [ClusterInfo].
 final class MemberFormat {
@@ -64,5 +68,18 @@ final class MemberFormat {
       texts.add(in.text());
     }
     return texts;
+  }
+
+  static void writeIds(Collection<NodeId> members, Encoder out) {
+    out.u16(members.size());
+    members.forEach(member -> out.u64(member.value()));
+  }
+
+  static SortedSet<NodeId> readIds(Decoder<IOException> in) throws IOException {
+    SortedSet<NodeId> members = new TreeSet<>();
+    for (int count = in.u16(); count > 0; count--) {
+      members.add(new NodeId(in.u64()));
+    }
+    return members;
   }
 }

@@ -51,9 +51,12 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
+import io.quorate.api.keyspace.PlacementRequest;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.observation.WatchObservationsRequest;
@@ -147,6 +150,7 @@ public final class RequiredAccess {
           OpenRequest _,
           CloseRequest _,
           ListKeyspacesRequest _,
+          PlacementRequest _,
           DescribeRequest _ ->
           General.ANY_USER;
       case AuthEnableRequest _,
@@ -175,7 +179,9 @@ public final class RequiredAccess {
           MoveLeaderRequest _,
           SnapshotRequest _,
           CreateKeyspaceRequest _,
+          UpdateKeyspaceRequest _,
           DropKeyspaceRequest _,
+          ConfigurePlacementRequest _,
           ListRequest _,
           ResolveRequest _,
           WatchObservationsRequest _ ->
@@ -193,7 +199,8 @@ public final class RequiredAccess {
       case MemberListRequest list -> !list.getLinearizable();
       case AlarmRequest alarm -> alarm.getAction() == AlarmAction.GET;
       case WatchRequest watch -> !watch.hasCreateRequest();
-      case StatusRequest _, DescribeRequest _, HashRequest _, HashKVRequest _ -> true;
+      case StatusRequest _, DescribeRequest _, PlacementRequest _, HashRequest _, HashKVRequest _ ->
+          true;
       default -> false;
     };
   }

@@ -153,7 +153,7 @@ public final class KeyspaceService {
       case EXISTS ->
           Status.ALREADY_EXISTS.withDescription(
               "quorate: keyspace '%s' already exists".formatted(name));
-      case FOUNDERS_CHANGED ->
+      case FOUNDERS_CHANGED, MEMBER_GONE, PLACEMENT_CHANGED ->
           Status.UNAVAILABLE.withDescription(
               "quorate: the members changed in the meantime, and nothing was done; try again");
       case TOO_MANY ->

@@ -118,13 +118,13 @@ class CatalogueTest {
   @Test
   void keyspaces_of_a_restored_cluster_have_other_groups_than_before() {
     KeyspaceCommand first = creation("a", MANY);
-    long before = Catalogue.EMPTY.subject(first).group();
-    long restored = Catalogue.ofRestored(0, 0).subject(first).group();
+    long before = groupOf(first, Catalogue.EMPTY);
+    long restored = groupOf(first, Catalogue.ofRestored(0, 0));
     assertThat(restored).isGreaterThanOrEqualTo(before + 1000);
-    assertThat(Catalogue.ofRestored(0, 1).subject(first).group())
+    assertThat(groupOf(first, Catalogue.ofRestored(0, 1)))
         .as("from another backup")
         .isGreaterThanOrEqualTo(restored + 1000);
-    assertThat(Catalogue.ofRestored(1, 0).subject(first).group())
+    assertThat(groupOf(first, Catalogue.ofRestored(1, 0)))
         .as("from the same backup")
         .isGreaterThanOrEqualTo(restored + 1000);
     assertThat(Catalogue.ofRestored(0, 0).hasDropped(before)).isTrue();
@@ -205,5 +205,9 @@ class CatalogueTest {
     ClusterState restored = new ClusterState();
     restored.load(new ByteArrayInputStream(bytes.toByteArray())).run();
     return restored;
+  }
+
+  private static long groupOf(KeyspaceCommand create, Catalogue catalogue) {
+    return ((KeyspaceAnswer.Changed) catalogue.answer(create, List.of())).entry().group();
   }
 }

@@ -87,8 +87,8 @@ final class FormatSurface {
               Format.MEMBERS_AND_KEYSPACES,
               "members and keyspaces",
               4,
-              "server.cluster.MemberFormat",
-              "VERSION"));
+              "server.cluster.ClusterState",
+              "VERSION_WITH_PLACEMENT"));
 
   private FormatSurface() {}
 
