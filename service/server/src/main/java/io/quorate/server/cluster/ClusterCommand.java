@@ -7,8 +7,7 @@ import io.quorate.server.auth.AuthCommand;
 import java.io.IOException;
 
 /// A command to [ClusterState].
-public sealed interface ClusterCommand
-    permits MemberCommand, KeyspaceCommand, AuthCommand, AlarmCommand, PlacementCommand {
+public interface ClusterCommand {
   /// The command as stored in the log.
   Bytes encode();
 
