@@ -16,6 +16,8 @@ import io.quorate.kv.Lease;
 import io.quorate.kv.format.EtcdRecord;
 import io.quorate.kv.format.EtcdRecord.Revision;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.regex.Matcher;
+import java.util.zip.GZIPInputStream;
 
 /// A backup in etcd's format: what `etcdctl snapshot save` or Quorate has written, or the file
 /// `member/snap/db` of a stopped etcd server.
@@ -93,6 +96,7 @@ public final class EtcdBackup implements Backup {
     }
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
     try {
+      requireUncompressed(path, channel);
       long length = channel.size();
       boolean hasHash = Sha256.isAppended(length);
       long databaseBytes = hasHash ? length - Sha256.BYTES : length;
@@ -106,6 +110,15 @@ public final class EtcdBackup implements Backup {
     } catch (Throwable e) {
       channel.close();
       throw e;
+    }
+  }
+
+  private static void requireUncompressed(Path path, FileChannel channel) throws IOException {
+    ByteBuffer magic = ByteBuffer.allocate(Short.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    if (channel.size() > 0
+        && channel.read(magic, 0) == Short.BYTES
+        && magic.getChar(0) == GZIPInputStream.GZIP_MAGIC) {
+      throw new InvalidBackupException(path, "it is compressed; unpack it with gunzip first");
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,6 +150,13 @@ class EtcdBackupTest {
     assertThatThrownBy(() -> EtcdBackup.open(file))
         .hasMessageContaining("does not end with a SHA-256");
     EtcdBackup.openUnverified(file).close();
+  }
+
+  @Test
+  void a_compressed_backup_is_not_called_damaged() throws IOException {
+    new GZIPOutputStream(Files.newOutputStream(file)).close();
+    assertThatThrownBy(() -> EtcdBackup.open(file)).hasMessageContaining("gunzip");
+    assertThatThrownBy(() -> EtcdBackup.openUnverified(file)).hasMessageContaining("gunzip");
   }
 
   @Test
