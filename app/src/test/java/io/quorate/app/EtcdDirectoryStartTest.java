@@ -79,6 +79,22 @@ class EtcdDirectoryStartTest {
     }
   }
 
+  /// `create-etcdutl-restore.sh` has written the directory.
+  @Test
+  void the_bumped_revision_and_the_compaction_of_etcdutl_are_imported() throws Exception {
+    Path archive = Path.of(getClass().getResource("restored-by-etcdutl-3.6.14.tar.gz").toURI());
+    Child.of("tar", "xzf", archive.toString())
+        .in(Files.createDirectory(folder.resolve("m0")))
+        .runChecked();
+    try (EtcdServer server = start(0)) {
+      assertThat(read(server, 0).value().toUtf8()).isEqualTo("new");
+      assertThat(Etcdctl.fails(endpoint(0).toString(), "get", "k", "--rev=1000000002"))
+          .contains("compacted");
+      Etcdctl.run(endpoint(0).toString(), "put", "k", "later");
+      assertThat(read(server, 0).modRevision()).isEqualTo(1_000_000_004L);
+    }
+  }
+
   /// Release 0.4 leaves `member` in its place, too.
   @Test
   void the_next_start_completes_an_interrupted_fence() throws Exception {

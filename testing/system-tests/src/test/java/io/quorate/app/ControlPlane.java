@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class ControlPlane implements AutoCloseable {
   static final JsonMapper JSON = JsonMapper.shared();
 
-  private static final String VERSION = "1.34.3";
+  static final String VERSION = "1.34.3";
   private static final Path INSTALLED = Checkout.ROOT.resolve("target/kubernetes-" + VERSION);
   private static final String TOKEN = "token-of-the-test";
 
@@ -61,7 +61,7 @@ final class ControlPlane implements AutoCloseable {
         HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1).build();
     Files.writeString(folder.resolve("tokens"), TOKEN + ",admin,1,system:masters\n");
     Files.writeString(
-        folder.resolve("config"),
+        kubeconfig(),
         """
         apiVersion: v1
         kind: Config
@@ -74,7 +74,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /// A program of Kubernetes, which is installed from conda-forge on first use.
-  private static String program(String name) throws IOException, InterruptedException {
+  static String program(String name) throws IOException, InterruptedException {
     Path file = INSTALLED.resolve("bin").resolve(name);
     if (!Files.isExecutable(file)) {
       run(
@@ -135,7 +135,7 @@ final class ControlPlane implements AutoCloseable {
     start(
         "kube-controller-manager",
         List.of(
-            "--kubeconfig=" + folder.resolve("config"),
+            "--kubeconfig=" + kubeconfig(),
             "--secure-port=0",
             "--controllers=deployment,replicaset,garbagecollector,serviceaccount"));
   }
@@ -148,15 +148,23 @@ final class ControlPlane implements AutoCloseable {
     return process;
   }
 
+  Path kubeconfig() {
+    return folder.resolve("config");
+  }
+
   String kubectl(String... arguments) throws IOException, InterruptedException {
+    return run(kubectlCommand(arguments));
+  }
+
+  List<String> kubectlCommand(String... arguments) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
                 program("kubectl"),
-                "--kubeconfig=" + folder.resolve("config"),
+                "--kubeconfig=" + kubeconfig(),
                 "--cache-dir=" + folder.resolve("cache")));
     command.addAll(List.of(arguments));
-    return run(command);
+    return command;
   }
 
   /// Empty if the server does not answer.

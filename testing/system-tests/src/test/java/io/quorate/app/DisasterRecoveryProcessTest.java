@@ -13,6 +13,7 @@ import io.quorate.client.SessionState;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,8 +26,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The procedures of `docs/disaster-recovery.md`, with servers that have the default settings.
-
+/// The procedures of `docs/disaster-recovery.md`, `docs/backup.md` and `docs/disks.md`, with
+/// servers that have the default settings.
 @CampaignTest
 class DisasterRecoveryProcessTest {
   @TempDir private Path folder;
@@ -97,8 +98,15 @@ class DisasterRecoveryProcessTest {
     try (LocalCluster cluster = start(2)) {
       cluster.nodes().forEach(ServerProcess::kill);
       ServerProcess survivor = cluster.withFlags(cluster.nodes().getFirst(), "--force-new-cluster");
+      cluster.others(survivor).forEach(cluster::remove);
       survivor.start();
       verify(cluster, survivor);
+      ServerProcess added = add(cluster, survivor);
+      verify(cluster, added);
+
+      survivor.stop();
+      survivor.start(); // the flag has stayed, and must not remove the new member
+      verify(cluster, added);
     }
   }
 
@@ -112,18 +120,100 @@ class DisasterRecoveryProcessTest {
       node.start();
       verify(cluster, node);
 
-      String backup = folder.resolve("backup.db").toString();
-      quorate("backup", backup, "--endpoints", cluster.endpoints());
+      shell("quorate backup - --endpoints %s | gzip > backup.db.gz".formatted(node.endpoint()));
       node.stop();
-      LocalCluster.delete(node.dataFolder());
-      quorate(
-          "restore",
-          backup,
-          "--data-dir=" + node.dataFolder(),
-          "--name=" + node.name(),
-          "--initial-cluster=" + node.name() + "=" + node.peerUrl(),
-          "--initial-advertise-peer-urls=" + node.peerUrl());
+      shell("gunzip --keep backup.db.gz");
+      shell("quorate snapshot status backup.db");
+      restore("quorate restore backup.db", node);
+      verify(cluster, node);
+    }
+  }
+
+  /// With the `etcdctl` and `etcdutl` of the image.
+  @Test
+  void the_runbook_of_etcd_restores_a_snapshot_with_a_higher_revision() throws Exception {
+    try (LocalCluster cluster = start(1)) {
+      ServerProcess node = cluster.nodes().getFirst();
+      shell("etcdctl --endpoints=%s snapshot save backup.db".formatted(node.endpoint()));
+      node.stop();
+      restore(
+          "etcdutl snapshot restore backup.db --bump-revision 1000000000 --mark-compacted", node);
+      verify(cluster, node);
+      assertThat(LocalCluster.status(node).orElseThrow().revision()).isGreaterThan(1_000_000_000);
+      assertThat(Etcdctl.fails(node, "get", "k0", "--rev=2")).contains("compacted");
+    }
+  }
+
+  @Test
+  void a_member_without_a_majority_saves_a_snapshot() throws Exception {
+    try (LocalCluster cluster = start(2)) {
+      ServerProcess survivor = cluster.nodes().getFirst();
+      cluster.nodes().getLast().kill();
+      LocalCluster.await(
+          "no leader", () -> LocalCluster.status(survivor).filter(status -> !status.knowsLeader()));
+      String file = folder.resolve("backup.db").toString();
+      quorate("snapshot", "save", file, "--endpoints=" + survivor.endpoint());
+      assertThat(quorate("snapshot", "status", file)).contains("may be behind");
+
+      survivor.stop();
+      cluster.others(survivor).forEach(cluster::remove);
+      ServerProcess alone = cluster.withFlags(survivor);
+      restore("quorate restore backup.db", alone);
+      verify(cluster, alone);
+    }
+  }
+
+  @Test
+  void an_older_copy_of_one_member_rebuilds_its_disk_at_the_second_start() throws Exception {
+    try (LocalCluster cluster = start(3)) {
+      ServerProcess node = cluster.nodes().getFirst();
+      node.stop();
+      copy(node);
       node.start();
+      verify(cluster, node);
+      cluster.nodes().forEach(this::put);
+      node.stop();
+      restoreCopy(node);
+
+      node.start();
+      assertThat(node.exitCode()).isOne();
+      assertThat(node.lastLogLines()).contains("the directory is an older copy");
+      node.start();
+      verify(cluster, node);
+    }
+  }
+
+  @Test
+  void a_single_server_is_healthy_again_when_a_lost_value_is_written_and_compacted()
+      throws Exception {
+    try (LocalCluster cluster = start(1)) {
+      ServerProcess node = cluster.nodes().getFirst();
+      String endpoints = "--endpoints=" + node.endpoint();
+      String backup = folder.resolve("backup.db").toString();
+      Etcdctl.run(node, "put", "tea", "#".repeat(2 << 10));
+      for (int i = 0; i < 4; i++) {
+        Etcdctl.runWith("x".repeat(1 << 20), node.endpoint().toString(), "put", "large" + i);
+      }
+      // After a restore the value is only in a state file, and not in the log.
+      quorate("backup", backup, endpoints);
+      node.stop();
+      restore("quorate restore backup.db", node);
+      verify(cluster, node);
+      node.stop();
+      shell("LC_ALL=C sed -i 's/########/#######!/' %s/wal/*.state".formatted(node.dataFolder()));
+      node.start();
+      cluster.awaitReady(node);
+
+      assertThat(Etcdctl.fails(node, "get", "tea")).contains("DataLoss");
+      String lost = awaitStatus(node, 1);
+      assertThat(lost).contains("has lost values of the keys", "tea", "k0");
+      Etcdctl.run(node, "put", "k0", "k0");
+      Etcdctl.run(node, "put", "tea", "green");
+      shell(
+          "quorate compact %d %s"
+              .formatted(LocalCluster.status(node).orElseThrow().revision(), endpoints));
+      awaitStatus(node, 0);
+      quorate("backup", backup, endpoints);
       verify(cluster, node);
     }
   }
@@ -186,6 +276,41 @@ class DisasterRecoveryProcessTest {
     try (EtcdClient client = client(node)) {
       assertThat(keys).allMatch(key -> client.get(key, ReadLevel.SERIALIZABLE).first().isPresent());
     }
+  }
+
+  /// Replaces the directory of a stopped single server with a command, and starts the server.
+  private void restore(String command, ServerProcess node) throws IOException {
+    LocalCluster.delete(node.dataFolder());
+    shell(
+        "%1$s --data-dir %2$s --name %3$s --initial-cluster %3$s=%4$s --initial-advertise-peer-urls %4$s"
+            .formatted(command, node.dataFolder(), node.name(), node.peerUrl()));
+    node.start();
+  }
+
+  /// Runs a line of the manual, with the programs of the image.
+  private String shell(String line) throws IOException {
+    Path programs = folder.resolve("bin");
+    if (Files.notExists(programs)) {
+      Files.createDirectory(programs);
+      for (String name : List.of("quorate", "etcdctl", "etcdutl")) {
+        Files.createSymbolicLink(programs.resolve(name), Checkout.ROOT.resolve("quorate"));
+      }
+    }
+    return Quorate.process(List.of("bash", "-o", "pipefail", "-c", line))
+        .in(folder)
+        .variable("PATH", programs + ":" + System.getenv("PATH"))
+        .runChecked();
+  }
+
+  private static String awaitStatus(ServerProcess node, int exitCode) {
+    return LocalCluster.await(
+        "exit code %d of quorate status".formatted(exitCode),
+        () -> {
+          StringWriter text = new StringWriter();
+          PrintWriter out = new PrintWriter(text, true);
+          int actual = QuorateCommand.run(out, out, "status", "--endpoints=" + node.endpoint());
+          return actual == exitCode ? Optional.of(text.toString()) : Optional.empty();
+        });
   }
 
   private Path copyOf(ServerProcess node) {

@@ -112,7 +112,9 @@ class EtcdMigrationProcessTest {
       assertThat(copy.hash(5)).isEqualTo(old.hash(5));
       assertThat(err.toString()).contains("passwords cannot be copied: ann");
 
+      Etcdctl.runWith("new\n", to, "user", "passwd", "ann", "--interactive=false");
       etcdctl(quorate, "auth", "enable");
+      assertThat(Etcdctl.run(to, "--user=ann:new", "get", "a")).endsWith("2");
       assertThat(etcdctl(quorate, "user", "get", "ann")).contains("reader");
       assertThat(etcdctl(quorate, "role", "get", "reader")).contains("[a, c)");
       put(copy, "c", "4");

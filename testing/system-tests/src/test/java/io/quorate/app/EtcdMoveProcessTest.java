@@ -170,6 +170,30 @@ class EtcdMoveProcessTest {
     assertEtcdRefuses(target);
   }
 
+  @Test
+  void a_copy_of_the_database_of_etcd_is_restored_and_a_cluster_backup_leads_back()
+      throws Exception {
+    ServerProcess old = place("old");
+    ServerProcess target = place("new");
+    ServerProcess back = place("back");
+    startEtcd(old).put(KEY, KEY);
+    List<KeyValue> all = keys(client(old));
+    old.stop();
+    Path copy = Files.copy(old.dataFolder().resolve("member/snap/db"), folder.resolve("db"));
+    quorate(restore(copy, target, "--skip-hash-check"));
+
+    Path backup = folder.resolve("cluster.db");
+    try (EtcdServer _ = startQuorate(target)) {
+      EtcdClient client = client(target);
+      assertThat(keys(client)).isEqualTo(all).hasSize(1);
+      var _ = client.createKeyspace("orders");
+      client.inKeyspace("orders").put(Bytes.utf8("order"), KEY);
+      quorate("backup", backup.toString(), "--endpoints=" + target.endpoint());
+    }
+    Etcdctl.run(back, restore(backup, back));
+    assertThat(keys(startEtcd(back))).isEqualTo(all);
+  }
+
   private static void assertEtcdRefuses(ServerProcess node) {
     node.start();
     LocalCluster.await(

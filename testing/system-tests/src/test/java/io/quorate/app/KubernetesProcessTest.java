@@ -6,6 +6,7 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.bench.load.KubernetesLoad;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -214,6 +215,53 @@ class KubernetesProcessTest {
             }
           });
     }
+  }
+
+  @Test
+  void kubeadm_replaces_etcd_after_an_edit_of_its_configuration() throws Exception {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, List.of("etcd"), List.of());
+        ControlPlane plane = new ControlPlane(folder.resolve("plane"))) {
+      cluster.start();
+      ServerProcess etcd = cluster.leader();
+      plane.startApiServer("--etcd-servers=http://" + etcd.endpoint());
+      Kubeadm kubeadm = new Kubeadm(folder.resolve("kubeadm"), plane);
+      kubeadm.init(etcd);
+      assertThat(kubeadm.etcdContainer().get("image").asString()).doesNotContain("quorate");
+
+      try (ControlPlaneClients clients = new ControlPlaneClients(plane)) {
+        clients.awaitWrites();
+        quorate("restore", etcd.dataFolder().toString(), "--dry-run");
+        String manual = Files.readString(Checkout.ROOT.resolve("docs/kubernetes.md"));
+        kubeadm.addEtcdSettings(manual.split("  local:\n", 2)[1].split("```", 2)[0]);
+        JsonNode container = kubeadm.etcdContainer();
+        assertThat(manual).contains("-t " + container.get("image").asString());
+        assertThat(container.at("/env/0/name").asString()).isEqualTo("QUORATE_MEMORY");
+
+        etcd.stop();
+        Process pod = startWithoutKubelet(container);
+        try {
+          clients.awaitWrites();
+          clients.check();
+          assertThat(etcd.dataFolder().resolve("member.imported")).isDirectory();
+          assertThat(kubeadm.etcdContainer()).as("at the next upgrade").isEqualTo(container);
+        } finally {
+          pod.destroyForcibly().waitFor();
+        }
+      }
+    }
+  }
+
+  /// As in the image, the container's program is a link to the launcher.
+  private Process startWithoutKubelet(JsonNode container) throws IOException {
+    List<String> command = new ArrayList<>();
+    container.get("command").forEach(word -> command.add(word.asString()));
+    Path link = folder.resolve(command.getFirst());
+    command.set(0, Files.createSymbolicLink(link, Checkout.ROOT.resolve("quorate")).toString());
+    Child child = Quorate.process(command).log(folder.resolve("pod.log"));
+    for (JsonNode variable : container.get("env")) {
+      child.variable(variable.get("name").asString(), variable.get("value").asString());
+    }
+    return child.start();
   }
 
   /// etcd is the one in `PATH`.

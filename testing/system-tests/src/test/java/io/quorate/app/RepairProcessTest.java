@@ -86,6 +86,7 @@ class RepairProcessTest {
           .isZero();
       differing.start();
       cluster.awaitReady(differing);
+      Etcdctl.run(differing, "alarm", "disarm");
       writes.verify();
       LocalCluster.await(
           "nobody to be named any more, though no orders are written",

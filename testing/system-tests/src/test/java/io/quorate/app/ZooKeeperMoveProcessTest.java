@@ -10,6 +10,7 @@ import io.quorate.testsupport.CampaignTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -147,6 +148,37 @@ class ZooKeeperMoveProcessTest {
       assertThat(moved.getChildren("/app", false))
           .hasSameElementsAs(program.getChildren("/app", false));
       assertThat(append(moved)).isEqualTo(append(program));
+
+      List<String> markers =
+          moved.getChildren("/zookeeper", false).stream()
+              .filter(name -> name.startsWith("quorate-migration"))
+              .toList();
+      assertThat(markers).hasSize(1);
+      moved.delete("/zookeeper/" + markers.getFirst(), -1);
+    }
+  }
+
+  @Test
+  void the_export_of_a_znode_with_a_ttl_is_rehearsed_while_the_cluster_runs() throws Exception {
+    List<Integer> live = ports.subList(0, 1);
+    List<Integer> trial = ports.subList(1, 2);
+    try (LocalCluster cluster = ZooKeeperCluster.start(folder, live);
+        ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(folder, trial)) {
+      ZooKeeper program = connect(live);
+      program.create(
+          "/app",
+          new byte[1],
+          Ids.CREATOR_ALL_ACL,
+          CreateMode.PERSISTENT_WITH_TTL,
+          new Stat(),
+          3_600_000);
+      String backup = folder.resolve("cluster.db").toString();
+      run(0, "backup", backup, "--endpoints=" + cluster.endpoints());
+      run(0, "export", backup, "--to-zookeeper=" + ensemble.data(0));
+      Files.writeString(
+          ensemble.config(0), "extendedTypesEnabled=true\n", StandardOpenOption.APPEND);
+      ensemble.start();
+      assertThat(describe(connect(trial))).isEqualTo(describe(program));
     }
   }
 
