@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
@@ -48,6 +49,7 @@ import io.quorate.server.metadata.ReadMetadata;
 import io.quorate.server.metadata.RequireLeader;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
@@ -89,6 +91,7 @@ public final class ServerCore {
   private final Scheduler scheduler;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
+  private final MemberCalls memberCalls;
   private final Keyspace keyspace;
   private final HostedKeyspaces keyspaces;
   private final AlarmRaiser alarmRaiser;
@@ -124,6 +127,9 @@ public final class ServerCore {
     ClusterNames names = new ClusterNames(state, options.ids().memberIds());
     node.useNames(names);
     this.cluster = node.host(Keyspaces.CLUSTER_GROUP, founders, state);
+    this.memberCalls =
+        MemberCalls.over(
+            cluster, scheduler, options.timing().electionTimeout(), accounts.of(Share.CLIENTS));
     KeyspaceMemory memory = new KeyspaceMemory(accounts, files);
     KeyspaceEntry defaultEntry =
         new KeyspaceEntry(
@@ -410,6 +416,10 @@ public final class ServerCore {
 
   HostedKeyspaces keyspaces() {
     return keyspaces;
+  }
+
+  MemberCalls memberCalls() {
+    return memberCalls;
   }
 
   Membership membership() {
