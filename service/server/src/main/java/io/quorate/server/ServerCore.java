@@ -30,6 +30,7 @@ import io.quorate.server.etcd.EtcdServices;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
@@ -94,6 +95,7 @@ public final class ServerCore {
   private final MemberCalls memberCalls;
   private final Keyspace keyspace;
   private final HostedKeyspaces keyspaces;
+  private final KeyspaceRoutes routes;
   private final AlarmRaiser alarmRaiser;
   private final Membership membership;
   private final AuthStore users;
@@ -140,6 +142,7 @@ public final class ServerCore {
             Quota.of(options.quotaBytes()));
     this.keyspaces =
         new HostedKeyspaces(node, clusterId, state, cluster, defaultEntry, memory, scheduler);
+    this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =
         new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());
@@ -416,6 +419,10 @@ public final class ServerCore {
 
   HostedKeyspaces keyspaces() {
     return keyspaces;
+  }
+
+  KeyspaceRoutes routes() {
+    return routes;
   }
 
   MemberCalls memberCalls() {

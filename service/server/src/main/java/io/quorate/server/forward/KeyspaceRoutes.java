@@ -1,5 +1,25 @@
 package io.quorate.server.forward;
 
+import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.peer.MemberCalls;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /// Says whether this member serves a keyspace, and which members to call otherwise. The answers
 /// come from this member's catalogue, which may be old, so a callee checks [#served] itself.
 ///
@@ -116,7 +136,9 @@ public final class KeyspaceRoutes {
 
   /// Whether a newer catalogue may have a keyspace with this name, which this member's lacks.
   boolean isUnlisted(String name) {
-    return !name.equals(Keyspaces.DEFAULT) && !catalogue().byName().containsKey(name) && KeyspaceEntry.isName(name);
+    return !name.equals(Keyspaces.DEFAULT)
+        && !catalogue().byName().containsKey(name)
+        && KeyspaceEntry.isName(name);
   }
 
   /// The client URLs of the member to call first.

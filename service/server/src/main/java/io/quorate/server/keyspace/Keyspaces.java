@@ -1,6 +1,7 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,6 +24,12 @@ public interface Keyspaces {
 
   /// Finds a hosted keyspace by name.
   Optional<Keyspace> find(String name);
+
+  /// The entry of a keyspace that only some members serve. It exists although [#find] may not find
+  /// it.
+  default Optional<KeyspaceEntry> findPlaced(String name) {
+    return Optional.empty();
+  }
 
   /// Reads the catalogue linearizably and hosts all keyspaces in it. If the outcome is not
   /// [Outcome.Done], a keyspace that [#find] does not find may still exist.

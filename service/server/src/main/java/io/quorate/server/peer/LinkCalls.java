@@ -33,7 +33,7 @@ final class LinkCalls {
 
   private int ticksSinceHeard;
   private int unansweredProbes;
-private boolean isProbeRequested;
+  private boolean isProbeRequested;
 
   LinkCalls(Link link) {
     this.link = link;
@@ -104,12 +104,14 @@ private boolean isProbeRequested;
     }
   }
 
-  void requestProbe() { isProbeRequested = true; }
+  void requestProbe() {
+    isProbeRequested = true;
+  }
 
-void tick() {
+  void tick() {
     ticksSinceHeard++;
     if (!calls.isEmpty() || link.awaitsAcknowledgement() || isProbeRequested) {
-isProbeRequested = false;
+      isProbeRequested = false;
       unansweredProbes++;
       link.probe();
     }

@@ -1,7 +1,5 @@
 package io.quorate.server.peer;
 
-import java.util.Collections;
-import java.util.concurrent.RejectedExecutionException;
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.protocol.NodeId;
@@ -12,6 +10,7 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.transaction.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -39,8 +39,8 @@ public final class MemberCalls {
   /// After so many tasks, the node gets its thread back.
   private static final int TASKS_PER_TURN = 256;
 
-/// Stands in for a shorter election timeout: a pause of a member should not end its calls.
-private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
+  /// Stands in for a shorter election timeout: a pause of a member should not end its calls.
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
   /// Begins a streaming call at the callee.
   public interface StreamHandler {
@@ -80,7 +80,9 @@ private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
     this.self = self;
     this.network = network;
     this.scheduler = scheduler;
-    this.tickInterval = Collections.max(List.of(electionTimeout, TIMEOUT_MIN)).dividedBy(LinkCalls.TICKS_PER_ELECTION_TIMEOUT);
+    this.tickInterval =
+        Collections.max(List.of(electionTimeout, TIMEOUT_MIN))
+            .dividedBy(LinkCalls.TICKS_PER_ELECTION_TIMEOUT);
     this.memory = memory;
   }
 
@@ -158,9 +160,11 @@ private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
   }
 
   /// Probes a suspected member without a call, so that the suspicion ends if it responds.
-public void recheck(NodeId member) { execute(() -> linkTo(member).requestProbe()); }
+  public void recheck(NodeId member) {
+    execute(() -> linkTo(member).requestProbe());
+  }
 
-/// Runs a task on the node's thread, in order with the events and operations of all calls.
+  /// Runs a task on the node's thread, in order with the events and operations of all calls.
   public void execute(Runnable task) {
     tasks.add(task);
     requestTurn();
@@ -168,9 +172,11 @@ public void recheck(NodeId member) { execute(() -> linkTo(member).requestProbe()
 
   private void requestTurn() {
     if (!isTurnDue.getAndSet(true)) {
-      try { scheduler.execute(this::takeTurn); } catch (RejectedExecutionException _) {
- tasks.clear(); // the node has stopped
-}
+      try {
+        scheduler.execute(this::takeTurn);
+      } catch (RejectedExecutionException _) {
+        tasks.clear(); // the node has stopped
+      }
     }
   }
 
