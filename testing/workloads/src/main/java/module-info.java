@@ -9,6 +9,8 @@ module io.quorate.workloads {
   exports io.quorate.workloads to
       io.quorate.serversimulator,
       io.quorate.verify;
+  exports io.quorate.workloads.testbed to
+      io.quorate.serversimulator;
 
   opens io.quorate.workloads to
       tools.jackson.databind;

@@ -30,9 +30,10 @@ public final class ClientThreads implements AutoCloseable {
     this.pauseMillisMax = pauseMillisMax;
   }
 
-  /// Starts a client of a workload at each node.
+  /// Starts the clients of a workload.
   void start(Workload workload, List<Endpoint> nodes, long seed) {
-    for (Endpoint node : nodes) {
+    for (int i = 0; i < workload.clients(nodes.size()); i++) {
+      Endpoint node = nodes.get(i % nodes.size());
       SplittableRandom random = new SplittableRandom(seed + ends.size());
       CompletableFuture<Void> end = new CompletableFuture<>();
       ends.add(end);
@@ -50,9 +51,10 @@ public final class ClientThreads implements AutoCloseable {
     try (EtcdClient connection = process.environment().client(List.of(node), TIMEOUT);
         Workload.Client client = workload.client(connection, random)) {
       SplittableRandom pauses = random.split(); // so that failures do not change later requests
+      int millisMax = workload.pauseMillisMax(pauseMillisMax);
       while (!over) {
         boolean isAnswered = client.step();
-        process.pause(isAnswered ? pauses.nextInt(1, pauseMillisMax) : FAILURE_PAUSE_MILLIS);
+        process.pause(isAnswered ? pauses.nextInt(1, millisMax) : FAILURE_PAUSE_MILLIS);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

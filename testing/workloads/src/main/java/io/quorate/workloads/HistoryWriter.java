@@ -1,5 +1,6 @@
 package io.quorate.workloads;
 
+import io.quorate.checker.Nil;
 import io.quorate.checker.Verdict;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Outcome;
@@ -16,7 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,6 +36,11 @@ public final class HistoryWriter implements Closeable {
   private final ByteArrayOutputStream memory = new ByteArrayOutputStream();
   private final BufferedWriter out;
   private final Clock clock;
+
+  /// The events from the first [DeferredCall] on, which are written by [#close]. A deferred call is
+  /// empty until it has succeeded.
+  private final List<Map<String, @Nullable Object>> deferredEvents = new ArrayList<>();
+
   private long processes;
   private long answers;
   private long unknown;
@@ -71,6 +79,20 @@ public final class HistoryWriter implements Closeable {
     }
   }
 
+  /// Closes a history whose keys are absent at first, and checks it.
+  ///
+  /// @return the checker's report, unless the model holds
+  public Optional<String> objection(String model) {
+    close();
+    if (answers() == 0) {
+      return Optional.empty();
+    }
+    FileVerdict found = check(model, Optional.of(Nil.NIL));
+    return found.verdict() instanceof Verdict.Holds
+        ? Optional.empty()
+        : Optional.of(found.report());
+  }
+
   private static Path keep(Path file) {
     for (int number = 1; ; number++) {
       try {
@@ -92,6 +114,30 @@ public final class HistoryWriter implements Closeable {
   /// A client sends a request.
   public void call(long process, String name, @Nullable Object value) {
     write(process, "invoke", name, value);
+  }
+
+  /// A client sends a request that it can describe only later, such as with the group of the
+  /// keyspace that responds. The history leaves the request out unless it succeeds.
+  public synchronized DeferredCall deferCall() {
+    DeferredCall call = new DeferredCall();
+    deferredEvents.add(call.event);
+    return call;
+  }
+
+  /// The place of a call in the history.
+  public final class DeferredCall {
+    private final Map<String, @Nullable Object> event = new LinkedHashMap<>();
+    private final long millis = clock.millis();
+
+    private DeferredCall() {}
+
+    /// The request has been executed between its call and now.
+    public void ok(long process, String name, Object argument, @Nullable Object result) {
+      synchronized (HistoryWriter.this) {
+        event.putAll(event(process, "invoke", name, argument, millis));
+        write(process, "ok", name, result);
+      }
+    }
   }
 
   /// The request succeeded.
@@ -143,12 +189,26 @@ public final class HistoryWriter implements Closeable {
   private synchronized void write(long process, String type, String name, @Nullable Object value) {
     answers += type.equals("ok") ? 1 : 0;
     unknown += type.equals("info") ? 1 : 0;
+    Map<String, @Nullable Object> event = event(process, type, name, value, clock.millis());
+    if (deferredEvents.isEmpty()) {
+      writeLine(event);
+    } else {
+      deferredEvents.add(event);
+    }
+  }
+
+  private static Map<String, @Nullable Object> event(
+      long process, String type, String name, @Nullable Object value, long millis) {
     Map<String, @Nullable Object> event = new LinkedHashMap<>();
     event.put("process", process);
     event.put("type", type);
     event.put("f", name);
     event.put("value", value);
-    event.put("time", clock.millis());
+    event.put("time", millis);
+    return event;
+  }
+
+  private void writeLine(Map<String, @Nullable Object> event) {
     try {
       out.write(JSON.writeValueAsString(event));
       out.newLine();
@@ -167,6 +227,8 @@ public final class HistoryWriter implements Closeable {
 
   @Override
   public synchronized void close() {
+    deferredEvents.stream().filter(event -> !event.isEmpty()).forEach(this::writeLine);
+    deferredEvents.clear();
     try {
       out.close();
     } catch (IOException e) {

@@ -25,6 +25,16 @@ public interface Workload extends AutoCloseable {
   /// What must hold, in a few words.
   String promise();
 
+  /// How many clients run. The nodes get them in turn.
+  default int clients(int nodes) {
+    return nodes;
+  }
+
+  /// The longest pause between the steps of a client, at least 2.
+  default int pauseMillisMax(int usual) {
+    return usual;
+  }
+
   /// A new client.
   ///
   /// @param connection a connection to one node, which the caller closes

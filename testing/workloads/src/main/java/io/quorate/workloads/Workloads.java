@@ -73,7 +73,7 @@ public final class Workloads implements AutoCloseable {
     return list;
   }
 
-  /// Starts a client of each workload at each node.
+  /// Starts the clients of each workload.
   ///
   /// @param pauseMillisMax between the steps of a client, at least 2
   public ClientThreads startClients(long seed, int pauseMillisMax) {

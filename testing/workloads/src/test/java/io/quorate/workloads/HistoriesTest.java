@@ -28,6 +28,22 @@ class HistoriesTest {
     assertThat(second).content().contains("second");
   }
 
+  @Test
+  void a_deferred_call_keeps_its_place_and_is_left_out_unless_it_succeeds() {
+    assertThat(objectionToReadOfNothing(true)).isEmpty();
+    assertThat(objectionToReadOfNothing(false)).isPresent();
+  }
+
+  private static Optional<String> objectionToReadOfNothing(boolean beginsBeforeWrite) {
+    HistoryWriter history = new HistoryWriter(Optional.empty(), new Clock(Environment.system()));
+    HistoryWriter.DeferredCall early = history.deferCall();
+    history.call(0, "write", List.of("key", "value"));
+    history.ok(0, "write", null);
+    HistoryWriter.DeferredCall late = history.deferCall();
+    (beginsBeforeWrite ? early : late).ok(1, "read", "key", null);
+    return history.objection("linearizable:kv");
+  }
+
   /// The checker cannot tell which of two equal appends came first.
   private Judgement undecided(String key) {
     HistoryWriter history =

@@ -3,7 +3,6 @@ package io.quorate.simulator.server;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.backup.Restore;
-import io.quorate.simulator.server.KeyspaceHistory.Cell;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;
@@ -12,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,14 +48,14 @@ final class Backups {
 
   private void save(SimulatedServer server) {
     Path file = newFile();
-    KeyspaceHistory cluster = world.history();
+    int generation = world.testbed().generation();
     server.execute(() ->
         server
             .core()
             .saveOwnState(
                 file,
                 () -> {
-                  if (cluster == world.history()) {
+                  if (generation == world.testbed().generation()) {
                     delete();
                     last = Optional.of(file);
                     world.count("backups");
@@ -116,12 +114,10 @@ final class Backups {
     }
   }
 
-  private static Map<Cell, String> values(EtcdBackup backup) throws IOException {
-    Map<Cell, String> values = new HashMap<>();
-    backup.changes((change, _) ->
-        values.put(
-            new Cell(SimulatedServer.DEFAULT_GROUP, change.key().toUtf8()),
-            change.value().toUtf8()));
+  private static Map<String, String> values(EtcdBackup backup) throws IOException {
+    Map<String, String> values = new TreeMap<>();
+    backup.changes((change, _) -> values.put(change.key().toUtf8(), change.value().toUtf8()));
+    values.values().removeIf(String::isEmpty); // deletions
     return values;
   }
 }

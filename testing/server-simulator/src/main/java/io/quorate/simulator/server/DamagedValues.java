@@ -37,10 +37,6 @@ final class DamagedValues {
     return "#%06d#%s".formatted(number++, PADDING);
   }
 
-  static boolean isValue(String text) {
-    return VALUE.matcher(text).lookingAt();
-  }
-
   void stop() {
     stopped = true;
   }

@@ -49,6 +49,7 @@ final class Delays {
         groups.stream().flatMap(group -> group.leader().stream()).map(Member::id).toList();
     slow =
         members.stream().filter(node -> members.size() > 2 && !leaders.contains(node)).findFirst();
+    world.announce("delays begin: " + this);
     for (Machine from : world.machines()) {
       from.pace().slowSyncs(sync);
       from.pace().slowBackground(read);

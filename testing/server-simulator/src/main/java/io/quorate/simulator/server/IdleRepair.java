@@ -1,6 +1,7 @@
 package io.quorate.simulator.server;
 
-import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.ReadLevel;
 import io.quorate.simulator.world.Machine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +41,12 @@ final class IdleRepair {
     for (SimulatedServer server : damaged) {
       for (int i = 0; i < written.size(); i += DAMAGED) {
         var _ = server.life().machine().disk().damageText(written.get(i));
-        Request<?> read = Request.get(key(i), true);
-        world.after(READ_MILLIS_MAX, () -> world.ask(server, read, "default", _ -> {}));
+        Bytes key = Bytes.utf8(key(i));
+        world.after(
+            READ_MILLIS_MAX,
+            () -> {
+              var _ = world.begin(server, client -> client.get(key, ReadLevel.SERIALIZABLE));
+            });
       }
     }
     for (int check = 0; check < CHECKS; check++) {

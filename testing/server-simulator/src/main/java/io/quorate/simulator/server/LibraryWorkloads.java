@@ -10,12 +10,13 @@ import io.quorate.workloads.Workloads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs workloads that also run on real servers, with the same checks. Faults may leave a workload
-/// without responses in one run, so the run counts them, and tests add up the counts.
-final class LibraryWorkloads extends JavaClient {
-  /// Those whose promises hold.
+/// Runs workloads in virtual time, and judges them when their clients have ended. Faults may leave
+/// a workload without responses in one run, so the run counts them, and tests add up the counts.
+final class LibraryWorkloads {
+  /// The workloads of `quorate verify` whose promises hold.
   static final List<WorkloadKind> ALL =
       Stream.concat(WorkloadKind.USUAL.stream(), Stream.of(WorkloadKind.COMPACTIONS)).toList();
 
@@ -24,32 +25,49 @@ final class LibraryWorkloads extends JavaClient {
   /// A simulation is about faults, and few requests meet them.
   private static final int PAUSE_MILLIS_MAX = 150;
 
+  private final ServerWorld world;
   private final List<WorkloadKind> kinds;
   private final List<Endpoint> nodes;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private boolean isJudged;
 
   LibraryWorkloads(ServerWorld world, List<WorkloadKind> kinds, List<Endpoint> nodes) {
-    super(world, 10);
+    this.world = world;
     this.kinds = kinds;
     this.nodes = nodes;
   }
 
-  @Override
+  void start() {
+    world.clientProcess().startThread(this::run);
+  }
+
+  /// Lets the clients end after their present steps.
   void stop() {
-    super.stop();
     stopped.complete(null);
   }
 
+  boolean isJudged() {
+    return isJudged;
+  }
+
   @Override
-  void step() {
+  public String toString() {
+    return kinds.stream().map(WorkloadKind::name).collect(Collectors.joining(", "));
+  }
+
+  private void run() {
+    SimulatedClientProcess process = world.clientProcess();
     Workloads workloads =
         new Workloads("simulated", nodes, process, new Clock(process), Optional.empty());
     kinds.forEach(workloads::add);
-    try (var _ = workloads.startClients(random.nextLong(), PAUSE_MILLIS_MAX)) {
+    try (var _ = workloads.startClients(process.random().nextLong(), PAUSE_MILLIS_MAX)) {
       process.join(stopped);
     }
     for (Workload workload : workloads.list()) {
-      world.count(workload.name() + ": answers", workload.answers());
+      if (ALL.stream().anyMatch(kind -> kind.name().equals(workload.name()))) {
+        // Other workloads count each outcome themselves.
+        world.count(workload.name() + ": answers", workload.answers());
+      }
       Judgement judgement = Judgement.of(workload);
       PROMISES.require(
           judgement.verdict() == Judgement.Verdict.KEPT || judgement.answers() == 0,
@@ -58,5 +76,6 @@ final class LibraryWorkloads extends JavaClient {
           judgement.promise(),
           judgement.explanation());
     }
+    isJudged = true;
   }
 }

@@ -1,6 +1,9 @@
 package io.quorate.simulator.server;
 
-import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.ReplicatedGroup;
 import java.util.List;
@@ -47,7 +50,7 @@ final class MembershipOperator {
         () -> {
           if (!stopped) {
             busy = true;
-            act();
+            world.clientProcess().startThread(this::act);
           }
         });
   }
@@ -60,87 +63,78 @@ final class MembershipOperator {
       add();
     } else if (mayRemove) {
       remove(present.get(world.random().nextInt(present.size())));
-    } else {
-      scheduleNext();
     }
+    scheduleNext();
   }
 
   private void add() {
-    long id = joining;
-    ask(
-        Request.addMember(SimulatedServer.url(id)),
-        members -> members.contains(id),
-        () -> {
-          world.count("members added");
-          joining++;
-          world.world().machine((int) id).join();
-          scheduleNext();
-        });
+    change(
+        client -> client.addMember(List.of(SimulatedServer.url(joining))),
+        members -> members.contains(joining));
+    world.count("members added");
+    world.world().machine((int) joining++).join();
   }
 
   private void remove(Machine machine) {
-    ask(
-        Request.removeMember(machine.id().value()),
-        members -> !members.contains(machine.id().value()),
-        () -> {
-          world.count("members removed");
-          retire(machine, 1);
-        });
+    long id = machine.id().value();
+    change(client -> client.removeMember(id), members -> !members.contains(id));
+    world.count("members removed");
+    retire(machine);
   }
 
   /// Stops a removed server when all groups have a quorum without it. Groups follow a change of
   /// members only after a while. While another server has a damaged value, this one is needed to
   /// repair it. Damage is found when it is read. Only a daily check finds it outside of the values,
   /// so after the faults this server does not wait for that.
-  private void retire(Machine machine, int attempts) {
-    boolean areValuesRead = stopped && attempts > READS_OF_VALUES;
-    boolean isNeeded =
+  private void retire(Machine machine) {
+    for (int reads = 0; isNeeded(machine, stopped && reads >= READS_OF_VALUES); reads++) {
+      // A hash reads all values of a server.
+      var _ = world.anyServer().map(server -> world.begin(server, client -> client.hash(0)));
+      world.clientProcess().pauseUpTo(RETRY_MILLIS_MAX);
+    }
+    machine.leave();
+  }
+
+  private boolean isNeeded(Machine machine, boolean areValuesRead) {
+    boolean isSpare =
         areValuesRead
-            ? !world.world().canGoOnWithout(machine)
-            : !world.world().canDecideWithout(machine);
-    if (!isNeeded && world.groups().stream().allMatch(ReplicatedGroup::hasAppliedMembers)) {
-      machine.leave();
-      scheduleNext();
-    } else {
-      var _ = world.ask(Request.hash(), "default", _ -> {}); // reads all values of a server
-      world.after(RETRY_MILLIS_MAX, () -> retire(machine, attempts + 1));
+            ? world.world().canGoOnWithout(machine)
+            : world.world().canDecideWithout(machine);
+    return !isSpare || !world.groups().stream().allMatch(ReplicatedGroup::hasAppliedMembers);
+  }
+
+  /// Repeats a change until it has succeeded. After an error the operator reads the members first,
+  /// because the change may have been made.
+  private void change(Consumer<EtcdClient> request, Predicate<List<Long>> isDone) {
+    while (true) {
+      try (EtcdClient client = world.testbed().directClient()) {
+        request.accept(client);
+        return;
+      } catch (EtcdException e) {
+        world.count("member changes: " + e.failure().code());
+      }
+      if (isDone.test(awaitMembers())) {
+        return;
+      }
+      world.clientProcess().pauseUpTo(RETRY_MILLIS_MAX);
     }
   }
 
-  /// Repeats a request until it has succeeded. After an error it reads the members first, because
-  /// the change may have been made.
-  private void ask(Request<?> request, Predicate<List<Long>> isDone, Runnable done) {
-    Runnable again = () -> world.after(RETRY_MILLIS_MAX, () -> ask(request, isDone, done));
-    boolean asked =
-        world.ask(
-            request,
-            "default",
-            reply -> {
-              if (reply.isOk()) {
-                done.run();
-              } else {
-                world.count("member changes: " + reply.code());
-                look(members -> {
-                  if (isDone.test(members)) {
-                    done.run();
-                  } else {
-                    again.run();
-                  }
-                });
-              }
-            });
-    if (!asked) {
-      again.run();
+  private List<Long> awaitMembers() {
+    while (true) {
+      try (EtcdClient client = world.testbed().directClient()) {
+        return memberIds(client);
+      } catch (EtcdException _) {
+        world.clientProcess().pauseUpTo(RETRY_MILLIS_MAX);
+      }
     }
   }
 
-  private void look(Consumer<List<Long>> then) {
-    Runnable again = () -> world.after(RETRY_MILLIS_MAX, () -> look(then));
-    boolean asked =
-        world.ask(
-            Request.listMembers(), "default", reply -> reply.answer().ifPresentOrElse(then, again));
-    if (!asked) {
-      again.run();
-    }
+  /// A linearizable read of the members.
+  static List<Long> memberIds(EtcdClient client) {
+    MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    return client.call(ClusterGrpc.getMemberListMethod(), request).getMembersList().stream()
+        .map(member -> member.getID())
+        .toList();
   }
 }

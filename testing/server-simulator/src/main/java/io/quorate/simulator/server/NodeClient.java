@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /// One of ZooKeeper's clients. It has a node whose data count its writes, and an ephemeral node;
 /// and it reads and watches those of the others. When it loses its connection, or abandons it, it
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
 ///
 /// It sends several requests without waiting. If each of them takes effect in order and at most
 /// once, the number in its node is always the number of the node's changes.
-final class NodeClient extends KeyspaceClient {
+final class NodeClient {
   private static final Rule ONCE = new Rule("RequestsTakeEffectInOrderAndOnce");
   private static final Rule EVENTS = new Rule("EventsPrecedeTheirState");
   private static final Rule BACKWARDS = new Rule("ClientsNeverGoBackwards");
@@ -64,6 +65,8 @@ final class NodeClient extends KeyspaceClient {
   /// As long as so many requests wait, the client sends no more.
   private static final int WAITING_MAX = 50;
 
+  private final ServerWorld world;
+  private final RandomGenerator random;
   private final NodeHistory history;
   private final int number;
   private final int count;
@@ -120,7 +123,8 @@ final class NodeClient extends KeyspaceClient {
 
   /// @param count of all clients
   NodeClient(ServerWorld world, NodeHistory history, int number, int count) {
-    super(world, 100);
+    this.world = world;
+    this.random = world.world().newRandom("NodeClient");
     this.history = history;
     this.number = number;
     this.count = count;
@@ -312,8 +316,14 @@ final class NodeClient extends KeyspaceClient {
     next.then.accept(answer);
   }
 
-  @Override
-  void act() {
+  void scheduleNext() {
+    world.after(100, this::act);
+  }
+
+  private void act() {
+    if (world.world().isHealed()) {
+      return;
+    }
     if (isReady && waiting.size() < WAITING_MAX) {
       for (int left = 1 + random.nextInt(5); left > 0; left--) {
         sendAny();

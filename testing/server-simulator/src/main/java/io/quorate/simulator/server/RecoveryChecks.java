@@ -1,12 +1,20 @@
 package io.quorate.simulator.server;
 
+import io.quorate.api.etcd.HashKVRequest;
+import io.quorate.api.etcd.HashKVResponse;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.transaction.ListRequest;
+import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.client.Found;
+import io.quorate.client.Keyspace;
+import io.quorate.client.ReadLevel;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.StateMachine;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import java.io.ByteArrayOutputStream;
@@ -14,12 +22,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /// Checks that the servers recover when all faults have ended.
 final class RecoveryChecks {
@@ -49,22 +56,13 @@ final class RecoveryChecks {
     until(
         "NoTransactionIsLeft",
         transactionsEnd,
-        Request.allTransactionsEnded(),
-        "default",
-        ended -> ended);
+        world.running(),
+        client -> client.call(TransactionsGrpc.getListMethod(), ListRequest.getDefaultInstance()),
+        left -> left.getTransactionsCount() == 0 && left.getSilentCount() == 0);
     catchUp();
     serve();
     catchUp();
-    List<Long> members = new ArrayList<>();
-    until(
-        "AllServersServe",
-        soon,
-        Request.listMembers(),
-        "default",
-        answer -> {
-          members.clear();
-          return members.addAll(answer);
-        });
+    List<Long> members = askAll("AllServersServe", soon, MembershipOperator::memberIds).getLast();
     MEMBERS.require(
         members.equals(world.nodes().stream().map(machine -> machine.id().value()).toList()),
         "the members are %s",
@@ -84,17 +82,25 @@ final class RecoveryChecks {
   /// Every server can read all values and the complete history, and all have the same.
   void checkFiles() {
     catchUp();
-    Set<Found> keys = new HashSet<>();
-    until("ValuesAreReadable", REPAIR, Request.getAll(), "default", found -> added(keys, found));
-    Set<List<Long>> hashes = new HashSet<>();
-    until("HistoryIsReadable", REPAIR, Request.hash(), "default", hash -> added(hashes, hash));
+    List<Found> keys =
+        askAll(
+            "ValuesAreReadable",
+            REPAIR,
+            client -> client.getPrefix(Bytes.EMPTY, ReadLevel.SERIALIZABLE));
+    List<List<Long>> hashes = askAll("HistoryIsReadable", REPAIR, RecoveryChecks::hashAndRevision);
     SAME.require(keys.size() == 1 && hashes.size() == 1, "hashes %s, keys %s", hashes, keys);
+  }
+
+  private static List<Long> hashAndRevision(EtcdClient client) {
+    HashKVResponse response =
+        client.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance());
+    return List.of((long) response.getHash(), response.getHashRevision());
   }
 
   /// Writes a key through one server.
   void put(String key, String value) {
-    List<SimulatedServer> one = List.of(world.running().getFirst());
-    until("AllServersServe", soon, one, Request.put(key, value), "default", _ -> true);
+    askOne(
+        "AllServersServe", client -> client.put(Bytes.utf8(key), Bytes.utf8(value)).orElseThrow());
   }
 
   /// All of ZooKeeper's clients get a session, and keep it from then on. All nodes of ended
@@ -124,87 +130,83 @@ final class RecoveryChecks {
             () -> clients.stream().allMatch(NodeClient::isQuiet));
   }
 
-  private static <A> boolean added(Set<A> answers, A answer) {
-    answers.add(answer);
-    return true;
-  }
-
   /// Writes to each keyspace through each server, and creates and drops a keyspace.
   private void serve() {
-    List<String> keyspaces = new ArrayList<>();
-    until("AllServersServe", soon, Request.listKeyspaces(), "default", keyspaces::addAll);
-    for (String keyspace : keyspaces.stream().distinct().toList()) {
-      until("AllServersServe", soon, Request.put("served", ""), keyspace, _ -> true);
+    List<String> keyspaces =
+        askAll("AllServersServe", soon, EtcdClient::keyspaces).stream()
+            .flatMap(List::stream)
+            .map(Keyspace::name)
+            .distinct()
+            .toList();
+    for (String keyspace : keyspaces) {
+      askAll(
+          "AllServersServe",
+          soon,
+          client ->
+              client.inKeyspace(keyspace).put(Bytes.utf8("served"), Bytes.EMPTY).orElseThrow());
     }
-    SimulatedServer one = world.running().getFirst();
-    until(
-        "KeyspacesCanBeCreated",
-        soon,
-        List.of(one),
-        Request.createKeyspace("last", Optional.empty()),
-        "default",
-        _ -> true);
-    until(
+    askOne("KeyspacesCanBeCreated", client -> client.createKeyspace("last"));
+    askOne(
         "KeyspacesCanBeDropped",
-        soon,
-        List.of(one),
-        Request.dropKeyspace("last"),
-        "default",
-        _ -> true);
+        client -> {
+          client.dropKeyspace("last");
+          return true;
+        });
   }
 
-  private <A> void until(
-      String rule, Duration atMost, Request<A> request, String keyspace, Predicate<A> condition) {
-    until(rule, atMost, world.running(), request, keyspace, condition);
+  private <A> void askOne(String rule, Function<EtcdClient, A> request) {
+    until(rule, soon, List.of(world.running().getFirst()), request, _ -> true);
   }
 
-  /// Repeats a request until each of these servers has answered as expected.
-  private <A> void until(
+  private <A> List<A> askAll(String rule, Duration atMost, Function<EtcdClient, A> request) {
+    return until(rule, atMost, world.running(), request, _ -> true);
+  }
+
+  /// Repeats a request until each of these servers has responded as expected.
+  ///
+  /// @return the distinct responses
+  private <A> List<A> until(
       String rule,
       Duration atMost,
       List<SimulatedServer> servers,
-      Request<A> request,
-      String keyspace,
-      Predicate<A> condition) {
-    List<SimulatedServer> left = new ArrayList<>(servers);
-    List<String> last = new ArrayList<>();
-    servers.forEach(
-        server -> ask(server, left, last, world.world().time(), request, keyspace, condition));
-    Supplier<String> missing =
-        () ->
-            "%s in %s, servers %s: %s"
-                .formatted(
-                    request,
-                    keyspace,
-                    left.stream().map(server -> server.life().id()).toList(),
-                    last.isEmpty() ? "no answer" : last.getLast());
-    world.world().await(rule, atMost, left::isEmpty, missing);
+      Function<EtcdClient, A> request,
+      Predicate<A> isExpected) {
+    List<String> failures = new ArrayList<>(List.of("no response"));
+    List<CompletableFuture<A>> responses =
+        servers.stream()
+            .map(server ->
+                world.begin(server, client -> repeat(client, request, isExpected, failures)))
+            .toList();
+    world
+        .world()
+        .await(
+            rule,
+            atMost,
+            () -> responses.stream().allMatch(CompletableFuture::isDone),
+            failures::getLast);
+    return responses.stream().map(CompletableFuture::join).distinct().toList();
   }
 
-  private <A> void ask(
-      SimulatedServer server,
-      List<SimulatedServer> left,
-      List<String> last,
-      Duration begun,
-      Request<A> request,
-      String keyspace,
-      Predicate<A> condition) {
-    world.ask(
-        server,
-        request,
-        keyspace,
-        reply -> {
-          if (reply.answer().filter(condition).isPresent()) {
-            left.remove(server);
-          } else {
-            last.add(reply.toString());
-            // A long wait, as for a repair that never ends, gets ever fewer requests.
-            long millisMax =
-                Math.max(RETRY_MILLIS_MAX, world.world().time().minus(begun).toMillis() / 10);
-            world.after(
-                millisMax, () -> ask(server, left, last, begun, request, keyspace, condition));
-          }
-        });
+  private <A> A repeat(
+      EtcdClient client,
+      Function<EtcdClient, A> request,
+      Predicate<A> isExpected,
+      List<String> failures) {
+    Duration begun = world.world().time();
+    while (true) {
+      try {
+        A response = request.apply(client);
+        if (isExpected.test(response)) {
+          return response;
+        }
+        failures.add(client.endpoint() + ": " + response);
+      } catch (EtcdException e) {
+        failures.add(client.endpoint() + ": " + e.failure());
+      }
+      // A long wait, as for a repair that never ends, gets ever fewer requests.
+      long waitedMillis = world.world().time().minus(begun).toMillis();
+      world.clientProcess().pauseUpTo(Math.max(RETRY_MILLIS_MAX, waitedMillis / 10));
+    }
   }
 
   // ---- the content of replicas

@@ -11,10 +11,6 @@ import io.quorate.simulator.fault.NetworkFault;
 import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
-import io.quorate.simulator.server.LateTransactionClient.Replaced;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
-import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Observer;
@@ -24,6 +20,8 @@ import io.quorate.simulator.world.Violation;
 import io.quorate.store.StoreOptions;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.workloads.WorkloadKind;
+import io.quorate.workloads.testbed.Testbed;
+import io.quorate.workloads.testbed.TestbedKinds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,9 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Simulates production servers. Clients write in sessions and in transactions over several
 /// keyspaces, while keyspaces are created and dropped, members are added and removed, and faults
@@ -58,9 +56,6 @@ final class ServerWorld extends SimulatedCluster {
   private static final int OUTAGE_MILLIS_MAX = 300;
   private static final int IDLE_REPAIRS = 3;
 
-  /// Longer than any request timeout of a server.
-  private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(15);
-
   /// Also the time in which servers get to know each other.
   private static final Duration LEADERS = Duration.ofSeconds(10);
 
@@ -72,16 +67,9 @@ final class ServerWorld extends SimulatedCluster {
   private final List<Observer> more = new ArrayList<>();
   private final List<ProbeCounter> probes = new ArrayList<>();
 
-  /// One for each cluster at these addresses; the last one is the present cluster's.
-  private final List<KeyspaceHistory> histories =
-      new ArrayList<>(List.of(new KeyspaceHistory(0, Map.of())));
-
-  private final Watcher.Changes changes = new Watcher.Changes();
-  private final LevelHistory levels = new LevelHistory();
   private final DamagedValues values = new DamagedValues(this);
   private final Backups backups = new Backups(this);
-  private final LockHolders holders = new LockHolders();
-  private final NodeHistory nodes = new NodeHistory();
+  private final SimulatedTestbed testbed;
   private final Delays delays;
 
   /// With the default, keyspaces are too small to have files.
@@ -89,9 +77,18 @@ final class ServerWorld extends SimulatedCluster {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final MembershipOperator operator;
-  private final List<KeyspaceClient> clients;
+  private final List<NodeClient> nodeClients = new ArrayList<>();
+
+  /// The time limit of each recovery step.
+  private final Duration soon;
+
+  /// The workloads that end with the faults.
+  private final List<LibraryWorkloads> workloads;
+
+  /// The workloads that also watch the recovery.
+  private final List<LibraryWorkloads> watchers;
+
   private Optional<String> quorumLoss = Optional.empty();
-  private long lastValue;
 
   /// @param complete whether to describe all events in the trace
   /// @param more additional observers of the first group
@@ -111,8 +108,17 @@ final class ServerWorld extends SimulatedCluster {
     this.delays = new Delays(drawn);
     this.files = drawFiles(scenario.workload(), drawn);
     this.operator = new MembershipOperator(this, founders.voters().size());
-    List<KeyspaceClient> all = clients(scenario.workload());
-    this.clients = all.subList(0, Math.min(all.size(), scenario.clients()));
+    this.testbed = new SimulatedTestbed(this, delays);
+    this.soon = settings.electionTimeout().multipliedBy(RECOVERY_TIMEOUTS);
+    TestbedKinds kinds = new TestbedKinds(testbed);
+    this.workloads = workloads(kinds);
+    this.watchers = watchers(kinds);
+    if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
+      NodeHistory history = new NodeHistory();
+      for (int i = 0; i < Math.min(CLIENTS, scenario.clients()); i++) {
+        nodeClients.add(new NodeClient(this, history, i, CLIENTS));
+      }
+    }
   }
 
   private static StoreOptions drawFiles(Workload.Kind workload, RandomGenerator random) {
@@ -124,61 +130,46 @@ final class ServerWorld extends SimulatedCluster {
     return random.nextBoolean() ? SimulatedServer.SMALL_FILES : StoreOptions.DEFAULT;
   }
 
-  private List<KeyspaceClient> clients(Workload.Kind workload) {
-    List<KeyspaceClient> all = new ArrayList<>();
-    switch (workload) {
-      case LOCKS -> {
-        add(all, CLIENTS, _ -> new LockClient(this, holders));
-        all.add(library(WorkloadKind.LOCKS));
-      }
-      case FILES -> add(all, CLIENTS, _ -> new FileClient(this, values));
-      case TRANSFERS -> all.add(library(WorkloadKind.TRANSFERS));
-      case ZOOKEEPER -> add(all, CLIENTS, i -> new NodeClient(this, nodes, i, CLIENTS));
-      case DELAYS -> add(all, CLIENTS, _ -> new TimedClient(this, delays, CLIENTS - 1));
-      case VERIFY -> all.add(someOfLibrary());
-      default -> {
-        add(all, CLIENTS, i -> i % 2 == 0 ? new SessionClient(this) : besideSessions(workload));
-        all.add(new KeyspaceAdmin(this));
-      }
-    }
-    switch (workload) {
-      case WATCHES -> {
-        add(all, 2, _ -> new Watcher(this, "default", changes));
-        all.add(library(WorkloadKind.LEASES));
-      }
-      case LEVELS -> {
-        for (ReadLevel level : ReadLevel.values()) {
-          add(all, 2, _ -> new LevelClient(this, levels, level));
-        }
-      }
-      case WIPED, RESTORED -> {
-        add(all, 2, _ -> new Watcher(this, "default", changes));
-        add(all, 2, _ -> new LockClient(this, holders));
-        add(all, 3, _ -> new LateTransactionClient(this, Replaced.CLUSTER));
-        all.add(new OldSessionClient(this));
-      }
-      case KEYSPACES -> all.add(new LateTransactionClient(this, Replaced.KEYSPACE));
-      default -> {}
-    }
-    return all;
+  /// The workloads that a name of `--workload` stands for.
+  private List<LibraryWorkloads> workloads(TestbedKinds kinds) {
+    WorkloadKind churn = kinds.keyspaceChurn();
+    return switch (scenario.workload()) {
+      case TRANSACTIONS -> runsOf(kinds.sharedKeys(), churn);
+      case WATCHES -> runsOf(kinds.sharedKeys(), churn, WorkloadKind.LEASES);
+      case LEVELS -> runsOf(kinds.sharedKeys(), churn, kinds.readLevels());
+      case KEYSPACES -> runsOf(kinds.replacedKeyspaces(), churn);
+      case WIPED, RESTORED ->
+          runsOf(kinds.replacedClusters(), churn, kinds.lockCalls(2), kinds.oldSessions());
+      case LOCKS -> runsOf(kinds.lockCalls(CLIENTS), WorkloadKind.LOCKS);
+      case FILES -> runsOf(kinds.storedValues(values::next));
+      case DELAYS -> runsOf(kinds.timedRequests());
+      case TRANSFERS -> runsOf(WorkloadKind.TRANSFERS);
+      case ZOOKEEPER -> List.of();
+      case VERIFY -> List.of(someOfLibrary());
+      case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
+          throw new IllegalArgumentException(scenario.workload() + " runs without servers");
+    };
   }
 
-  private static void add(List<KeyspaceClient> all, int count, IntFunction<KeyspaceClient> client) {
-    IntStream.range(0, count).mapToObj(client).forEach(all::add);
+  private List<LibraryWorkloads> watchers(TestbedKinds kinds) {
+    Duration catchUpMax = soon.plus(ANSWER_TIME_MAX);
+    return switch (scenario.workload()) {
+      case WATCHES, WIPED, RESTORED -> runsOf(kinds.watchesOfDefault(catchUpMax));
+      case KEYSPACES -> runsOf(kinds.watchesOfChurn(catchUpMax));
+      default -> List.of();
+    };
   }
 
-  private KeyspaceClient besideSessions(Workload.Kind workload) {
-    return workload == Workload.Kind.KEYSPACES
-        ? new Watcher(this, KeyspaceClient.CHANGING, changes)
-        : new TransactionClient(this);
-  }
-
-  private KeyspaceClient library(WorkloadKind kind) {
-    return new LibraryWorkloads(this, List.of(kind), endpoints());
+  /// A scenario that was reduced to fewer clients leaves out the last workloads.
+  private List<LibraryWorkloads> runsOf(WorkloadKind... kinds) {
+    return Stream.of(kinds)
+        .limit(scenario.clients())
+        .map(kind -> new LibraryWorkloads(this, List.of(kind), endpoints()))
+        .toList();
   }
 
   /// Some of them have a watcher at each server, so the members do not change.
-  private KeyspaceClient someOfLibrary() {
+  private LibraryWorkloads someOfLibrary() {
     List<WorkloadKind> kinds = new ArrayList<>(LibraryWorkloads.ALL);
     Collections.shuffle(kinds, world.newRandom("workloads"));
     return new LibraryWorkloads(
@@ -192,8 +183,7 @@ final class ServerWorld extends SimulatedCluster {
     try {
       live();
       recover();
-      histories.forEach(KeyspaceHistory::check);
-      levels.check();
+
     } catch (RuntimeException | Error e) {
       failure = Optional.of(Failure.of(e, world.time()));
     } finally {
@@ -247,19 +237,8 @@ final class ServerWorld extends SimulatedCluster {
     return random;
   }
 
-  /// The history of the present cluster.
-  KeyspaceHistory history() {
-    return histories.getLast();
-  }
-
-  /// Whether another cluster has taken the place of the first one.
-  boolean wasReplaced() {
-    return histories.size() > 1;
-  }
-
-  /// A value that no client has written yet.
-  String newValue() {
-    return "v" + ++lastValue;
+  Testbed testbed() {
+    return testbed;
   }
 
   void count(String what) {
@@ -300,26 +279,6 @@ final class ServerWorld extends SimulatedCluster {
         .forEach(fault -> fault.schedule(world));
   }
 
-  /// Sends a request to a random server. The code of the reply is CANCELLED if there is no answer;
-  /// then the outcome is unknown.
-  ///
-  /// @return false if no server runs; then there is no reply
-  <A> boolean ask(Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
-    Optional<SimulatedServer> server = anyServer();
-    server.ifPresent(chosen -> ask(chosen, request, keyspace, reply));
-    return server.isPresent();
-  }
-
-  /// @return gives up the call; then there is no reply
-  <A> Runnable ask(
-      SimulatedServer server, Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
-    PendingCall<A> call = new PendingCall<>(server, reply);
-    server.life().onExit(call.lost);
-    world.after(ANSWER_TIME_MAX.toNanos(), call.lost);
-    server.execute(() -> call.begin(request, keyspace));
-    return call::cancel;
-  }
-
   /// Runs a client's action within a call of a server. The server would survive a violation, so
   /// that ends the simulation a moment later.
   void reportViolation(Runnable action) {
@@ -331,45 +290,6 @@ final class ServerWorld extends SimulatedCluster {
           () -> {
             throw violation;
           });
-    }
-  }
-
-  /// Forwards the first reply, or reports that there is none.
-  private final class PendingCall<A> {
-    private final SimulatedServer server;
-    private final Consumer<Reply<A>> next;
-    private final Runnable lost = this::lose;
-    private Runnable cancel = () -> {};
-    private boolean over;
-
-    PendingCall(SimulatedServer server, Consumer<Reply<A>> next) {
-      this.server = server;
-      this.next = next;
-    }
-
-    void begin(Request<A> request, String keyspace) {
-      cancel = server.services().call(request, keyspace, this::end)::cancel;
-    }
-
-    private void lose() {
-      end(Reply.none());
-    }
-
-    private void end(Reply<A> reply) {
-      if (!over) {
-        over = true;
-        server.life().removeExitListener(lost);
-        reportViolation(() -> next.accept(reply));
-      }
-    }
-
-    /// The server learns of it later. A call that arrives after its end counts as abandoned, too.
-    void cancel() {
-      if (!over) {
-        over = true;
-        server.life().removeExitListener(lost);
-        server.execute(() -> cancel.run());
-      }
     }
   }
 
@@ -394,7 +314,9 @@ final class ServerWorld extends SimulatedCluster {
       case VERIFY -> {}
       default -> operator.scheduleNext();
     }
-    clients.forEach(KeyspaceClient::scheduleNext);
+    workloads.forEach(LibraryWorkloads::start);
+    watchers.forEach(LibraryWorkloads::start);
+    nodeClients.forEach(NodeClient::scheduleNext);
     scenario.faults().forEach(strike -> strike.schedule(world));
     world.advance(scenario.duration());
   }
@@ -415,30 +337,22 @@ final class ServerWorld extends SimulatedCluster {
   ///
   /// @param disks those that are not empty
   /// @param values what they have
-  void foundAnew(Map<NodeId, MemoryDisk> disks, Map<KeyspaceHistory.Cell, String> values) {
+  void foundAnew(Map<NodeId, MemoryDisk> disks, Map<String, String> values) {
     world.foundAnew(disks);
-    histories.add(new KeyspaceHistory(history().next(), values));
-    changes.clear();
-    holders.clear();
-    clients(LockClient.class).forEach(LockClient::restored);
-  }
-
-  private <C extends KeyspaceClient> List<C> clients(Class<C> kind) {
-    return clients.stream().filter(kind::isInstance).map(kind::cast).toList();
+    testbed.beginGeneration(values);
   }
 
   private void recover() {
     world.announce("all faults end");
     world.heal();
-    clients.forEach(KeyspaceClient::stop);
+    workloads.forEach(LibraryWorkloads::stop);
     operator.stop();
     values.stop();
-    Duration soon = settings.electionTimeout().multipliedBy(RECOVERY_TIMEOUTS);
     if (!awaitRebuilds(soon.multipliedBy(REBUILD_TIME_FACTOR))) {
       quorumLoss = Optional.of("a disk was damaged while another voter was removed");
       return;
     }
-    awaitRequests(soon.plus(ANSWER_TIME_MAX.multipliedBy(2)));
+    awaitJudgements(workloads);
     world.await("MembersAreChanged", soon.plus(ANSWER_TIME_MAX.multipliedBy(4)), operator::isIdle);
     RecoveryChecks checks = new RecoveryChecks(this, soon, TRANSACTIONS_END);
     if (scenario.workload() == Workload.Kind.FILES) {
@@ -449,30 +363,23 @@ final class ServerWorld extends SimulatedCluster {
       return;
     }
     if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
-      checks.checkNodes(clients(NodeClient.class));
+      checks.checkNodes(nodeClients);
       return;
     }
     checks.check();
-    List<Long> present = groups().stream().map(ReplicatedGroup::number).toList();
-    world.await(
-        "WatchersCatchUp",
-        soon.plus(ANSWER_TIME_MAX),
-        () -> clients(Watcher.class).stream().allMatch(watcher -> watcher.isComplete(present)));
+    watchers.forEach(LibraryWorkloads::stop);
+    awaitJudgements(watchers);
   }
 
-  private void awaitRequests(Duration atMost) {
+  private void awaitJudgements(List<LibraryWorkloads> stopped) {
+    Duration atMost = soon.plus(ANSWER_TIME_MAX.multipliedBy(2));
     world.await(
         "AllRequestsEnd",
         atMost,
-        () -> clients.stream().noneMatch(KeyspaceClient::waiting),
-        () -> "%s still wait after %s".formatted(waitingClients(), atMost));
-  }
-
-  private List<String> waitingClients() {
-    return clients.stream()
-        .filter(KeyspaceClient::waiting)
-        .map(client -> client.getClass().getSimpleName())
-        .toList();
+        () -> stopped.stream().allMatch(LibraryWorkloads::isJudged),
+        () ->
+            "%s still wait after %s"
+                .formatted(stopped.stream().filter(each -> !each.isJudged()).toList(), atMost));
   }
 
   /// Waits until damaged disks are rebuilt.

@@ -40,10 +40,17 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
     }
   }
 
+  /// The threads of a process, which all its routes share.
+  private static final class Threads {
+    final Set<Coroutine> alive = new LinkedHashSet<>();
+    @Nullable Coroutine running;
+    boolean isDiscarded;
+  }
+
   private final SimulatedCluster cluster;
   private final RandomGenerator random;
-  private final Wiretap wiretap;
-  private final Set<Coroutine> threads = new LinkedHashSet<>();
+  private final ClientRoute route;
+  private final Threads threads;
   private final Deadline.Ticker ticker =
       new Deadline.Ticker() {
         @Override
@@ -51,13 +58,27 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
           return SimulatedClientProcess.this.nanoTime();
         }
       };
-  private @Nullable Coroutine running;
-  private boolean isDiscarded;
 
-  SimulatedClientProcess(SimulatedCluster cluster, RandomGenerator random, Wiretap wiretap) {
+  SimulatedClientProcess(SimulatedCluster cluster, RandomGenerator random) {
+    this(cluster, random, ClientRoute.FAULTY, new Threads());
+  }
+
+  private SimulatedClientProcess(
+      SimulatedCluster cluster, RandomGenerator random, ClientRoute route, Threads threads) {
     this.cluster = cluster;
     this.random = random;
-    this.wiretap = wiretap;
+    this.route = route;
+    this.threads = threads;
+  }
+
+  /// The same process, whose new connections take another route.
+  SimulatedClientProcess via(ClientRoute other) {
+    return new SimulatedClientProcess(cluster, random, other, threads);
+  }
+
+  /// Blocks the calling thread for a random time.
+  void pauseUpTo(long millisMax) {
+    await(new CompletableFuture<>(), random.nextLong(1, millisMax * 1_000_000));
   }
 
   @Override
@@ -68,25 +89,25 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
   @Override
   public void startThread(Runnable work) {
     Coroutine thread = new Coroutine(work);
-    threads.add(thread);
+    threads.alive.add(thread);
     later(0, () -> resume(thread));
   }
 
   private void resume(Coroutine thread) {
-    running = thread;
+    threads.running = thread;
     try {
       if (thread.resume()) {
-        threads.remove(thread);
+        threads.alive.remove(thread);
       }
     } finally {
-      running = null;
+      threads.running = null;
     }
   }
 
   /// Ends all threads.
   void discard() {
-    isDiscarded = true;
-    for (Coroutine thread : List.copyOf(threads)) {
+    threads.isDiscarded = true;
+    for (Coroutine thread : List.copyOf(threads.alive)) {
       try {
         if (thread.isSuspended()) {
           resume(thread);
@@ -104,8 +125,8 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
 
   @Override
   public boolean await(CompletableFuture<?> future, long nanos) {
-    Coroutine thread = Objects.requireNonNull(running, "only threads of clients may block");
-    if (!future.isDone() && !isDiscarded) {
+    Coroutine thread = Objects.requireNonNull(threads.running, "only threads of clients may block");
+    if (!future.isDone() && !threads.isDiscarded) {
       CompletableFuture<Void> wake = new CompletableFuture<>();
       var _ = wake.thenRun(() -> later(0, () -> resume(thread)));
       var _ = future.whenComplete((_, _) -> wake.complete(null));
@@ -114,7 +135,7 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
       }
       thread.suspend();
     }
-    if (isDiscarded) {
+    if (threads.isDiscarded) {
       throw new Discarded();
     }
     return future.isDone();
@@ -131,8 +152,8 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
   @Override
   public List<ManagedChannel> connect(List<Endpoint> endpoints) {
     return endpoints.stream()
-        .<ManagedChannel>map(endpoint ->
-            new SimulatedConnection(cluster, this, wiretap, new NodeId(endpoint.port())))
+        .<ManagedChannel>map(
+            endpoint -> new SimulatedConnection(cluster, this, route, new NodeId(endpoint.port())))
         .toList();
   }
 

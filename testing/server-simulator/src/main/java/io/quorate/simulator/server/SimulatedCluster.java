@@ -1,6 +1,8 @@
 package io.quorate.simulator.server;
 
 import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
@@ -17,25 +19,26 @@ import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.store.KvStateMachine;
 import io.quorate.store.StoreOptions;
-import io.quorate.workloads.ClientProcess;
 import io.quorate.workloads.Cluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
-/// Production servers on the machines of a [World], and the processes of their clients.
+/// Production servers on the machines of a [World], and the process of their clients.
 class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
+  /// Longer than any request timeout of a server.
+  static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(15);
+
   final World world;
   final Settings settings;
   final Configuration founders;
   private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
-  private final List<SimulatedClientProcess> processes = new ArrayList<>();
   private final SimulatedClientProcess clientProcess;
 
   /// @param founders the number of first members; the other machines may join later
@@ -46,7 +49,8 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
         Configuration.of(LongStream.rangeClosed(1, founders).mapToObj(NodeId::new).toList());
     this.world = new World(seed, machines, settings, complete, this);
     world.machines().stream().skip(founders).forEach(Machine::leave);
-    this.clientProcess = newProcess(world.newRandom("clients of the cluster"), new Wiretap() {});
+    this.clientProcess =
+        new SimulatedClientProcess(this, world.newRandom("clients of the cluster"));
   }
 
   /// Three founders.
@@ -66,7 +70,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
 
   @Override
   public final void close() {
-    processes.forEach(SimulatedClientProcess::discard);
+    clientProcess.discard();
     world.discard();
   }
 
@@ -116,9 +120,36 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
     return founders;
   }
 
-  final SimulatedClientProcess newProcess(RandomGenerator own, Wiretap wiretap) {
-    processes.add(new SimulatedClientProcess(this, own, wiretap));
-    return processes.getLast();
+  /// A new client of one server.
+  final EtcdClient client(ClientRoute route, NodeId server) {
+    return clientProcess
+        .via(route)
+        .client(List.of(SimulatedClientProcess.endpoint(server)), ANSWER_TIME_MAX);
+  }
+
+  /// Runs requests to one server in a new thread. The future fails with their [EtcdException].
+  final <A> CompletableFuture<A> begin(
+      ClientRoute route, SimulatedServer server, Function<EtcdClient, A> requests) {
+    CompletableFuture<A> result = new CompletableFuture<>();
+    clientProcess.startThread(() -> {
+      try (EtcdClient client = client(route, server.life().id())) {
+        result.complete(requests.apply(client));
+      } catch (EtcdException e) {
+        result.completeExceptionally(e);
+      }
+    });
+    return result;
+  }
+
+  /// Begins requests on the direct route.
+  final <A> CompletableFuture<A> begin(SimulatedServer server, Function<EtcdClient, A> requests) {
+    return begin(ClientRoute.DIRECT, server, requests);
+  }
+
+  /// Advances the time until requests have ended.
+  final <A> A await(CompletableFuture<A> requests) {
+    world.await("AllRequestsEnd", ANSWER_TIME_MAX.multipliedBy(2), requests::isDone);
+    return requests.join();
   }
 
   /// Of all machines, also those that are no members at present.
@@ -214,7 +245,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   }
 
   @Override
-  public ClientProcess clientProcess() {
+  public SimulatedClientProcess clientProcess() {
     return clientProcess;
   }
 }

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.server.inprocess.InProcessServer;
+import io.quorate.workloads.testbed.Wiretap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,7 +25,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A connection of the Java client to a simulated server. The messages of a call keep their order.
-/// Until the faults end, some requests are delayed for long, and calls break at any moment.
+/// Until the faults end, some requests are delayed for long, and calls break at any moment, unless
+/// the [ClientRoute] is direct.
 
 final class SimulatedConnection extends ManagedChannel {
   private static final long DELAY_NANOS_MAX = 300_000;
@@ -43,17 +45,19 @@ final class SimulatedConnection extends ManagedChannel {
   private final SimulatedCluster cluster;
   private final SimulatedClientProcess process;
   private final RandomGenerator random;
+  private final ClientRoute route;
   private final Wiretap wiretap;
   private final NodeId node;
   private final Set<Call<?, ?>> open = new LinkedHashSet<>();
   private boolean isShutdown;
 
   SimulatedConnection(
-      SimulatedCluster cluster, SimulatedClientProcess process, Wiretap wiretap, NodeId node) {
+      SimulatedCluster cluster, SimulatedClientProcess process, ClientRoute route, NodeId node) {
     this.cluster = cluster;
     this.process = process;
     this.random = process.random();
-    this.wiretap = wiretap;
+    this.route = route;
+    this.wiretap = route.wiretap();
     this.node = node;
   }
 
@@ -101,8 +105,12 @@ final class SimulatedConnection extends ManagedChannel {
     return node.toString();
   }
 
+  private boolean hasFaults() {
+    return !route.isDirect() && !cluster.world().isHealed();
+  }
+
   private boolean isRareFault() {
-    return !cluster.world().isHealed() && random.nextInt(RARELY) == 0;
+    return hasFaults() && random.nextInt(RARELY) == 0;
   }
 
   private long faultNanos(int logMin) {
@@ -119,7 +127,7 @@ final class SimulatedConnection extends ManagedChannel {
     }
 
     void send(Runnable arrival) {
-      delay(random.nextLong(DELAY_NANOS_MAX));
+      delay(route.isDirect() ? 0 : random.nextLong(DELAY_NANOS_MAX));
       cluster.world().after(lastArrival - cluster.world().time().toNanos(), arrival);
     }
   }
@@ -159,7 +167,7 @@ final class SimulatedConnection extends ManagedChannel {
         return;
       }
       wiretap.begins(headers);
-      keyspace = Objects.requireNonNullElse(headers.get(InProcessServer.KEYSPACE), "default");
+      keyspace = Objects.requireNonNullElse(headers.get(Wiretap.KEYSPACE), "default");
       for (ClientStreamTracer.Factory factory : options.getStreamTracerFactories()) {
         tracers.add(
             factory.newClientStreamTracer(
@@ -169,7 +177,10 @@ final class SimulatedConnection extends ManagedChannel {
       open.add(this);
       SimulatedServer called = server.get();
       called.life().onExit(lost);
-      toServer(() -> served = Optional.of(called.services().open(method, headers, new Answers())));
+      toServer(() ->
+          served =
+              Optional.of(
+                  called.services().open(method, headers, route.attributes(), new Answers())));
       scheduleEnd();
     }
 
@@ -179,7 +190,7 @@ final class SimulatedConnection extends ManagedChannel {
         process.later(
             deadline.timeRemaining(TimeUnit.NANOSECONDS), () -> abort(Status.DEADLINE_EXCEEDED));
       }
-      if (!method.getType().serverSendsOneMessage() && !cluster.world().isHealed()) {
+      if (!method.getType().serverSendsOneMessage() && hasFaults()) {
         process.later(faultNanos(FAULT_LOG_MAX), lost);
       } else if (isRareFault()) {
         process.later(faultNanos(FAULT_LOG_MIN), lost);
@@ -196,7 +207,7 @@ final class SimulatedConnection extends ManagedChannel {
     public void sendMessage(Q request) {
       if (!hasEnded) {
         lastRequest = Optional.of(request);
-        wiretap.sends(node, request);
+        wiretap.sends(SimulatedClientProcess.endpoint(node), request);
         up.delay(isRareFault() ? faultNanos(FAULT_LOG_MIN) : 0);
         toServer(() -> served.orElseThrow().send(request));
       }
@@ -230,7 +241,7 @@ final class SimulatedConnection extends ManagedChannel {
     private void abort(Status status) {
       if (!hasEnded) {
         end();
-        up.delay(cluster.world().isHealed() ? 0 : faultNanos(FAULT_LOG_MIN));
+        up.delay(hasFaults() ? faultNanos(FAULT_LOG_MIN) : 0);
         toServer(() -> served.orElseThrow().cancel());
         process.later(0, () -> listener.onClose(status, new Metadata()));
       }

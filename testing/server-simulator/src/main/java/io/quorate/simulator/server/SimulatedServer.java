@@ -13,6 +13,7 @@ import io.quorate.simulator.server.inprocess.NodeConnection;
 import io.quorate.simulator.server.inprocess.NodePort;
 import io.quorate.simulator.world.NodeProcess;
 import io.quorate.store.StoreOptions;
+import io.quorate.workloads.testbed.Testbed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class SimulatedServer extends SimulatedScheduler {
   static final long CLUSTER = 77;
 
   /// The group of the default keyspace.
-  static final long DEFAULT_GROUP = 2;
+  static final long DEFAULT_GROUP = Testbed.DEFAULT_GROUP;
 
   /// Most values are only in files, which are often written, copied and deleted.
   static final StoreOptions SMALL_FILES = new StoreOptions(256, 1024, 4096, 6000, 0);

@@ -1,25 +1,22 @@
 package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.quorate.api.etcd.KVGrpc;
-import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.keyspace.CreateKeyspaceRequest;
-import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Found;
+import io.quorate.client.ReadLevel;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
-import io.quorate.simulator.server.inprocess.InProcessServer;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
+import io.quorate.workloads.testbed.Wiretap;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -33,25 +30,21 @@ class KeyspaceWithoutLeaderTest {
 
   private final World world = cluster.world;
 
-  private <Q, A> Status ask(String keyspace, MethodDescriptor<Q, A> method, Q request) {
-    SimulatedServer server = cluster.server(1);
-    List<Status> ends = new ArrayList<>();
-    Metadata headers = new Metadata();
-    headers.put(InProcessServer.KEYSPACE, keyspace);
-    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    server.execute(() ->
-        server
-            .services()
-            .call(Request.of(method, request), headers, reply -> ends.add(reply.status())));
-    world.await("an answer", LONG, () -> !ends.isEmpty());
-    return ends.getFirst();
+  private <A> A askRequiringLeader(Function<EtcdClient, A> request) {
+    Wiretap header =
+        new Wiretap() {
+          @Override
+          public void begins(Metadata headers) {
+            headers.put(Wiretap.header("hasleader"), "true");
+          }
+        };
+    return cluster.await(
+        cluster.begin(ClientRoute.DIRECT.withWiretap(header), cluster.server(1), request));
   }
 
-  private Status read(String keyspace) {
-    return ask(
-        keyspace,
-        KVGrpc.getRangeMethod(),
-        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build());
+  private Found read(String keyspace) {
+    return askRequiringLeader(
+        client -> client.inKeyspace(keyspace).get(Bytes.utf8("key"), ReadLevel.LINEARIZABLE));
   }
 
   private List<Group<?, ?>> replicasOfDefault() {
@@ -68,19 +61,14 @@ class KeyspaceWithoutLeaderTest {
   @Test
   void calls_that_require_a_leader_go_on_in_other_keyspaces() {
     cluster.found();
-    assertThat(
-            ask(
-                "default",
-                KeyspacesGrpc.getCreateMethod(),
-                CreateKeyspaceRequest.newBuilder().setName(OTHER).build()))
-        .isEqualTo(Status.OK);
+    askRequiringLeader(client -> client.createKeyspace(OTHER));
 
     Configuration missing = Configuration.of(List.of(new NodeId(1), new NodeId(4), new NodeId(5)));
     for (Group<?, ?> replica : replicasOfDefault()) {
       var _ = replica.changeMembers(missing, replica.status().engine().commitIndex(), false);
     }
     world.await("no leader", LONG, () -> !hasLeader());
-    assertThat(read("default").getDescription()).isEqualTo("etcdserver: no leader");
-    assertThat(read(OTHER)).isEqualTo(Status.OK);
+    assertThatThrownBy(() -> read("default")).hasMessageEndingWith("etcdserver: no leader");
+    assertThat(read(OTHER).keyValues()).isEmpty();
   }
 }

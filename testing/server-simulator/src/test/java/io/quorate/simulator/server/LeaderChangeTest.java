@@ -2,15 +2,10 @@ package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
+import io.quorate.bytes.Bytes;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Settings;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -27,15 +22,11 @@ class LeaderChangeTest {
     SimulatedServer server = cluster.server(follower.id().value());
     cluster.cut(follower, leader);
 
-    List<Reply<Long>> ends = new ArrayList<>();
-    server.execute(
-        () -> server.services().call(Request.put("key", "value"), new Metadata(), ends::add));
+    var put = cluster.begin(server, client -> client.put(Bytes.utf8("key"), Bytes.utf8("value")));
     cluster.world.advance(Duration.ofMillis(20));
-    assertThat(ends).isEmpty();
+    assertThat(put).isNotDone();
     cluster.kill(leader);
 
-    cluster.world.await("an answer", Duration.ofSeconds(30), () -> !ends.isEmpty());
-    assertThat(ends).singleElement().extracting(Reply::status).isEqualTo(Status.OK);
-    assertThat(ends.getFirst().answer()).as("the revision").contains(2L);
+    assertThat(cluster.await(put).orElseThrow().revision()).isEqualTo(2);
   }
 }

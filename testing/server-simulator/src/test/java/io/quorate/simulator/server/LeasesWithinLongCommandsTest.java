@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
@@ -17,14 +15,15 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,34 +67,11 @@ class LeasesWithinLongCommandsTest {
   }
 
   private <Q, A> A ask(SimulatedServer server, MethodDescriptor<Q, A> method, Q request) {
-    List<A> answers = new ArrayList<>();
-    server.execute(() ->
-        server
-            .services()
-            .call(
-                Request.of(method, request),
-                "default",
-                reply -> {
-                  assertThat(reply.status()).isEqualTo(Status.OK);
-                  reply.answer().ifPresent(answers::add);
-                }));
-    world.await("Answer", SECOND.multipliedBy(20), () -> !answers.isEmpty());
-    return answers.getFirst();
+    return cluster.await(cluster.begin(server, client -> client.call(method, request)));
   }
 
-  private void deleteAll(SimulatedServer server, List<Status> ends) {
-    DeleteRangeRequest all =
-        DeleteRangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("k"))
-            .setRangeEnd(ByteString.copyFromUtf8("l"))
-            .build();
-    server.execute(() ->
-        server
-            .services()
-            .call(
-                Request.of(KVGrpc.getDeleteRangeMethod(), all),
-                "default",
-                reply -> ends.add(reply.status())));
+  private CompletableFuture<?> deleteAll(SimulatedServer server) {
+    return cluster.begin(server, client -> client.deletePrefix(Bytes.utf8("k")).orElseThrow());
   }
 
   private void renew(SimulatedServer server, long lease, List<Long> answers) {
@@ -120,17 +96,17 @@ class LeasesWithinLongCommandsTest {
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setID(7).setTTL(2).build());
     ask(leader(), KVGrpc.getPutMethod(), put("leased", 7));
-    List<Status> ends = new ArrayList<>();
+    CompletableFuture<?> deletion = new CompletableFuture<>();
     List<Long> answers = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       if (i == 10) {
         world.machines().forEach(machine -> machine.pace().slowBackground(LONG));
-        deleteAll(leader(), ends);
+        deletion = deleteAll(leader());
       }
       world.advance(Duration.ofMillis(250));
       renew(leader(), 7, answers);
     }
-    assertThat(ends).containsExactly(Status.OK);
+    assertThat(deletion).isCompleted();
     assertThat(answers).doesNotContain(0L);
     RangeRequest leased =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("leased")).build();
@@ -147,7 +123,7 @@ class LeasesWithinLongCommandsTest {
     world.advance(SECOND.multipliedBy(5));
     leader().life().machine().pace().slowBackground(LONG);
     List<Long> answers = new ArrayList<>();
-    deleteAll(follower(), new ArrayList<>());
+    var _ = deleteAll(follower());
     world.advance(SECOND);
     ask(
         follower(),
@@ -169,7 +145,7 @@ class LeasesWithinLongCommandsTest {
     world.advance(SECOND.multipliedBy(5));
     follower().life().machine().pace().slowBackground(LONG);
     List<Long> answers = new ArrayList<>();
-    deleteAll(leader(), new ArrayList<>());
+    var _ = deleteAll(leader());
     world.advance(SECOND);
     ask(
         leader(),

@@ -1,39 +1,33 @@
 package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.quorate.api.etcd.ClusterGrpc;
-import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.Member;
-import io.quorate.api.etcd.MemberAddRequest;
 import io.quorate.api.etcd.MemberListRequest;
-import io.quorate.api.etcd.MemberListResponse;
 import io.quorate.api.etcd.MemberPromoteRequest;
 import io.quorate.api.etcd.MemberRemoveRequest;
-import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.StatusResponse;
-import io.quorate.api.keyspace.CreateKeyspaceRequest;
-import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Outcome;
+import io.quorate.client.Written;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.simulator.event.Link;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -58,10 +52,10 @@ class MemberChangeTest {
   void a_member_can_be_removed_as_soon_as_its_replacement_votes(long seed) {
     try (Servers cluster = new Servers(engine, seed)) {
       cluster.machine(1).kill();
-      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.add(false);
       cluster.join();
       cluster.await("a vote", () -> !cluster.status(4).getIsLearner());
-      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+      cluster.remove(2);
     }
   }
 
@@ -73,7 +67,7 @@ class MemberChangeTest {
     try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
       cluster.machine(1).pace().pause(SLOWNESS.toNanos());
-      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+      cluster.remove(2);
     }
   }
 
@@ -82,13 +76,13 @@ class MemberChangeTest {
   @ValueSource(longs = {1, 2, 3})
   void a_slow_learner_is_promoted_as_soon_as_a_new_leader_has_heard_from_it(long seed) {
     try (Servers cluster = new Servers(engine, seed)) {
-      assertThat(cluster.add(true)).isEqualTo(Status.OK);
+      cluster.add(true);
       cluster.join();
       cluster.await(
           "the log", () -> cluster.status(4).getRaftIndex() == cluster.status(3).getRaftIndex());
       cluster.leadBy(3);
       cluster.machine(4).pace().pause(SLOWNESS.toNanos());
-      assertThat(cluster.promote()).isEqualTo(Status.OK);
+      cluster.promote();
     }
   }
 
@@ -102,7 +96,8 @@ class MemberChangeTest {
       cluster.machine(1).kill();
       cluster.world.advance(Duration.ofMillis(1));
       Duration begun = cluster.world.time();
-      assertThat(cluster.remove(2).getDescription()).isEqualTo("etcdserver: unhealthy cluster");
+      assertThatThrownBy(() -> cluster.remove(2))
+          .hasMessageEndingWith("etcdserver: unhealthy cluster");
       assertThat(cluster.world.time().minus(begun)).isLessThan(electionTimeout.multipliedBy(2));
       assertThat(cluster.members()).hasSize(3);
     }
@@ -115,7 +110,7 @@ class MemberChangeTest {
   void a_member_is_added_to_many_keyspaces_at_once_on_a_slow_network(long seed) {
     try (Servers cluster = new Servers(engine, seed)) {
       for (int i = 0; i < 20; i++) {
-        assertThat(cluster.createKeyspace("k" + i)).isEqualTo(Status.OK);
+        cluster.createKeyspace("k" + i);
       }
       cluster.leadBy(1);
       for (long from = 1; from <= 3; from++) {
@@ -127,7 +122,7 @@ class MemberChangeTest {
         }
       }
       cluster.world.advance(Duration.ofSeconds(2));
-      assertThat(cluster.add(true)).isEqualTo(Status.OK);
+      cluster.add(true);
     }
   }
 
@@ -148,7 +143,7 @@ class MemberChangeTest {
       }
       assertThat(damaged.isRebuilding()).isTrue();
       cluster.world.advance(Duration.ofMillis(20));
-      var _ = cluster.remove(2);
+      cluster.await("a response", cluster.beginRemoval(3, 2)::isDone);
       cluster.await("the disk is rebuilt", () -> !damaged.isRebuilding());
     }
   }
@@ -161,17 +156,17 @@ class MemberChangeTest {
   void the_last_member_starts_alone_after_the_answer_to_a_removal(long seed) {
     try (Servers cluster = new Servers(engine, seed)) {
       cluster.leadBy(3);
-      assertThat(cluster.remove(1)).isEqualTo(Status.OK);
+      cluster.remove(1);
       cluster.machine(1).leave();
       cluster.leadBy(2);
       cluster.machine(3).pace().slowSyncs(Duration.ofMillis(200));
 
-      assertThat(cluster.remove(2)).isEqualTo(Status.OK);
+      cluster.remove(2);
       cluster.machine(2).leave();
       cluster.machine(3).losePower();
       cluster.machine(3).start();
 
-      cluster.await("a write", () -> cluster.put("k", "v").isOk());
+      cluster.await("a write", () -> cluster.put("k", "v") instanceof Outcome.Done);
       assertThat(cluster.members()).hasSize(1);
     }
   }
@@ -183,7 +178,7 @@ class MemberChangeTest {
   @ValueSource(longs = {1, 2, 3})
   void a_removed_server_hands_the_cluster_over_to_a_member_that_is_alive(long seed) {
     try (Servers cluster = new Servers(engine, seed)) {
-      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.add(false);
       cluster.join();
       cluster.await("votes", () -> cluster.groups(3).stream().allMatch(MemberChangeTest::hasFour));
       cluster.leadBy(3);
@@ -205,12 +200,11 @@ class MemberChangeTest {
       cluster.world.network().restore(TO_THREE.reverse());
       cluster.world.advance(cluster.settings.electionTimeout());
 
-      List<Status> removal = new ArrayList<>();
-      cluster.beginRemoval(2, 3, removal::add);
+      var removal = cluster.beginRemoval(2, 3);
       cluster.await("the decision", () -> cluster.membersKnownTo(3).size() == 3);
       cluster.machine(1).kill();
-      cluster.await("the removal", () -> !removal.isEmpty());
-      assertThat(removal).containsExactly(Status.OK);
+      cluster.await("the removal", removal::isDone);
+      assertThat(removal).isCompleted();
     }
   }
 
@@ -227,9 +221,9 @@ class MemberChangeTest {
       Machine behind = cluster.machine(2);
       behind.kill();
       for (int i = 0; i < 500; i++) {
-        assertThat(cluster.put("k" + i, "v".repeat(3000))).isEqualTo(Status.OK);
+        cluster.put("k" + i, "v".repeat(3000)).orElseThrow();
       }
-      assertThat(cluster.add(false)).isEqualTo(Status.OK);
+      cluster.add(false);
       cluster.join();
       cluster.await("votes", () -> cluster.groups(3).stream().allMatch(MemberChangeTest::hasFour));
       // Server 4 may still be fetching the keyspace. Then it cannot lead yet.
@@ -249,7 +243,7 @@ class MemberChangeTest {
       var _ = cluster.groups(3).getLast().transferLeadership(new NodeId(2));
       cluster.await("a transfer", () -> leads(cluster.groups(2).getLast()));
 
-      cluster.beginRemoval(3, 4, _ -> {});
+      var _ = cluster.beginRemoval(3, 4);
       cluster.await("the decision", () -> cluster.membersKnownTo(2).size() == 3);
       cluster.machine(1).kill(); // so that the keyspace needs server 2 before it can follow
       cluster.world.advance(Duration.ofSeconds(10));
@@ -297,52 +291,32 @@ class MemberChangeTest {
       awaitStarted(4);
     }
 
-    Status add(boolean learner) {
-      return call(
-          ClusterGrpc.getMemberAddMethod(),
-          MemberAddRequest.newBuilder()
-              .addPeerURLs(SimulatedServer.url(joining()))
-              .setIsLearner(learner)
-              .build());
+    void add(boolean learner) {
+      List<String> urls = List.of(SimulatedServer.url(joining()));
+      ask(3, client -> learner ? client.addLearner(urls) : client.addMember(urls));
     }
 
-    Status createKeyspace(String name) {
-      return call(
-          KeyspacesGrpc.getCreateMethod(),
-          CreateKeyspaceRequest.newBuilder().setName(name).build());
+    void createKeyspace(String name) {
+      ask(3, client -> client.createKeyspace(name));
     }
 
-    Status promote() {
-      return call(
-          ClusterGrpc.getMemberPromoteMethod(),
-          MemberPromoteRequest.newBuilder().setID(joining()).build());
+    void promote() {
+      var request = MemberPromoteRequest.newBuilder().setID(joining()).build();
+      ask(3, client -> client.call(ClusterGrpc.getMemberPromoteMethod(), request));
     }
 
-    Status remove(long member) {
-      return call(
-          ClusterGrpc.getMemberRemoveMethod(),
-          MemberRemoveRequest.newBuilder().setID(member).build());
+    void remove(long member) {
+      await(beginRemoval(3, member));
     }
 
-    void beginRemoval(long server, long member, Consumer<Status> reply) {
-      begin(
-          server,
-          ClusterGrpc.getMemberRemoveMethod(),
-          MemberRemoveRequest.newBuilder().setID(member).build(),
-          answered -> reply.accept(answered.status()));
+    CompletableFuture<?> beginRemoval(long server, long member) {
+      var request = MemberRemoveRequest.newBuilder().setID(member).build();
+      return begin(
+          server(server), client -> client.call(ClusterGrpc.getMemberRemoveMethod(), request));
     }
 
-    Status put(String key, String value) {
-      return call(
-          KVGrpc.getPutMethod(),
-          PutRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8(key))
-              .setValue(ByteString.copyFromUtf8(value))
-              .build());
-    }
-
-    <Q, A> Status call(MethodDescriptor<Q, A> method, Q request) {
-      return call(3, method, request, new ArrayList<>());
+    Outcome<Written> put(String key, String value) {
+      return ask(3, client -> client.put(Bytes.utf8(key), Bytes.utf8(value)));
     }
 
     List<Member> members() {
@@ -354,39 +328,21 @@ class MemberChangeTest {
     }
 
     private List<Member> members(long server, boolean linearizable) {
-      List<MemberListResponse> answer = new ArrayList<>();
-      call(
-          server,
-          ClusterGrpc.getMemberListMethod(),
-          MemberListRequest.newBuilder().setLinearizable(linearizable).build(),
-          answer);
-      return answer.isEmpty() ? List.of() : answer.getFirst().getMembersList();
+      var request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
+      var outcome = ask(server, client -> client.write(ClusterGrpc.getMemberListMethod(), request));
+      return outcome instanceof Outcome.Done ? outcome.orElseThrow().getMembersList() : List.of();
     }
 
     StatusResponse status(long server) {
-      List<StatusResponse> answer = new ArrayList<>();
-      call(server, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), answer);
-      return answer.getFirst();
-    }
-
-    <Q, A> Status call(long server, MethodDescriptor<Q, A> method, Q request, List<A> answers) {
-      List<Status> end = new ArrayList<>();
-      begin(
+      return ask(
           server,
-          method,
-          request,
-          reply -> {
-            reply.answer().ifPresent(answers::add);
-            end.add(reply.status());
-          });
-      world.await("an answer", LONG, () -> !end.isEmpty());
-      return end.getFirst();
+          client ->
+              client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
     }
 
-    <Q, A> void begin(
-        long server, MethodDescriptor<Q, A> method, Q request, Consumer<Reply<A>> reply) {
-      SimulatedServer called = server(server);
-      called.execute(() -> called.services().call(Request.of(method, request), "default", reply));
+    /// Fails the test if the request throws.
+    private <A> A ask(long server, Function<EtcdClient, A> request) {
+      return await(begin(server(server), request));
     }
 
     void await(String what, BooleanSupplier condition) {

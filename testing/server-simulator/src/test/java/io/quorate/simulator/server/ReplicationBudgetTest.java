@@ -3,10 +3,11 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.grpc.Metadata;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Outcome;
+import io.quorate.client.Written;
 import io.quorate.protocol.EngineName;
-import io.quorate.simulator.server.inprocess.Reply;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.CostBudget;
@@ -23,7 +24,7 @@ class ReplicationBudgetTest {
   private static final int MANY_CLIENTS = 90;
   private static final int PUTS = 900;
 
-  private final List<Reply<Long>> replies = new ArrayList<>();
+  private final List<Outcome<Written>> replies = new ArrayList<>();
   private int sent;
   private long messages;
 
@@ -56,33 +57,24 @@ class ReplicationBudgetTest {
     long messagesBefore = messages;
 
     for (int i = 0; i < clients; i++) {
-      putNext();
+      cluster.clientProcess().startThread(this::putInTurn);
     }
     cluster.world.await("all responses", Duration.ofSeconds(60), () -> replies.size() == PUTS);
 
-    assertThat(replies).allMatch(reply -> reply.status().isOk());
+    assertThat(replies).allMatch(reply -> reply instanceof Outcome.Done);
     assertAll(
         () -> ofSyncs.check((double) (syncs() - syncsBefore) / PUTS),
         () -> ofMessages.check((double) (messages - messagesBefore) / PUTS));
   }
 
   /// Sends a put, and another one after its response.
-  private void putNext() {
-    if (sent == PUTS) {
-      return;
+  private void putInTurn() {
+    while (sent < PUTS) {
+      try (EtcdClient client =
+          cluster.client(ClientRoute.DIRECT, cluster.server(1 + sent % MEMBERS).life().id())) {
+        replies.add(client.put(Bytes.utf8("key-" + sent++), Bytes.utf8("value")));
+      }
     }
-    SimulatedServer server = cluster.server(1 + sent % MEMBERS);
-    Request<Long> put = Request.put("key-" + sent++, "value");
-    server.execute(() ->
-        server
-            .services()
-            .call(
-                put,
-                new Metadata(),
-                reply -> {
-                  replies.add(reply);
-                  putNext();
-                }));
   }
 
   private long syncs() {

@@ -1,6 +1,7 @@
 package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
@@ -26,13 +27,13 @@ import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.simulator.event.Link;
-import io.quorate.simulator.server.inprocess.InProcessServer;
-import io.quorate.simulator.server.inprocess.Request;
 import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.World;
+import io.quorate.workloads.testbed.Wiretap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,29 +101,22 @@ class UserRightsTest {
   }
 
   private <Q, A> void ask(SimulatedServer server, MethodDescriptor<Q, A> method, Q request) {
-    List<Status> ends = new ArrayList<>();
-    server.execute(() ->
-        server
-            .services()
-            .callAs("root", Request.of(method, request), reply -> ends.add(reply.status())));
-    world.await("Answer", SECOND.multipliedBy(20), () -> !ends.isEmpty());
-    assertThat(ends).containsExactly(Status.OK);
+    cluster.await(callAs("root", server, method, request));
   }
 
-  private void write(SimulatedServer server, List<Status> ends) {
-    PutRequest put = PutRequest.newBuilder().setKey(KEY).build();
-    server.execute(() ->
-        server
-            .services()
-            .callAs(
-                "ann", Request.of(KVGrpc.getPutMethod(), put), reply -> ends.add(reply.status())));
+  private <Q, A> CompletableFuture<A> callAs(
+      String user, SimulatedServer server, MethodDescriptor<Q, A> method, Q request) {
+    return cluster.begin(
+        ClientRoute.DIRECT.withUser(user), server, client -> client.call(method, request));
   }
 
-  private Status write(SimulatedServer server) {
-    List<Status> ends = new ArrayList<>();
-    write(server, ends);
-    world.await("Answer", SECOND.multipliedBy(20), () -> !ends.isEmpty());
-    return ends.getFirst();
+  private CompletableFuture<?> write(SimulatedServer server) {
+    return callAs(
+        "ann", server, KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(KEY).build());
+  }
+
+  private void assertWriteFails(SimulatedServer server, String error) {
+    assertThatThrownBy(() -> cluster.await(write(server))).hasMessageContaining(error);
   }
 
   @Test
@@ -130,7 +124,7 @@ class UserRightsTest {
     revoke();
     SimulatedServer admin = leader(1);
     for (SimulatedServer server : cluster.running()) {
-      assertThat(write(server).getDescription()).isEqualTo("etcdserver: permission denied");
+      assertWriteFails(server, "etcdserver: permission denied");
       if (!server.equals(admin)) {
         world
             .network()
@@ -138,10 +132,9 @@ class UserRightsTest {
       }
     }
     grant();
-    List<Status> ends = new ArrayList<>();
-    cluster.running().forEach(server -> write(server, ends));
-    world.await("Answers", SECOND.multipliedBy(20), () -> ends.size() == cluster.running().size());
-    assertThat(ends).containsOnly(Status.OK);
+    var writes = cluster.running().stream().map(this::write).toList();
+
+    assertThat(writes).allSatisfy(cluster::await);
   }
 
   /// The server still reaches the leader of the keyspace, but not that of the cluster state.
@@ -156,29 +149,24 @@ class UserRightsTest {
           MaintenanceGrpc.getMoveLeaderMethod(),
           MoveLeaderRequest.newBuilder().setTargetID(third.life().id().value()).build());
     }
-    assertThat(write(behind)).isEqualTo(Status.OK);
+    cluster.await(write(behind));
     cut(admin, behind);
-    List<Status> ends = new ArrayList<>();
-    List<Status> meanwhile = new ArrayList<>();
+    List<CompletableFuture<?>> meanwhile = new ArrayList<>();
     AuthRoleRevokePermissionRequest revocation =
         AuthRoleRevokePermissionRequest.newBuilder().setRole("r").setKey(KEY).build();
-    admin.execute(() ->
-        admin
-            .services()
-            .callAs(
-                "root",
-                Request.of(AuthGrpc.getRoleRevokePermissionMethod(), revocation),
-                reply -> ends.add(reply.status())));
-    while (ends.isEmpty()) {
-      write(behind, meanwhile);
+    var revoked = callAs("root", admin, AuthGrpc.getRoleRevokePermissionMethod(), revocation);
+    while (!revoked.isDone()) {
+      meanwhile.add(write(behind));
       world.advance(PAUSE);
     }
-    assertThat(ends).containsExactly(Status.OK);
-    assertThat(meanwhile).as("the server does not know of the change").contains(Status.OK);
-    assertThat(write(behind).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(revoked).isCompleted();
+    assertThat(meanwhile)
+        .as("the server does not know of the change")
+        .anySatisfy(write -> assertThat(write).isCompleted());
+    assertWriteFails(behind, "UNAVAILABLE");
     world.heal();
     world.advance(SECOND.multipliedBy(5));
-    assertThat(write(behind).getDescription()).isEqualTo("etcdserver: permission denied");
+    assertWriteFails(behind, "etcdserver: permission denied");
   }
 
   /// Without a leader, a member begins a watch with the users that it knows.
@@ -227,7 +215,7 @@ class UserRightsTest {
           }
         };
     Metadata headers = new Metadata();
-    headers.put(InProcessServer.KEYSPACE, "default");
+    headers.put(Wiretap.KEYSPACE, "default");
     WatchRequest watch =
         WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))

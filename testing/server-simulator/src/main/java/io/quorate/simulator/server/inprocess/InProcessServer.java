@@ -16,17 +16,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /// The services of a server without ports. All methods must be called on the thread of its node,
 /// and replies arrive there. There are none after the process has died.
 public final class InProcessServer {
-  public static final Metadata.Key<String> KEYSPACE =
-      Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER);
-
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new TreeMap<>();
 
   /// @param readers executes reads that may need the disk
@@ -55,52 +50,9 @@ public final class InProcessServer {
     return open(method, headers, Attributes.EMPTY, answers);
   }
 
-  /// Sends a request with one answer.
-  public <A> Call<?> call(Request<A> request, String keyspace, Consumer<Reply<A>> reply) {
-    Metadata headers = new Metadata();
-    headers.put(KEYSPACE, keyspace);
-    return call(request, headers, reply);
-  }
-
-  public <A> Call<?> call(Request<A> request, Metadata headers, Consumer<Reply<A>> reply) {
-    return call(request.message(), headers, Attributes.EMPTY, reply);
-  }
-
-  /// Sends a request as the user whom the client's certificate names.
-  public <A> void callAs(String user, Request<A> request, Consumer<Reply<A>> reply) {
-    var _ = call(request.message(), new Metadata(), ServerCore.connectionOf(user), reply);
-  }
-
-  private <Q, R, A> Call<Q> call(
-      Request.Message<Q, R, A> message,
-      Metadata headers,
-      Attributes connection,
-      Consumer<Reply<A>> reply) {
-    Call<Q> call =
-        open(
-            message.method(),
-            headers,
-            connection,
-            new ClientCall.Listener<R>() {
-              private Optional<A> answer = Optional.empty();
-
-              @Override
-              public void onMessage(R response) {
-                answer = Optional.of(message.result().apply(response));
-              }
-
-              @Override
-              public void onClose(Status status, Metadata trailers) {
-                reply.accept(new Reply<>(status, answer));
-              }
-            });
-    call.send(message.request());
-    call.halfClose();
-    return call;
-  }
-
+  /// Begins a call on a connection that may have the certificate of a user.
   @SuppressWarnings("unchecked") // the methods have the same name
-  private <Q, R> Call<Q> open(
+  public <Q, R> Call<Q> open(
       MethodDescriptor<Q, R> method,
       Metadata headers,
       Attributes connection,
