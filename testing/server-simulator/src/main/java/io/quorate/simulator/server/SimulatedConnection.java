@@ -40,8 +40,6 @@ final class SimulatedConnection extends ManagedChannel {
 
   private static final int FAULT_LOG_MAX = 31;
 
-  private static final Status BROKEN = Status.UNAVAILABLE.withDescription("connection lost");
-
   private final SimulatedCluster cluster;
   private final SimulatedClientProcess process;
   private final RandomGenerator random;
@@ -105,6 +103,11 @@ final class SimulatedConnection extends ManagedChannel {
     return node.toString();
   }
 
+  /// On a direct route, each `UNAVAILABLE` is the response of a server.
+  private Status broken(String reason) {
+    return (route.isDirect() ? Status.CANCELLED : Status.UNAVAILABLE).withDescription(reason);
+  }
+
   private boolean hasFaults() {
     return !route.isDirect() && !cluster.world().isHealed();
   }
@@ -163,7 +166,7 @@ final class SimulatedConnection extends ManagedChannel {
       listener = responses;
       server = cluster.server(node).filter(_ -> !isShutdown);
       if (server.isEmpty()) {
-        abort(Status.UNAVAILABLE.withDescription("connection refused"));
+        abort(broken("connection refused"));
         return;
       }
       wiretap.begins(headers);
@@ -234,7 +237,7 @@ final class SimulatedConnection extends ManagedChannel {
     }
 
     private void lose() {
-      abort(BROKEN);
+      abort(broken("connection lost"));
     }
 
     /// The server may learn of it much later, and still gets what was sent before.

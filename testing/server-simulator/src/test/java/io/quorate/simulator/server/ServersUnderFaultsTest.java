@@ -51,6 +51,8 @@ class ServersUnderFaultsTest {
 
     if (Seeds.areFresh()) {
       totals.neverReached().forEach(missing -> aimAt(missing, totals));
+    } else {
+      repeatThoseWithoutResponses(totals);
     }
     assertThat(Seeds.areFresh() ? totals.neverReached() : totals.withoutResponses()).isEmpty();
   }
@@ -67,6 +69,17 @@ class ServersUnderFaultsTest {
   private static Scenario inTurn(long seed) {
     int turn = Math.floorMod(seed, ROUND);
     return scenario(WORKLOADS.get(turn / ENGINES.size()), ENGINES.get(turn % ENGINES.size()), seed);
+  }
+
+  /// The faults of some seeds leave a cluster almost no time with a quorum. So a workload without
+  /// responses gets a second seed.
+  private static void repeatThoseWithoutResponses(ServerTotals totals) {
+    for (long seed = ROUND + 1L; seed <= 2L * ROUND; seed++) {
+      Scenario scenario = inTurn(seed);
+      if (totals.withoutResponses().stream().anyMatch(name -> ServerTotals.suits(scenario, name))) {
+        totals.add(run(scenario));
+      }
+    }
   }
 
   /// Runs fresh seeds until one reaches what is missing, and skips those that cannot.
