@@ -189,6 +189,10 @@
 # Without a pin, the version rises when all members run a later release.
 #cluster-version: ''
 
+# Failure domain of this server, such as a rack or an availability zone. The replicas of a keyspace
+# are placed in different zones.
+#zone: ''
+
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
 #quorate-lease-drift-percent: 0
 

@@ -33,7 +33,6 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
-import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.DescribeResponse;
 import io.quorate.api.replica.ReplicaGrpc;
@@ -732,11 +731,12 @@ public final class EtcdClient implements AutoCloseable {
   ///
   /// @throws EtcdException if the node does not answer, or with an error
   public List<Keyspace> keyspaces() {
-    return calls.await(
-        calls.read(
-            KeyspacesGrpc.getListMethod(),
-            ListKeyspacesRequest.getDefaultInstance(),
-            response -> response.getKeyspacesList().stream().map(Keyspace::of).toList()));
+    return keyspaceAdmin().list().stream().map(KeyspaceDetails::keyspace).toList();
+  }
+
+  /// The calls for the limits and replicas of keyspaces.
+  public KeyspaceAdmin keyspaceAdmin() {
+    return new KeyspaceAdmin(calls);
   }
 
   /// Drops a keyspace and all of its keys.

@@ -10,7 +10,8 @@ import org.apiguardian.api.API;
 /// @param group the number of its group
 /// @param engine the protocol of its group
 /// @param quotaBytes the size in bytes from which on only deletions are accepted; -1 for no limit
-/// @param bytesInUse the size of all versions of its keys, as far as the node that was asked knows
+/// @param bytesInUse the size of all versions of its keys, as far as the node that was asked knows;
+///   -1 if that node has no replica and no report of one
 @API(status = STABLE)
 public record Keyspace(
     String name, long group, KeyspaceEngine engine, long quotaBytes, long bytesInUse) {

@@ -6,7 +6,8 @@ import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import java.util.Optional;
 import org.apiguardian.api.API;
 
-/// The settings of a keyspace. They cannot be changed later.
+/// The engine and the first quota of a new keyspace. [KeyspaceOptions] has what can be changed
+/// later.
 ///
 /// @param engine the protocol of its group; empty for the one that the servers were started with
 /// @param quotaBytes the size in bytes from which on only deletions are accepted; 0 for the default

@@ -26,6 +26,7 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.MemberRegistration;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.ZonePublisher;
 import io.quorate.server.etcd.EtcdServices;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.HttpUrl;
@@ -54,6 +55,7 @@ import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
+import io.quorate.server.quorate.PlacementService;
 import io.quorate.server.quorate.ReplicaService;
 import io.quorate.server.quorate.ReplicaSettings;
 import io.quorate.server.quorate.SessionService;
@@ -98,6 +100,7 @@ public final class ServerCore {
   private final KeyspaceRoutes routes;
   private final AlarmRaiser alarmRaiser;
   private final Membership membership;
+  private final ZonePublisher zone;
   private final AuthStore users;
   private final Coordinator coordinator;
   private final Inspection inspection;
@@ -160,6 +163,7 @@ public final class ServerCore {
             scheduler,
             newIds,
             names);
+    this.zone = new ZonePublisher(state, cluster, options.zone());
     this.users = new AuthStore(state, cluster, scheduler, withoutLeaderMax());
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
@@ -212,6 +216,7 @@ public final class ServerCore {
     alarmRaiser.reconcile(keyspace.problems());
     membership.reconcile();
     users.maintain();
+    zone.reconcile(node.clusterVersion());
   }
 
   /// All groups that this server currently hosts.
@@ -319,7 +324,8 @@ public final class ServerCore {
     methods.add(new BackupService(selector, backup, stallTimeout).method());
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
-    methods.addAll(new KeyspaceService(keyspaces, options.engine()).methods());
+    methods.addAll(new KeyspaceService(keyspaces, state, options.engine()).methods());
+    methods.addAll(new PlacementService(keyspaces, state).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     return new ClientServices(

@@ -538,6 +538,12 @@ public enum EtcdFlag {
       "",
       "Pins the cluster version, such as 0.4, so that every member can step back to that release."
           + " Without a pin, the version rises when all members run a later release."),
+  ZONE(
+      OWN,
+      text(),
+      "",
+      "Failure domain of this server, such as a rack or an availability zone. The replicas of a"
+          + " keyspace are placed in different zones."),
   QUORATE_LEASE_DRIFT_PERCENT(
       OWN,
       integer(0, 50),

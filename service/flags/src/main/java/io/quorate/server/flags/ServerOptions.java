@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 ///   number for no limit
 /// @param disarmsAlarms whether to remove alarms when their cause is gone
 /// @param leaderPriority preference of this server as a leader, from 0 to 100
+/// @param zone the failure domain of this server; empty for none
 /// @param clusterVersion the pin of the cluster version, not checked yet
 /// @param discovery how to find the other founders, if [#cluster] does not contain them yet
 /// @param initialClusterState whether the server founds or joins a cluster; has no effect if the
@@ -42,6 +43,7 @@ public record ServerOptions(
     MemberRules memberRules,
     EngineName engine,
     int leaderPriority,
+    String zone,
     Optional<String> clusterVersion,
     Timing timing,
     Snapshots snapshots,
@@ -174,6 +176,7 @@ public record ServerOptions(
             flags.bool(EtcdFlag.STRICT_RECONFIG_CHECK), (int) flags.number(EtcdFlag.MAX_LEARNERS)),
         EngineName.of(flags.text(EtcdFlag.ENGINE)).orElseThrow(),
         (int) flags.number(EtcdFlag.QUORATE_LEADER_PRIORITY),
+        zone(flags),
         Optional.of(flags.text(EtcdFlag.CLUSTER_VERSION)).filter(text -> !text.isEmpty()),
         new Timing(
             Duration.ofMillis(flags.number(EtcdFlag.HEARTBEAT_INTERVAL)),
@@ -221,6 +224,7 @@ public record ServerOptions(
         memberRules,
         engine,
         leaderPriority,
+        zone,
         clusterVersion,
         timing,
         snapshots,
@@ -258,6 +262,16 @@ public record ServerOptions(
   private static OptionalInt leaseDrift(ServerFlags flags) {
     int percent = (int) flags.number(EtcdFlag.QUORATE_LEASE_DRIFT_PERCENT);
     return percent == 0 ? OptionalInt.empty() : OptionalInt.of(percent);
+  }
+
+  private static String zone(ServerFlags flags) {
+    String zone = flags.text(EtcdFlag.ZONE);
+    if (!zone.matches("[A-Za-z0-9._-]{0,63}")) {
+      throw new FlagException(
+          "invalid value %s for --zone: use at most 63 letters, digits, '.', '_' and '-'"
+              .formatted(FlagParser.quote(zone)));
+    }
+    return zone;
   }
 
   private static String name(ServerFlags flags) {

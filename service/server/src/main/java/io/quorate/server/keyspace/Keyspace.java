@@ -34,7 +34,7 @@ import java.util.function.LongSupplier;
 ///
 /// Thread-safe, where methods do not say otherwise.
 public final class Keyspace {
-  private final KeyspaceEntry entry;
+  private volatile KeyspaceEntry entry;
   private final long clusterId;
   private final KvGroup keys;
   private final LocalKeys local;
@@ -115,6 +115,13 @@ public final class Keyspace {
   /// What the catalogue says about this keyspace.
   public KeyspaceEntry entry() {
     return entry;
+  }
+
+  /// Follows a change of this keyspace in the catalogue. Called on the node's thread.
+  public void update(KeyspaceEntry changed) {
+    entry = changed;
+    size.setQuota(changed.quota());
+    compactor.setQuota(changed.quota());
   }
 
   /// The group with the keys.
@@ -198,6 +205,7 @@ public final class Keyspace {
   /// Ends overdue leases and compacts the history, if this node leads. To be called regularly, on
   /// the node's thread.
   ///
+  /// @param compaction applies unless the keyspace has its own retention
   /// @param endsSessionsInParts whether all members know that sessions of trees end in parts
   public void maintain(AutoCompaction compaction, SessionIds ids, boolean endsSessionsInParts) {
     if (status().engine().leader().isPresent()) {
@@ -205,7 +213,7 @@ public final class Keyspace {
     }
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
-    compactor.maintain(compaction, now.getAsLong());
+    compactor.maintain(entry.limits().retention().orElse(compaction), now.getAsLong());
   }
 
   /// Whether there was ever a lease, as applied by this node. Called on the node's thread.

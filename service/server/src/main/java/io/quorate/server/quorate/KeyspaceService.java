@@ -9,12 +9,19 @@ import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.ListKeyspacesResponse;
+import io.quorate.api.keyspace.Retention;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
+import io.quorate.api.keyspace.UpdateKeyspaceResponse;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.KeyspaceSetting;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.hosting.KeyspaceChanges;
@@ -22,24 +29,29 @@ import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/// Quorate's `Keyspaces` service, which creates, lists and drops keyspaces.
+/// Quorate's `Keyspaces` service, which creates, updates, lists and drops keyspaces.
 public final class KeyspaceService {
   private final HostedKeyspaces keyspaces;
+  private final ClusterState state;
   private final EngineName engine;
 
   /// @param engine the engine of the default keyspace, and the default for new ones
-  public KeyspaceService(HostedKeyspaces keyspaces, EngineName engine) {
+  public KeyspaceService(HostedKeyspaces keyspaces, ClusterState state, EngineName engine) {
     this.keyspaces = keyspaces;
+    this.state = state;
     this.engine = engine;
   }
 
   public List<UnaryMethod<?, ?>> methods() {
     return List.of(
         new UnaryMethod<>(KeyspacesGrpc.getCreateMethod(), this::create),
+        new UnaryMethod<>(KeyspacesGrpc.getUpdateMethod(), this::update),
         new UnaryMethod<>(KeyspacesGrpc.getListMethod(), this::list),
         new UnaryMethod<>(KeyspacesGrpc.getDropMethod(), this::drop));
   }
@@ -56,19 +68,83 @@ public final class KeyspaceService {
           Status.INVALID_ARGUMENT.withDescription(
               "quorate: unknown engine %d".formatted(message.getEngineValue())));
     } else {
-      keyspaces
-          .changes()
-          .create(
-              name,
-              chosen.get(),
-              Quota.of(message.getQuotaBytes()),
-              changed(
-                  name,
-                  reply,
-                  entry ->
-                      reply.answer(
-                          CreateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build())));
+      create(message, chosen.get(), reply);
     }
+  }
+
+  private void create(
+      CreateKeyspaceRequest message, EngineName chosen, Reply<CreateKeyspaceResponse> reply) {
+    String name = message.getName();
+    SettingChecks checks = new SettingChecks(keyspaces, state);
+    Quota quota = Quota.of(message.getQuotaBytes());
+    KeyspaceLimits limits =
+        new KeyspaceLimits(
+            checks.retention(message.getRetention()),
+            checks.requestRate(message.getRequestsPerSecond()),
+            checks.byteRate(message.getBytesPerSecond()));
+    OptionalInt replicas =
+        message.hasReplicas()
+            ? OptionalInt.of(checks.replicasOf(name, message.getReplicas()))
+            : OptionalInt.empty();
+    Consumer<Outcome<KeyspaceAnswer>> answered =
+        changed(
+            name,
+            reply,
+            entry ->
+                reply.answer(CreateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build()));
+    Runnable creation =
+        () -> keyspaces.changes().create(name, chosen, quota, limits, replicas, answered);
+    if (limits.equals(KeyspaceLimits.NONE) && message.getReplicas() == 0) {
+      creation.run();
+    } else {
+      checks.ifAllowed(reply, creation);
+    }
+  }
+
+  private void update(UpdateKeyspaceRequest message, Reply<UpdateKeyspaceResponse> reply) {
+    String name = message.getName();
+    if (name.equals(Keyspaces.DEFAULT)) {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: the keyspace 'default' cannot be updated: it is on every member, and has the flags --quota-backend-bytes and --auto-compaction-retention"));
+    } else if (!KeyspaceEntry.isName(name)) {
+      reply.fail(badName(name));
+    } else {
+      SettingChecks checks = new SettingChecks(keyspaces, state);
+      List<KeyspaceSetting> settings = settings(message, checks);
+      Consumer<Outcome<KeyspaceAnswer>> answered =
+          changed(
+              name,
+              reply,
+              entry ->
+                  reply.answer(
+                      UpdateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build()));
+      checks.ifAllowed(reply, () -> keyspaces.changes().update(name, settings, answered));
+    }
+  }
+
+  private static List<KeyspaceSetting> settings(
+      UpdateKeyspaceRequest message, SettingChecks checks) {
+    List<KeyspaceSetting> settings = new ArrayList<>();
+    if (message.hasQuotaBytes()) {
+      settings.add(new KeyspaceSetting.Space(Quota.of(message.getQuotaBytes())));
+    }
+    if (message.hasRetention()) {
+      settings.add(new KeyspaceSetting.Retention(checks.retention(message.getRetention())));
+    }
+    if (message.hasRequestsPerSecond()) {
+      settings.add(
+          new KeyspaceSetting.RequestRate(checks.requestRate(message.getRequestsPerSecond())));
+    }
+    if (message.hasBytesPerSecond()) {
+      settings.add(new KeyspaceSetting.ByteRate(checks.byteRate(message.getBytesPerSecond())));
+    }
+    if (message.hasReplicas()) {
+      settings.add(
+          new KeyspaceSetting.Replicas(
+              checks.replicasOf(message.getName(), message.getReplicas())));
+    }
+    return settings;
   }
 
   private Optional<EngineName> chosen(io.quorate.api.keyspace.Engine message) {
@@ -169,24 +245,37 @@ public final class KeyspaceService {
   }
 
   private KeyspaceInfo infoOfDefault() {
-    return info(
-        Keyspaces.DEFAULT,
-        Keyspaces.DEFAULT_GROUP,
-        engine,
-        keyspaces.find(Keyspaces.DEFAULT).orElseThrow().size().quota());
+    return info(keyspaces.find(Keyspaces.DEFAULT).orElseThrow().entry());
   }
 
   private KeyspaceInfo info(KeyspaceEntry entry) {
-    return info(entry.name(), entry.group(), entry.engine(), entry.quota());
+    KeyspaceInfo.Builder info =
+        KeyspaceInfo.newBuilder()
+            .setName(entry.name())
+            .setGroup(entry.group())
+            .setEngine(message(entry.engine()))
+            .setQuotaBytes(entry.quota().number())
+            .setBytesInUse(bytesInUse(entry))
+            .setReplicas(entry.placement().replicas())
+            .setRequestsPerSecond(entry.limits().requestsPerSecond())
+            .setBytesPerSecond(entry.limits().bytesPerSecond());
+    entry
+        .limits()
+        .retention()
+        .ifPresent(retention -> info.setRetention(retentionMessage(retention)));
+    return info.build();
   }
 
-  private KeyspaceInfo info(String name, long group, EngineName by, Quota quota) {
-    return KeyspaceInfo.newBuilder()
-        .setName(name)
-        .setGroup(group)
-        .setEngine(message(by))
-        .setQuotaBytes(quota.number())
-        .setBytesInUse(keyspaces.find(name).map(found -> found.size().bytesInUse()).orElse(0L))
-        .build();
+  private long bytesInUse(KeyspaceEntry entry) {
+    return keyspaces.find(entry.name()).map(found -> found.size().bytesInUse()).orElse(-1L);
+  }
+
+  private static Retention.Builder retentionMessage(AutoCompaction retention) {
+    return switch (retention) {
+      case AutoCompaction.Off() -> Retention.newBuilder().setRevisions(0);
+      case AutoCompaction.Periodic(var period) ->
+          Retention.newBuilder().setPeriodMillis(period.toMillis());
+      case AutoCompaction.Revisions(var count) -> Retention.newBuilder().setRevisions(count);
+    };
   }
 }

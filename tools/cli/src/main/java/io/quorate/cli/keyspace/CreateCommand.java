@@ -1,8 +1,7 @@
 package io.quorate.cli.keyspace;
 
-import io.quorate.cli.ClusterCommand;
 import io.quorate.client.KeyspaceEngine;
-import io.quorate.client.KeyspaceSettings;
+import io.quorate.client.KeyspaceOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,23 +13,16 @@ import picocli.CommandLine.Parameters;
     header = "Creates a keyspace.",
     description = {
       "",
-      "When the command ends, clients of the contacted member can use the keyspace."
+      "When the command ends, clients of the contacted member can use the keyspace.",
+      "",
+      "By default, a keyspace has a quota of 2 GiB, the retention of the servers, no rate limits,"
+          + " and the number of replicas that 'quorate placement show' names."
     })
-final class CreateCommand extends ClusterCommand {
+final class CreateCommand extends SettingsCommand {
   @Parameters(
       paramLabel = "NAME",
       description = "1 to 64 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends.")
   private String keyspace = "";
-
-  @Option(
-      names = "--quota-bytes",
-      paramLabel = "N",
-      description = {
-        "Size limit of keys and values, including old revisions. A full keyspace accepts only"
-            + " deletions and compactions. 0 means 2 GiB, a negative number no limit (default:"
-            + " ${DEFAULT-VALUE})."
-      })
-  private long quotaBytes = 0;
 
   @Option(
       names = "--engine",
@@ -42,18 +34,18 @@ final class CreateCommand extends ClusterCommand {
 
   @Override
   public Integer call() {
-    KeyspaceSettings settings = settings();
+    KeyspaceOptions options = options();
+    KeyspaceEngine chosen =
+        engine == null
+            ? null
+            : parseName("--engine", engine, KeyspaceEngine.values(), KeyspaceEngine::word);
     return ask(
-        client -> KeyspaceReport.of(client.createKeyspace(keyspace, settings)),
+        client ->
+            KeyspaceReport.of(
+                chosen == null
+                    ? client.keyspaceAdmin().create(keyspace, options)
+                    : client.keyspaceAdmin().create(keyspace, chosen, options)),
         (created, out) ->
             out.printf("Created keyspace %s (group %d).%n", keyspace, created.group()));
-  }
-
-  private KeyspaceSettings settings() {
-    KeyspaceSettings settings = KeyspaceSettings.DEFAULT.withQuotaBytes(quotaBytes);
-    return engine == null
-        ? settings
-        : settings.withEngine(
-            parseName("--engine", engine, KeyspaceEngine.values(), KeyspaceEngine::word));
   }
 }

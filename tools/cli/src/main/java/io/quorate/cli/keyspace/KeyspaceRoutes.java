@@ -10,6 +10,7 @@ public final class KeyspaceRoutes {
 
   public static Route list(EtcdClient cluster) {
     return JsonRoutes.get(
-        "/api/keyspaces", _ -> cluster.keyspaces().stream().map(KeyspaceReport::of).toList());
+        "/api/keyspaces",
+        _ -> cluster.keyspaceAdmin().list().stream().map(KeyspaceReport::of).toList());
   }
 }

@@ -300,6 +300,7 @@ public final class HostedKeyspaces implements Keyspaces {
     for (KeyspaceEntry entry : now.entries()) {
       Keyspace known = before.get(entry.name());
       if (known != null && known.entry().group() == entry.group()) {
+        known.update(entry);
         next.put(entry.name(), known);
       } else if (!node.hasDropped(entry.group())) {
         LOG.info(

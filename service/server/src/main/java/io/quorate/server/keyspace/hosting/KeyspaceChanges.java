@@ -12,21 +12,31 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.KeyspaceSetting;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.PlacementAnswer;
+import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.transaction.KeyspaceLock;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.Scheduler;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/// Creates, drops and lists keyspaces: submits changes of the cluster's catalogue, which all
-/// servers then follow ([HostedKeyspaces]).
+/// Creates, updates, drops and lists keyspaces: submits changes of the cluster's catalogue, which
+/// all servers then follow ([HostedKeyspaces]).
 public final class KeyspaceChanges {
   /// Largest number of keyspaces, not counting the default one.
   private static final int KEYSPACES_MAX = 1000;
@@ -50,7 +60,8 @@ public final class KeyspaceChanges {
     this.scheduler = scheduler;
   }
 
-  /// Lists all keyspaces except the default one. This server hosts them when `reply` is called.
+  /// Lists all keyspaces except the default one. This server has followed the list when `reply` is
+  /// called.
   public void list(Consumer<Outcome<List<KeyspaceEntry>>> reply) {
     cluster.query(
         Consistency.LINEARIZABLE,
@@ -58,20 +69,77 @@ public final class KeyspaceChanges {
         outcome -> keyspaces.later(() -> reply.accept(outcome)));
   }
 
-  /// Creates a keyspace. Replies when this server can read from it.
+  /// Whether the cluster version allows limits, placements and updates.
+  public FeatureSupport placementSupport() {
+    return new FeatureSupport(
+        () -> ClusterState.supportsPlacement(node.clusterVersion()), scheduler);
+  }
+
+  /// Creates a keyspace with the cluster's default number of replicas, and no limit but its quota.
   public void create(
       String name, EngineName engine, Quota quota, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    create(name, engine, quota, KeyspaceLimits.NONE, OptionalInt.empty(), reply);
+  }
+
+  /// Creates a keyspace. Replies when this server can read from it. Limits and a positive number of
+  /// replicas need [#placementSupport].
+  ///
+  /// @param replicas 0 for one on every member; empty for the cluster's default
+  public void create(
+      String name,
+      EngineName engine,
+      Quota quota,
+      KeyspaceLimits limits,
+      OptionalInt replicas,
+      Consumer<Outcome<KeyspaceAnswer>> reply) {
     keyspaces.refresh(outcome -> {
-      List<NodeId> founders = founders();
+      int count =
+          name.equals(Keyspaces.OF_TREES)
+              ? 0
+              : replicas.orElse(state.placementSettings().defaultReplicas());
+      Placement placement = Placement.of(count, List.of());
+      Collection<NodeId> founders = placement.isEverywhere() ? founders() : placement.members();
       if (outcome instanceof Outcome.Done<?> && !founders.isEmpty()) {
         create(
             new KeyspaceCommand.Create(
-                name, Configuration.of(founders), engine, quota, KEYSPACES_MAX, canCheck()),
+                name,
+                Configuration.of(founders),
+                engine,
+                quota,
+                KEYSPACES_MAX,
+                canCheck(),
+                limits,
+                placement),
             reply);
       } else {
         reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
       }
     });
+  }
+
+  /// Changes settings of a keyspace. Replies when this server applies them. Needs
+  /// [#placementSupport].
+  public void update(
+      String name, List<KeyspaceSetting> settings, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    keyspaces.refresh(outcome -> {
+      KeyspaceEntry entry = state.catalogue().byName().get(name);
+      if (!(outcome instanceof Outcome.Done(_, var index))) {
+        reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
+      } else if (entry == null) {
+        reply.accept(new Outcome.Done<>(KeyspaceAnswer.Refusal.NOT_FOUND, index));
+      } else {
+        change(new KeyspaceCommand.Update(entry.group(), settings), reply);
+      }
+    });
+  }
+
+  /// Changes the cluster's rules for placing replicas. Needs [#placementSupport].
+  public void configure(
+      PlacementCommand.Configure change, Consumer<Outcome<PlacementSettings>> reply) {
+    cluster.submit(
+        change.encode(),
+        outcome ->
+            reply.accept(outcome.map(answer -> ((PlacementAnswer.Changed) answer).settings())));
   }
 
   /// The founders for a new keyspace: the voters of the group `cluster` that are still members. The

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// [Compactor] carries out its steps, one at a time.
 final class CompactionPolicy {
   enum Reason {
-    /// The flags for auto-compaction ask for it. The rhythm is etcd's.
+    /// The keyspace's retention, or that of the flags, asks for it. The rhythm is etcd's.
     RETENTION,
     /// A compaction keeps the keys that its own revision has deleted, because a watch may still
     /// begin there. But "delete, then compact at the present revision" is the remedy for a full
@@ -53,11 +53,14 @@ final class CompactionPolicy {
   /// This part of the revisions stays after a compaction for [Reason#DECISION_HISTORY].
   private static final int KEPT_PART = 4;
 
-  private final Quota quota;
+  private Quota quota;
   private final Account resident;
 
   /// Samples of the store's revision that cover the retention period, the oldest first.
   private final ArrayDeque<Long> sampledRevisions = new ArrayDeque<>();
+
+  /// The retention for which the samples were taken. Their distance depends on its period.
+  private AutoCompaction sampledRetention = new AutoCompaction.Off();
 
   private long lastSampleNanos;
   private long samplesSinceCompaction;
@@ -84,6 +87,10 @@ final class CompactionPolicy {
     this.lastSampleNanos = nowNanos;
   }
 
+  void setQuota(Quota changed) {
+    quota = changed;
+  }
+
   /// Whether the leader is going to compact for [Reason#KEPT_DELETIONS].
   static boolean willFreeDeletions(KvStore store) {
     return store.keptDeletions() >= KEPT_DELETION_BYTES_MIN
@@ -93,6 +100,12 @@ final class CompactionPolicy {
   /// Notes the store's revision and size. Followers call this, too, so a new leader knows the
   /// revisions of the retention period.
   void observe(KvStore store, AutoCompaction retention, boolean leads, long nowNanos) {
+    if (!retention.equals(sampledRetention)) {
+      sampledRetention = retention;
+      sampledRevisions.clear();
+      samplesSinceCompaction = 0;
+      retentionRevision = NO_REVISION;
+    }
     switch (retention) {
       case AutoCompaction.Off _ -> {}
       case AutoCompaction.Periodic(var period) ->

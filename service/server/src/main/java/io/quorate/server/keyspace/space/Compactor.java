@@ -36,6 +36,10 @@ public final class Compactor {
     this.policy = new CompactionPolicy(quota, resident, nowNanos);
   }
 
+  public void setQuota(Quota quota) {
+    policy.setQuota(quota);
+  }
+
   /// Begins a step if one is due. To be called regularly on every member.
   public void maintain(AutoCompaction retention, long nowNanos) {
     KvStore store = keys.replica().store();

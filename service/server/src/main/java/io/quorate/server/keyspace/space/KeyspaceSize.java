@@ -15,21 +15,27 @@ import java.util.Optional;
 ///
 /// Thread-safe, where methods do not say otherwise.
 public final class KeyspaceSize {
-  private final KeyspaceEntry entry;
+  private final String name;
   private final KvGroup keys;
   private final Account resident;
   private final SpaceRefusals refusals;
+  private volatile Quota quota;
 
   /// @param resident shared by all keyspaces of the server
   public KeyspaceSize(KeyspaceEntry entry, KvGroup keys, Account resident) {
-    this.entry = entry;
+    this.name = entry.name();
+    this.quota = entry.quota();
     this.keys = keys;
     this.resident = resident;
     this.refusals = new SpaceRefusals(keys, this::allows);
   }
 
   public Quota quota() {
-    return entry.quota();
+    return quota;
+  }
+
+  public void setQuota(Quota changed) {
+    quota = changed;
   }
 
   /// Bytes that count against the quota, as applied by this node.
@@ -80,7 +86,7 @@ public final class KeyspaceSize {
     return quota().isReached(used)
         ? Optional.of(
             "keyspace %s takes %,d bytes of its quota of %,d; delete keys, then compact"
-                .formatted(entry.name(), used, quota().bytes()))
+                .formatted(name, used, quota().bytes()))
         : Optional.empty();
   }
 

@@ -25,8 +25,12 @@ class CompactionPolicyTest {
 
   /// Each minute has a hundred revisions: revision 100 after the first minute.
   private List<String> compactions(AutoCompaction rule, int minutes) {
+    return compactions(rule, 1, minutes);
+  }
+
+  private List<String> compactions(AutoCompaction rule, int firstMinute, int lastMinute) {
     List<String> compactions = new ArrayList<>();
-    for (int minute = 1; minute <= minutes; minute++) {
+    for (int minute = firstMinute; minute <= lastMinute; minute++) {
       while (store.revision() < minute * 100L) {
         var _ = store.apply(new Command.Put(KEY, Bytes.EMPTY));
       }
@@ -93,5 +97,12 @@ class CompactionPolicyTest {
   @Test
   void nothing_is_compacted_without_a_rule() {
     assertThat(compactions(new AutoCompaction.Off(), 300)).isEmpty();
+  }
+
+  @Test
+  void a_longer_period_does_not_count_the_samples_of_the_shorter_one() {
+    assertThat(compactions(new AutoCompaction.Periodic(Duration.ofMinutes(10)), 10)).isEmpty();
+    assertThat(compactions(new AutoCompaction.Periodic(Duration.ofHours(1)), 11, 80))
+        .containsExactly("76 min: 1600");
   }
 }

@@ -1,0 +1,112 @@
+package io.quorate.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.StandardOutput;
+import io.quorate.server.EtcdServer;
+import io.quorate.testkit.LocalCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KeyspaceSettingsCommandsTest {
+  private static final int USAGE = 64;
+
+  @TempDir private Path folder;
+
+  private final int port = LocalCluster.freePorts(1).getFirst();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  @Test
+  void a_new_quota_applies_to_the_running_replica() {
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      String put = "put --keyspace a k " + "v".repeat(600);
+      expect(0, "keyspace create a --quota-bytes 1000");
+      expect(0, put);
+      await(0, "keyspace update a --quota-bytes 100000");
+      expect(0, put);
+      assertThat(expect(0, "keyspace update a --quota-bytes 1000")).contains("exceeds its quota");
+      assertThat(expect(1, put)).contains("database space exceeded");
+    }
+  }
+
+  @Test
+  void a_new_retention_compacts_only_its_keyspace() {
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      expect(0, "keyspace create a");
+      for (String keyspace : List.of("default", "default", "a", "a")) {
+        expect(0, "put k v --keyspace " + keyspace);
+      }
+      await(0, "keyspace update a --retention 1s");
+      assertThat(await(1, "get k --rev 2 --keyspace a")).contains("compacted");
+      expect(0, "get k --rev 2");
+    }
+  }
+
+  @Test
+  void an_update_changes_only_the_settings_that_it_names() {
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      assertThat(expect(0, "keyspace list")).doesNotContain("REPLICAS");
+      await(0, "keyspace create a --replicas 1 --retention 90m --requests-per-second 50");
+      assertThat(expect(0, "keyspace update a --bytes-per-second 900")).contains(" 1 1h30m 50 900");
+      assertThat(expect(0, "keyspace update a --retention 70rev --replicas all"))
+          .contains(" all 70rev 50 900");
+      assertThat(expect(0, "keyspace update a --retention off --requests-per-second 0"))
+          .contains(" all off none 900");
+      expect(0, "keyspace update a --retention server");
+      assertThat(expect(0, "keyspace list")).contains(" all server none 900");
+    }
+  }
+
+  @Test
+  void invalid_settings_are_refused_with_the_reason() {
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      await(0, "keyspace create a --replicas 1");
+      assertThat(expect(USAGE, "keyspace update a")).contains("nothing to change");
+      assertThat(expect(USAGE, "keyspace update a --replicas 0")).contains("or 'all'");
+      assertThat(expect(USAGE, "keyspace update a --retention 5")).contains("1000rev");
+      assertThat(expect(1, "keyspace update a --retention 1ns")).contains("at least 1000");
+      assertThat(expect(1, "keyspace update a --replicas 3")).contains("the cluster has 1");
+      assertThat(expect(1, "keyspace update b --replicas 1")).contains("does not exist");
+      assertThat(expect(1, "keyspace update default --quota-bytes 9"))
+          .contains("--quota-backend-bytes");
+      assertThat(expect(1, "keyspace create zookeeper --replicas 1")).contains("on every member");
+    }
+  }
+
+  @Test
+  void a_cluster_that_may_step_back_stores_nothing_new() {
+    try (EtcdServer _ = LoneServer.start(folder, port, "--cluster-version=0.4", "--zone=east")) {
+      expect(0, "keyspace create a --quota-bytes 1000");
+      assertThat(expect(1, "keyspace create b --replicas 1")).contains("need cluster version 0.5");
+      assertThat(expect(1, "keyspace update a --quota-bytes 9"))
+          .contains("need cluster version 0.5");
+    }
+  }
+
+  /// Returns the output, with one space between the columns of tables.
+  private String expect(int exitCode, String command) {
+    return attempt(exitCode, command)
+        .orElseThrow(() -> new AssertionError(command + ": " + output));
+  }
+
+  private String await(int exitCode, String command) {
+    return LocalCluster.await(command, () -> attempt(exitCode, command));
+  }
+
+  private Optional<String> attempt(int exitCode, String command) {
+    output.reset();
+    PrintWriter writer = new StandardOutput(output, UTF_8, () -> false);
+    String[] arguments = (command + " --endpoints 127.0.0.1:" + port).split(" ");
+    int actual = QuorateCommand.run(writer, writer, arguments);
+    writer.flush();
+    return actual == exitCode
+        ? Optional.of(output.toString(UTF_8).replaceAll(" +", " "))
+        : Optional.empty();
+  }
+}

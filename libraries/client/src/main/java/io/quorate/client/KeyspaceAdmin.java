@@ -1,0 +1,86 @@
+package io.quorate.client;
+
+import static org.apiguardian.api.API.Status.STABLE;
+
+import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListKeyspacesRequest;
+import io.quorate.api.keyspace.PlacementRequest;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/// Manages the limits and replicas of keyspaces; see [EtcdClient#keyspaceAdmin]. Each method throws
+/// an [EtcdException] if the node does not answer, or with an error. Thread-safe.
+@API(status = STABLE)
+public final class KeyspaceAdmin {
+  private final UnaryCalls calls;
+
+  KeyspaceAdmin(UnaryCalls calls) {
+    this.calls = calls;
+  }
+
+  /// Creates a keyspace with the engine that the servers were started with.
+  public KeyspaceDetails create(String name, KeyspaceOptions options) {
+    return submitCreation(options.createRequest(name), options);
+  }
+
+  /// Creates a keyspace. It can be used through this node when this returns.
+  public KeyspaceDetails create(String name, KeyspaceEngine engine, KeyspaceOptions options) {
+    return submitCreation(options.createRequest(name).setEngine(engine.message()), options);
+  }
+
+  private KeyspaceDetails submitCreation(
+      CreateKeyspaceRequest.Builder request, KeyspaceOptions options) {
+    if (options.hasLimitsOrReplicas()) {
+      // A server of release 0.4 would ignore the options. This empty change fails in its cluster.
+      var unused = configurePlacement(PlacementOptions.NONE);
+    }
+    return calls.await(
+        calls.change(
+            KeyspacesGrpc.getCreateMethod(),
+            request.build(),
+            response -> KeyspaceDetails.of(response.getKeyspace())));
+  }
+
+  /// Changes a keyspace other than `default`. If the number of replicas changes, they move after
+  /// this returns.
+  public KeyspaceDetails update(String name, KeyspaceOptions options) {
+    return calls.await(
+        calls.change(
+            KeyspacesGrpc.getUpdateMethod(),
+            options.updateRequest(name),
+            response -> KeyspaceDetails.of(response.getKeyspace())));
+  }
+
+  /// All keyspaces, by name; the default one comes first.
+  public List<KeyspaceDetails> list() {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getListMethod(),
+            ListKeyspacesRequest.getDefaultInstance(),
+            response -> response.getKeyspacesList().stream().map(KeyspaceDetails::of).toList()));
+  }
+
+  /// The replicas of all keyspaces. Needs no leader.
+  public ClusterPlacement placement() {
+    return placement("");
+  }
+
+  /// The replicas of one keyspace.
+  public ClusterPlacement placement(String keyspace) {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getPlacementMethod(),
+            PlacementRequest.newBuilder().setKeyspace(keyspace).build(),
+            ClusterPlacement::of));
+  }
+
+  /// Changes the cluster's rules for placing replicas, and returns all of them.
+  public ClusterPlacement.Policy configurePlacement(PlacementOptions options) {
+    return calls.await(
+        calls.change(
+            KeyspacesGrpc.getConfigurePlacementMethod(),
+            options.request(),
+            response -> ClusterPlacement.Policy.of(response.getPolicy())));
+  }
+}
