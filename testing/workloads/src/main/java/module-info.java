@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.quorate.workloads {
   requires static transitive org.jspecify;
+  requires transitive io.quorate.checker;
   requires transitive io.quorate.client;
   requires io.quorate.histories;
   requires io.quorate.testkit;

@@ -3,9 +3,10 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Nil;
 import io.quorate.testkit.CheckFailedException;
-import io.quorate.testkit.RecordedHistory;
+import io.quorate.testkit.RecordedClients;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RecordedHistoryTest {
   @Test
   void the_command_in_a_failed_check_reproduces_the_violation() throws IOException {
-    RecordedHistory history = new RecordedHistory();
+    HistoryRecorder history = new HistoryRecorder(() -> 0);
     long one = history.newProcess();
     long other = history.newProcess();
     history.call(one, "put", List.of("r1", "a \"b\" \\ \n\u00e9"));
@@ -33,7 +34,8 @@ class RecordedHistoryTest {
     history.ok(one, "get", Nil.NIL);
 
     CheckFailedException failure =
-        catchThrowableOfType(CheckFailedException.class, history::requireLinearizable);
+        catchThrowableOfType(
+            CheckFailedException.class, () -> RecordedClients.requireLinearizable(history));
     String message = String.valueOf(failure.getMessage());
     List<String> command = List.of(message.substring(message.indexOf("quorate check ")).split(" "));
     StringWriter said = new StringWriter();

@@ -1,6 +1,7 @@
 package io.quorate.simulator;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.EngineName;
@@ -8,7 +9,7 @@ import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.simulator.invariant.Invariants;
 import io.quorate.simulator.probe.ProbeCounter;
-import io.quorate.simulator.workload.ClientHistory;
+import io.quorate.simulator.workload.AppliedWrites;
 import io.quorate.simulator.workload.ClientOperation;
 import io.quorate.simulator.workload.Clients;
 import io.quorate.simulator.workload.Workload;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// A group with its clients and all observers that check it.
 final class GroupUnderTest {
@@ -34,13 +36,18 @@ final class GroupUnderTest {
   /// The observers of one group.
   static final class Checks {
     private final ProbeCounter probes = new ProbeCounter();
-    private final ClientHistory history = new ClientHistory();
+
+    /// Set when the world exists, which needs its observers first.
+    private LongSupplier clock = () -> 0;
+
+    private final HistoryRecorder history = new HistoryRecorder(() -> clock.getAsLong());
+    private final AppliedWrites writes = new AppliedWrites(history);
     private final List<Observer> all;
 
     Checks(Settings settings, EngineName engine, List<Observer> more) {
       all = new ArrayList<>(Invariants.all(settings.withEngine(engine)));
       all.add(probes);
-      all.add(history);
+      all.add(writes);
       all.addAll(more);
     }
 
@@ -70,8 +77,10 @@ final class GroupUnderTest {
     group.setCacheBytes(workload.cacheBytes());
     this.checks = watch;
     this.workload = workload;
-    watch.history.setClock(() -> world.time().toNanos());
-    this.clients = new Clients(world, group, workload, watch.history, clients, requestsPerSecond);
+    watch.clock = () -> world.time().toNanos();
+    this.clients =
+        new Clients(
+            world, group, workload, watch.history, watch.writes, clients, requestsPerSecond);
   }
 
   ReplicatedGroup group() {
@@ -95,7 +104,7 @@ final class GroupUnderTest {
       wrongAnswers =
           violation
               .example()
-              .map(example -> checks.history.timed(example, workload.places()))
+              .map(example -> ClientOperation.timed(checks.history, example, workload.places()))
               .orElse(List.of());
       throw violation;
     }
@@ -115,7 +124,7 @@ final class GroupUnderTest {
 
   /// Sends a write to each healthy node. The history of the clients ends before.
   List<CompletableFuture<?>> write() {
-    checks.history.end();
+    checks.writes.end();
     return ask(handle -> handle.submit(command(++served)));
   }
 

@@ -3,7 +3,13 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.system.Child;
+import io.quorate.checker.HistoryRecorder;
+import io.quorate.checker.Limit;
+import io.quorate.checker.Nil;
 import io.quorate.checker.Verdict;
+import io.quorate.checker.transaction.Isolation;
+import io.quorate.checker.transaction.Step;
+import io.quorate.checker.transaction.Transactional;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -19,6 +25,7 @@ import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -26,11 +33,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +54,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TransactionCrashProcessTest {
   private static final int KILLS = Effort.amount(6, 10) * Effort.timeFactor();
   private static final int TELLERS = 2;
+  private static final int OPEN_TRANSACTIONS = 3;
+  private static final int OPENING_BALANCE = 100;
+  private static final List<String> ACCOUNTS =
+      List.of("default/a", "default/b", "north/a", "north/b", "south/a", "south/b");
 
   /// Between two kills, so that there is always something to lose.
   private static final int COMMITS_EACH = 5;
@@ -50,26 +66,76 @@ class TransactionCrashProcessTest {
 
   @TempDir private Path folder;
 
-  private final BankHistory history = new BankHistory();
+  private final HistoryRecorder history = new HistoryRecorder(System::nanoTime);
   private final SplittableRandom random = new SplittableRandom(Effort.firstSeed(1));
   private final List<Teller> tellers = new ArrayList<>();
-  private int hired;
+  private final AtomicLong lastId = new AtomicLong();
 
-  /// A process of [TransferClient].
+  /// A transaction of [TellerMain]. In the history, the value of an account is its last writer.
+  private final class Transfer {
+    private final String id = Long.toString(lastId.incrementAndGet());
+    private final long client;
+    private final int amount;
+    private final List<String> accounts;
+
+    Transfer(long client, int amount, List<String> accounts) {
+      this.client = client;
+      this.amount = amount;
+      this.accounts = accounts;
+    }
+
+    /// Records the call, and returns the request.
+    String call() {
+      history.call(client, "txn", steps(Collections.nCopies(accounts.size(), Nil.NIL)));
+      return id + " " + amount + " " + String.join(" ", accounts);
+    }
+
+    /// Records the outcome, and returns the process for the client's next transaction.
+    long end(String reply) {
+      List<String> values = Stream.of(reply.split(" ")).skip(2).toList();
+      if (reply.startsWith("unknown")) {
+        history.unknown(client, "txn");
+        return history.newProcess();
+      } else if (reply.startsWith("failed")) {
+        history.failed(client, "txn");
+      } else {
+        history.ok(client, "txn", steps(values.stream().map(TellerMain::writer).toList()));
+      }
+      if (values.size() == ACCOUNTS.size()) {
+        assertThat(values.stream().mapToInt(TellerMain::balance).sum())
+            .as(reply)
+            .isEqualTo(ACCOUNTS.size() * OPENING_BALANCE);
+      }
+      return client;
+    }
+
+    private List<Step> steps(List<?> read) {
+      List<Step> steps = new ArrayList<>();
+      for (int i = 0; i < accounts.size(); i++) {
+        steps.add(Step.read(accounts.get(i), read.get(i)));
+        if (amount != 0) {
+          steps.add(Step.write(accounts.get(i), id));
+        }
+      }
+      return steps;
+    }
+  }
+
+  /// A process of [TellerMain].
   private final class Teller {
     private final ServerProcess coordinator;
     private final Process process;
-    private final Thread reader;
+    private final SplittableRandom choices = random.split();
+    private final CompletableFuture<Void> conversation;
+    private volatile boolean isEnding;
 
     Teller(LocalCluster cluster) {
       List<ServerProcess> order = new ArrayList<>(cluster.nodes());
       Collections.rotate(order, random.nextInt(order.size()));
       this.coordinator = order.getFirst();
-      List<String> command = Quorate.java(TransferClient.class.getName());
+      List<String> command = Quorate.java(TellerMain.class.getName());
       command.add(
           String.join(",", order.stream().map(each -> each.endpoint().toString()).toList()));
-      command.add("t" + ++hired);
-      command.add(Long.toString(random.nextLong(1L << 40)));
       try {
         this.process =
             Child.of(command)
@@ -78,13 +144,34 @@ class TransactionCrashProcessTest {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      this.reader = Thread.ofVirtual().start(this::read);
+      this.conversation =
+          CompletableFuture.runAsync(this::converse, Thread.ofPlatform().daemon()::start);
     }
 
-    private void read() {
-      try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          history.add(line);
+    /// Keeps some transactions open until the teller ends. Those of a killed one stay pending.
+    private void converse() {
+      Map<String, Transfer> open = new HashMap<>();
+      try (BufferedReader replies = process.inputReader(StandardCharsets.UTF_8);
+          PrintWriter requests = new PrintWriter(process.outputWriter(), true)) {
+        LongConsumer begin =
+            client -> {
+              List<String> accounts = new ArrayList<>(ACCOUNTS);
+              Collections.shuffle(accounts, choices);
+              Transfer next =
+                  choices.nextInt(5) == 0
+                      ? new Transfer(client, 0, ACCOUNTS)
+                      : new Transfer(client, choices.nextInt(1, 21), accounts.subList(0, 2));
+              open.put(next.id, next);
+              requests.println(next.call());
+            };
+        LongStream.generate(history::newProcess).limit(OPEN_TRANSACTIONS).forEach(begin);
+        for (String reply; !open.isEmpty() && (reply = replies.readLine()) != null; ) {
+          if (reply.matches("(done|failed|unknown) .*")) { // the rest is its log
+            long client = open.remove(reply.split(" ")[1]).end(reply);
+            if (!isEnding) {
+              begin.accept(client);
+            }
+          }
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -95,13 +182,13 @@ class TransactionCrashProcessTest {
     void kill() throws InterruptedException {
       process.toHandle().destroyForcibly();
       process.waitFor();
-      reader.join();
+      conversation.join();
     }
 
-    void end() throws IOException, InterruptedException {
-      process.getOutputStream().close();
+    void end() throws InterruptedException {
+      isEnding = true;
       assertThat(process.waitFor()).as("a teller's exit code").isZero();
-      reader.join();
+      conversation.join();
     }
   }
 
@@ -130,12 +217,18 @@ class TransactionCrashProcessTest {
       }
       cluster.nodes().forEach(cluster::awaitReady);
       awaitAllDecided(cluster);
-      Map<String, String> last = audit(cluster);
-      history.addLast(last);
-      System.out.printf("%s, %d kills, %s%n", engine.word(), KILLS, history);
-      assertThat(last.values().stream().mapToInt(BankHistory::balance).sum())
-          .isEqualTo(BankHistory.ACCOUNTS.size() * BankHistory.OPENING_BALANCE);
-      assertThat(history.judge()).isEqualTo(new Verdict.Holds());
+      try (Transactions transactions = Transactions.of(endpoints(cluster), TIMEOUT)) {
+        Transfer audit = new Transfer(history.newProcess(), 0, ACCOUNTS);
+        String reply = TellerMain.execute(transactions, audit.call());
+        assertThat(reply).startsWith("done");
+        audit.end(reply);
+      }
+      System.out.printf(
+          "%s, %d kills, %d commits, %d unknown%n",
+          engine.word(), KILLS, history.answers(), history.unknown());
+      Limit limit = new Limit(Duration.ofMinutes(5), Runtime.getRuntime().maxMemory() / 2);
+      assertThat(new Transactional(Isolation.STRICT_SERIALIZABLE).check(history.toHistory(), limit))
+          .isEqualTo(new Verdict.Holds());
     } finally {
       tellers.forEach(each -> each.process.destroyForcibly());
     }
@@ -145,25 +238,28 @@ class TransactionCrashProcessTest {
     return cluster.nodes().stream().map(ServerProcess::endpoint).toList();
   }
 
-  private static void open(LocalCluster cluster) {
+  private void open(LocalCluster cluster) {
     try (EtcdClient client = EtcdClient.of(endpoints(cluster).getFirst(), TIMEOUT);
         Transactions transactions = Transactions.of(endpoints(cluster), TIMEOUT)) {
       client.createKeyspace("north");
       client.createKeyspace("south");
       Outcome<Boolean> opened =
           transactions.run(attempt -> {
-            BankHistory.opening()
-                .forEach((account, value) -> TransferClient.put(attempt, account, value));
+            ACCOUNTS.forEach(account -> TellerMain.put(attempt, account, OPENING_BALANCE, "0"));
             return true;
           });
       assertThat(opened).isEqualTo(new Outcome.Done<>(true));
+      List<Step> steps = ACCOUNTS.stream().map(account -> Step.write(account, "0")).toList();
+      long opener = history.newProcess();
+      history.call(opener, "txn", steps);
+      history.ok(opener, "txn", steps);
     }
   }
 
   private void awaitCommits(int more) {
-    int before = history.committed();
+    long before = history.answers();
     LocalCluster.await(
-        "commits", () -> Optional.of(history.committed()).filter(now -> now >= before + more));
+        "commits", () -> Optional.of(history.answers()).filter(now -> now >= before + more));
   }
 
   /// Returns how many processes were killed.
@@ -207,19 +303,6 @@ class TransactionCrashProcessTest {
       return Optional.of(transactions.report());
     } catch (EtcdException _) {
       return Optional.empty();
-    }
-  }
-
-  private static Map<String, String> audit(LocalCluster cluster) {
-    try (Transactions transactions = Transactions.of(endpoints(cluster), TIMEOUT)) {
-      Outcome<Map<String, String>> found =
-          transactions.run(attempt -> {
-            Map<String, String> all = new TreeMap<>();
-            BankHistory.ACCOUNTS.forEach(
-                account -> all.put(account, TransferClient.get(attempt, account)));
-            return all;
-          });
-      return ((Outcome.Done<Map<String, String>>) found).value();
     }
   }
 }

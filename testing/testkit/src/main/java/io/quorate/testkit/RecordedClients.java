@@ -1,7 +1,14 @@
 package io.quorate.testkit;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.History;
+import io.quorate.checker.HistoryRecorder;
+import io.quorate.checker.Limit;
 import io.quorate.checker.Nil;
+import io.quorate.checker.Verdict;
+import io.quorate.checker.order.Linearizable;
+import io.quorate.checker.specification.KeyValue;
+import io.quorate.checker.specification.NilResult;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Found;
@@ -9,6 +16,9 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.Written;
 import io.quorate.testkit.wire.Daemons;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +33,12 @@ public final class RecordedClients implements AutoCloseable {
   private static final int KEYS = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(4);
+  private static final Linearizable MODEL =
+      new Linearizable(new KeyValue(Nil.NIL, NilResult.ABSENT));
 
   private final String keyspace;
   private final String prefix;
-  private final RecordedHistory history = new RecordedHistory();
+  private final HistoryRecorder history = new HistoryRecorder(System::nanoTime);
   private final AtomicInteger values = new AtomicInteger();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean over;
@@ -108,7 +120,7 @@ public final class RecordedClients implements AutoCloseable {
 
   /// The number of successful reads and writes.
   public int answers() {
-    return history.answers();
+    return Math.toIntExact(history.answers());
   }
 
   /// Stops the clients after their current requests.
@@ -124,8 +136,41 @@ public final class RecordedClients implements AutoCloseable {
     }
   }
 
-  /// As [RecordedHistory#requireLinearizable]. Call it after [#close].
+  /// As [#requireLinearizable(HistoryRecorder)]. Call it after [#close].
   public void requireLinearizable() {
-    history.requireLinearizable();
+    requireLinearizable(history);
+  }
+
+  /// Checks that a history of `get` and `put` is linearizable, if no key exists at first.
+  ///
+  /// @throws CheckFailedException if it is not, or if the checker reached a limit. The message
+  ///   names a file with the history
+  @SuppressWarnings("exports") // only our own tests use it
+  public static void requireLinearizable(HistoryRecorder history) {
+    History all = history.toHistory();
+    Verdict verdict = MODEL.check(all, Limit.ordinary());
+    if (verdict instanceof Verdict.Violated violated) {
+      throw new CheckFailedException(
+          "the history of the clients is not linearizable: " + violated.counterExample().why(),
+          violated.counterExample().timeLine() + "\n" + keep(all));
+    }
+    if (verdict instanceof Verdict.Undecided undecided) {
+      throw new CheckFailedException(
+          "the checker ordered %d of %d operations and then reached %s"
+              .formatted(undecided.ordered(), undecided.operations(), undecided.limit()),
+          keep(all));
+    }
+  }
+
+  /// Writes a history to a file and returns a hint how to check it.
+  private static String keep(History history) {
+    try {
+      Path file = Files.createTempFile("quorate-history-", ".jsonl");
+      Files.write(file, JsonLines.of(history));
+      return "To check the history again:%n  quorate check --model linearizable:kv --initial nil %s"
+          .formatted(file);
+    } catch (IOException e) {
+      return "The history could not be written: " + e;
+    }
   }
 }

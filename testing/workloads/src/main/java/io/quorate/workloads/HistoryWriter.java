@@ -1,5 +1,6 @@
 package io.quorate.workloads;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Nil;
 import io.quorate.checker.Verdict;
 import io.quorate.client.EtcdException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -29,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Writes what clients do to a file that `quorate check` reads, in the order in which it happens.
 ///
 /// Thread-safe.
-public final class HistoryWriter implements Closeable {
+public final class HistoryWriter extends HistoryRecorder implements Closeable {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final Optional<Path> file;
@@ -41,12 +43,9 @@ public final class HistoryWriter implements Closeable {
   /// empty until it has succeeded.
   private final List<Map<String, @Nullable Object>> deferredEvents = new ArrayList<>();
 
-  private long processes;
-  private long answers;
-  private long unknown;
-
   /// @param file without one, the history stays in memory
   public HistoryWriter(Optional<Path> file, Clock clock) {
+    super(clock::millis);
     this.file = file;
     this.clock = clock;
     try {
@@ -106,16 +105,6 @@ public final class HistoryWriter implements Closeable {
     }
   }
 
-  /// A new process number. A client takes another one after a request with an unknown outcome.
-  public synchronized long newProcess() {
-    return processes++;
-  }
-
-  /// A client sends a request.
-  public void call(long process, String name, @Nullable Object value) {
-    write(process, "invoke", name, value);
-  }
-
   /// A client sends a request that it can describe only later, such as with the group of the
   /// keyspace that responds. The history leaves the request out unless it succeeds.
   public synchronized DeferredCall deferCall() {
@@ -134,25 +123,10 @@ public final class HistoryWriter implements Closeable {
     /// The request has been executed between its call and now.
     public void ok(long process, String name, Object argument, @Nullable Object result) {
       synchronized (HistoryWriter.this) {
-        event.putAll(event(process, "invoke", name, argument, millis));
-        write(process, "ok", name, result);
+        event.putAll(toJson(new Event(process, Type.INVOKE, name, argument, millis)));
+        HistoryWriter.this.ok(process, name, result);
       }
     }
-  }
-
-  /// The request succeeded.
-  public void ok(long process, String name, @Nullable Object value) {
-    write(process, "ok", name, value);
-  }
-
-  /// The request had no effect and never will.
-  public void failed(long process, String name) {
-    write(process, "fail", name, null);
-  }
-
-  /// The request may have been executed, may be executed later, or never.
-  private void unknown(long process, String name) {
-    write(process, "info", name, null);
   }
 
   /// Sends a read, and writes its call and its end. Without an answer it has failed, since a read
@@ -186,10 +160,9 @@ public final class HistoryWriter implements Closeable {
     return process;
   }
 
-  private synchronized void write(long process, String type, String name, @Nullable Object value) {
-    answers += type.equals("ok") ? 1 : 0;
-    unknown += type.equals("info") ? 1 : 0;
-    Map<String, @Nullable Object> event = event(process, type, name, value, clock.millis());
+  @Override
+  protected void store(Event recorded) {
+    Map<String, @Nullable Object> event = toJson(recorded);
     if (deferredEvents.isEmpty()) {
       writeLine(event);
     } else {
@@ -197,15 +170,14 @@ public final class HistoryWriter implements Closeable {
     }
   }
 
-  private static Map<String, @Nullable Object> event(
-      long process, String type, String name, @Nullable Object value, long millis) {
-    Map<String, @Nullable Object> event = new LinkedHashMap<>();
-    event.put("process", process);
-    event.put("type", type);
-    event.put("f", name);
-    event.put("value", value);
-    event.put("time", millis);
-    return event;
+  private static Map<String, @Nullable Object> toJson(Event event) {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    json.put("process", event.process());
+    json.put("type", event.type().name().toLowerCase(Locale.ROOT));
+    json.put("f", event.name());
+    json.put("value", event.value());
+    json.put("time", event.time());
+    return json;
   }
 
   private void writeLine(Map<String, @Nullable Object> event) {
@@ -215,14 +187,6 @@ public final class HistoryWriter implements Closeable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the history", e);
     }
-  }
-
-  synchronized long answers() {
-    return answers;
-  }
-
-  synchronized long unknown() {
-    return unknown;
   }
 
   @Override

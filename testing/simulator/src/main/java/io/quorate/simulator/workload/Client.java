@@ -166,7 +166,7 @@ final class Client {
 
     Write(Request.Write request) {
       this.command = KvCodec.encode(request.command());
-      this.asked = all.history().call(number, (KvOperation) request.command(), command);
+      this.asked = all.writes().call(number, (KvOperation) request.command(), command);
       this.onDone = request.done();
     }
 
@@ -190,7 +190,7 @@ final class Client {
 
     private void done(KvResponse response) {
       all.realTimeOrder().end("a write", begin, response.revision());
-      all.history().answer(asked, response, command);
+      asked.answered(response);
       onDone.accept(asked);
     }
 
@@ -379,7 +379,7 @@ final class Client {
 
   private void read(KvReplica replica, Request.Read read) {
     long begin = all.realTimeOrder().begin();
-    RecordedRequest recorded = all.history().call(number, read.range());
+    RecordedRequest recorded = RecordedRequest.linearizable(all.history(), number, read.range());
     Call<RangeResult> call =
         new Call<>(
             "read",
@@ -388,7 +388,7 @@ final class Client {
               switch (outcome) {
                 case Outcome.Done(KvResponse.Range response, _) -> {
                   all.realTimeOrder().end("a read", begin, response.revision());
-                  all.history().answer(recorded, response);
+                  recorded.answered(response);
                   read.done().accept(response);
                 }
                 case Outcome.Done(KvError error, _) ->
@@ -427,7 +427,7 @@ final class Client {
               if (outcome
                   instanceof Outcome.Done(StaleRead(KvResponse.Range response, var told), _)) {
                 all.realTimeOrder().end("an aged read", Math.max(begin, told), response.revision());
-                all.history().addStaleRead(number, read.range(), response);
+                RecordedRequest.stale(all.history(), number, read.range()).answered(response);
                 read.done().accept(response);
               }
             });
@@ -444,7 +444,7 @@ final class Client {
   }
 
   private void localRead(KvReplica replica, Request.LocalRead read) {
-    RecordedRequest recorded = all.history().callLocal(number, read.range());
+    RecordedRequest recorded = RecordedRequest.stale(all.history(), number, read.range());
     Call<RangeResult> call =
         new Call<>(
             "local read",
@@ -452,7 +452,7 @@ final class Client {
             outcome -> {
               switch (outcome) {
                 case Outcome.Done(KvResponse.Range response, _) -> {
-                  all.history().answerLocal(recorded, response);
+                  recorded.answered(response);
                   read.done().accept(recorded);
                 }
                 case Outcome.Done(KvError error, _) ->

@@ -1,5 +1,6 @@
 package io.quorate.simulator.workload;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.World;
@@ -16,7 +17,8 @@ public final class Clients {
   private final ReplicatedGroup group;
   private final List<Client> clients = new ArrayList<>();
   private final RealTimeOrder realTimeOrder;
-  private final ClientHistory history;
+  private final HistoryRecorder history;
+  private final AppliedWrites writes;
   private final Map<String, Long> outcomes = new HashMap<>();
   private long requests;
   private long compacted;
@@ -27,12 +29,14 @@ public final class Clients {
       World world,
       ReplicatedGroup group,
       Workload workload,
-      ClientHistory history,
+      HistoryRecorder history,
+      AppliedWrites writes,
       int count,
       int perSecond) {
     this.group = group;
     this.realTimeOrder = new RealTimeOrder(() -> world.time().toNanos());
     this.history = history;
+    this.writes = writes;
     long pauseNanosMax = 2_000_000_000L * count / perSecond;
     for (int number = 1; number <= count; number++) {
       clients.add(new Client(number, world, workload.client(), pauseNanosMax, this));
@@ -102,7 +106,11 @@ public final class Clients {
     return realTimeOrder;
   }
 
-  ClientHistory history() {
+  AppliedWrites writes() {
+    return writes;
+  }
+
+  HistoryRecorder history() {
     return history;
   }
 

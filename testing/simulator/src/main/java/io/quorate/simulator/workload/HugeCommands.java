@@ -1,6 +1,7 @@
 package io.quorate.simulator.workload;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
@@ -88,8 +89,8 @@ final class HugeCommands implements Workload {
 
   /// The models of the keys know no leases. Each read is checked when it ends.
   @Override
-  public void check(ClientHistory history) {}
+  public void check(HistoryRecorder history) {}
 
   @Override
-  public void checkStaleReads(ClientHistory history) {}
+  public void checkStaleReads(HistoryRecorder history) {}
 }

@@ -1,5 +1,6 @@
 package io.quorate.simulator.workload;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Operation;
 import io.quorate.kv.Command;
 import io.quorate.kv.Compare;
@@ -7,7 +8,9 @@ import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A request of a client and its answer.
@@ -16,17 +19,65 @@ import java.util.stream.Collectors;
 /// with which result. The write then counts as answered when the first node applied it. Many
 /// pending writes would make the checker's search far too long.
 public final class RecordedRequest {
+  // The names of its events, whose value is the request itself.
+  private static final String LINEARIZABLE = "linearizable";
+  private static final String STALE = "stale";
+  private static final String APPLIED = "applied";
+
+  private final HistoryRecorder history;
+  private final String eventName;
   private final long client;
   private final KvOperation request;
   private final int call;
   private Optional<KvResponse> response = Optional.empty();
   private int answer = Operation.NEVER;
 
-  /// @param call its position among all calls and answers
-  RecordedRequest(long client, KvOperation request, int call) {
+  private RecordedRequest(
+      HistoryRecorder history, String eventName, long client, KvOperation request) {
+    this.history = history;
+    this.eventName = eventName;
     this.client = client;
     this.request = request;
-    this.call = call;
+    this.call = history.call(client, eventName, this);
+  }
+
+  /// Records the call of a write or of a linearizable read.
+  static RecordedRequest linearizable(HistoryRecorder history, long client, KvOperation request) {
+    return new RecordedRequest(history, LINEARIZABLE, client, request);
+  }
+
+  /// Records the call of a read that accepts a stale state.
+  static RecordedRequest stale(HistoryRecorder history, long client, KvOperation.Range request) {
+    return new RecordedRequest(history, STALE, client, request);
+  }
+
+  /// Applied writes and answered linearizable reads, in the order of their calls.
+  static List<RecordedRequest> completed(HistoryRecorder history) {
+    return select(history, HistoryRecorder.Type.INVOKE, LINEARIZABLE);
+  }
+
+  /// Converts the [#completed] requests for a specification.
+  static List<Operation> operations(
+      HistoryRecorder history, Function<RecordedRequest, Optional<Operation>> view) {
+    return completed(history).stream().map(view).flatMap(Optional::stream).toList();
+  }
+
+  /// Applied writes, in log order.
+  static List<RecordedRequest> writes(HistoryRecorder history) {
+    return select(history, HistoryRecorder.Type.OK, APPLIED);
+  }
+
+  static List<RecordedRequest> staleReads(HistoryRecorder history) {
+    return select(history, HistoryRecorder.Type.OK, STALE);
+  }
+
+  private static List<RecordedRequest> select(
+      HistoryRecorder history, HistoryRecorder.Type type, String name) {
+    return history.events().stream()
+        .filter(event -> event.type() == type && event.name().equals(name))
+        .map(event -> (RecordedRequest) Objects.requireNonNull(event.value()))
+        .filter(request -> request.response.isPresent())
+        .toList();
   }
 
   long client() {
@@ -50,13 +101,14 @@ public final class RecordedRequest {
     return response;
   }
 
-  void answered(KvResponse what, int place) {
+  void answered(KvResponse what) {
     response = Optional.of(what);
-    answer = place;
+    answer = history.ok(client, eventName, this);
   }
 
   /// Called when the first node has applied it.
-  void executed(KvResponse what, int place) {
+  void applied(KvResponse what) {
+    int place = history.ok(client, APPLIED, this);
     if (response.isEmpty()) {
       response = Optional.of(what);
       answer = place;

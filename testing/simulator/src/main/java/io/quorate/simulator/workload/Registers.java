@@ -1,6 +1,7 @@
 package io.quorate.simulator.workload;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Nil;
 import io.quorate.checker.Operation;
 import io.quorate.checker.specification.KeyValue;
@@ -29,9 +30,10 @@ final class Registers implements Workload {
   }
 
   @Override
-  public void check(ClientHistory history) {
+  public void check(HistoryRecorder history) {
     Linearizability.require(
-        new KeyValue(Nil.NIL, NilResult.ABSENT), history.operations(Registers::operation));
+        new KeyValue(Nil.NIL, NilResult.ABSENT),
+        RecordedRequest.operations(history, Registers::operation));
   }
 
   private static Optional<Operation> operation(RecordedRequest asked) {

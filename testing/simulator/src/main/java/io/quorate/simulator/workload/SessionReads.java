@@ -1,6 +1,7 @@
 package io.quorate.simulator.workload;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Operation;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
@@ -110,17 +111,17 @@ final class SessionReads implements Workload {
   }
 
   @Override
-  public void check(ClientHistory history) {
+  public void check(HistoryRecorder history) {
     for (ReadLevel level : levels) {
       level.require(operations(history, level));
     }
   }
 
   /// The reads at a level, and all writes, in the order of their calls.
-  List<Operation> operations(ClientHistory history, ReadLevel level) {
-    KeyVersions versions = new KeyVersions(history.written());
+  List<Operation> operations(HistoryRecorder history, ReadLevel level) {
+    KeyVersions versions = new KeyVersions(RecordedRequest.writes(history));
     List<Operation> operations = new ArrayList<>();
-    for (RecordedRequest asked : history.answered()) {
+    for (RecordedRequest asked : RecordedRequest.completed(history)) {
       if (!(asked.request() instanceof KvOperation.Range)) {
         operations.add(write(asked, versions));
       } else if (level == ReadLevel.LINEARIZABLE) {

@@ -1,6 +1,7 @@
 package io.quorate.simulator.workload;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvOperation;
@@ -21,10 +22,10 @@ final class StaleReadConsistency {
 
   private StaleReadConsistency() {}
 
-  /// @param writes all applied writes, in log order
-  static void require(List<RecordedRequest> writes, List<RecordedRequest> reads) {
+  static void require(HistoryRecorder history) {
+    List<RecordedRequest> writes = RecordedRequest.writes(history);
     StaleReadConsistency keys = new StaleReadConsistency();
-    List<RecordedRequest> byRevision = new ArrayList<>(reads);
+    List<RecordedRequest> byRevision = new ArrayList<>(RecordedRequest.staleReads(history));
     byRevision.sort(Comparator.comparingLong(StaleReadConsistency::revisionRead));
     int done = 0;
     for (RecordedRequest read : byRevision) {

@@ -1,6 +1,7 @@
 package io.quorate.simulator.workload;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResponse;
@@ -60,7 +61,7 @@ final class TreeSessions implements Workload {
 
   /// The answers were checked when they came.
   @Override
-  public void check(ClientHistory history) {}
+  public void check(HistoryRecorder history) {}
 
   /// Requires that values grow with the zxids.
   private static void add(String what, NavigableMap<Long, Long> values, long zxid, long value) {

@@ -1,5 +1,6 @@
 package io.quorate.simulator.workload;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.simulator.world.ReplicatedGroup;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +22,13 @@ public interface Workload {
   Behaviour client();
 
   /// Checks all answers when no more requests are sent.
-  default void check(ClientHistory history) {
-    Linearizability.require(new KvModel(), history.operations(KvModel::operation));
+  default void check(HistoryRecorder history) {
+    Linearizability.require(new KvModel(), RecordedRequest.operations(history, KvModel::operation));
   }
 
   /// Checks the reads that accept a stale state.
-  default void checkStaleReads(ClientHistory history) {
-    history.checkStaleReads();
+  default void checkStaleReads(HistoryRecorder history) {
+    StaleReadConsistency.require(history);
   }
 
   /// The size of the caches of each replica. Most workloads have few keys.

@@ -10,9 +10,10 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.Timer;
 import io.quorate.protocol.scenario.Disk;
-import io.quorate.simulator.broadcast.BroadcastHistory.Deliveries;
-import io.quorate.simulator.broadcast.BroadcastHistory.Primary;
+import io.quorate.simulator.broadcast.BroadcastRule.Broadcast;
+import io.quorate.simulator.broadcast.BroadcastRule.Primary;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,11 @@ final class BroadcastProcess {
   private final NodeId id;
   private final Disk disk;
   private Optional<Engine> engine = Optional.empty();
-  private Deliveries deliveries = new Deliveries();
+
+  /// Its number in the history, and what it has delivered, since its last start.
+  private long process;
+
+  private final List<Long> deliveries = new ArrayList<>();
 
   /// Writes that are not durable yet, in order.
   private final ArrayDeque<Effect.Persist> writing = new ArrayDeque<>();
@@ -41,7 +46,8 @@ final class BroadcastProcess {
   void start() {
     if (engine.isEmpty()) {
       engine = Optional.of(disk.start());
-      deliveries = simulation.history().start();
+      process = simulation.history().newProcess();
+      deliveries.clear();
       step(List.of());
     }
   }
@@ -70,7 +76,8 @@ final class BroadcastProcess {
     List<Effect> effects =
         engine.get().step(simulation.queue().now(), List.of(new Input.Propose(contents)));
     if (!effects.contains(new Effect.Emit(new Event.Refused(contents)))) {
-      values.forEach(value -> simulation.history().broadcast(primary, value, deliveries));
+      values.forEach(
+          value -> simulation.history().call(process, "broadcast", new Broadcast(primary, value)));
       simulation.broadcasts(this, status.epoch());
     }
     carryOut(effects);
@@ -103,6 +110,7 @@ final class BroadcastProcess {
   private void deliver(Content content) {
     if (content instanceof Content.Command(var request, _)) {
       deliveries.add(request.sequence());
+      simulation.history().ok(process, "deliver", request.sequence());
     }
   }
 
@@ -137,7 +145,7 @@ final class BroadcastProcess {
     return id;
   }
 
-  Deliveries deliveries() {
+  List<Long> deliveries() {
     return deliveries;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.simulator.broadcast;
 
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.Message;
@@ -47,7 +48,7 @@ public final class BroadcastSimulation {
       new NetworkConditions(0.1, 0.5, 0, 0, 50, DELAY_MICROS_MAX / 2, false);
 
   private final EventQueue queue = new EventQueue();
-  private final BroadcastHistory history = new BroadcastHistory();
+  private final HistoryRecorder history = new HistoryRecorder(() -> queue().now());
   private final SplittableRandom random;
   private final Transport transport;
   private final Map<Link, LinkState> links = new HashMap<>();
@@ -117,11 +118,12 @@ public final class BroadcastSimulation {
     queue.at(FAULTS_END, this::endFaults);
     queue.runUntil(END);
     Set<BroadcastRule> broken = EnumSet.allOf(BroadcastRule.class);
-    broken.removeIf(rule -> rule.holds(history));
+    BroadcastRule.Run run = BroadcastRule.Run.of(history);
+    broken.removeIf(rule -> rule.holds(run));
     List<List<Long>> ends =
-        processes.stream().map(each -> each.deliveries().values()).distinct().toList();
+        processes.stream().map(BroadcastProcess::deliveries).distinct().toList();
     return new BroadcastResult(
-        broken, ends.size() == 1, history.broadcasts().size(), ends.getFirst().size());
+        broken, ends.size() == 1, run.broadcasts().size(), ends.getFirst().size());
   }
 
   private void propose() {
@@ -217,7 +219,7 @@ public final class BroadcastSimulation {
     return queue;
   }
 
-  BroadcastHistory history() {
+  HistoryRecorder history() {
     return history;
   }
 

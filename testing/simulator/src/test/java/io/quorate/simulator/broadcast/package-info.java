@@ -3,7 +3,6 @@
 /// which it depends.
 ///
 /// A [io.quorate.simulator.broadcast.BroadcastSimulation] runs any protocol of the scenarios. A
-/// [io.quorate.simulator.broadcast.BroadcastRule] judges the
-/// [io.quorate.simulator.broadcast.BroadcastHistory] of the run. Virtual time and the delivery of
-/// messages are those of [io.quorate.simulator.event].
+/// [io.quorate.simulator.broadcast.BroadcastRule] judges the history of the run. Virtual time and
+/// the delivery of messages are those of [io.quorate.simulator.event].
 package io.quorate.simulator.broadcast;

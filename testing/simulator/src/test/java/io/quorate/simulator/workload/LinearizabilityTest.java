@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
@@ -30,7 +31,9 @@ class LinearizabilityTest {
       new World(1, 3, Settings.TIGHT, false, List.of()).group().members().getFirst();
 
   private final KvStore store = new KvStore();
-  private final ClientHistory history = new ClientHistory();
+  private final AtomicLong now = new AtomicLong();
+  private final HistoryRecorder history = new HistoryRecorder(now::incrementAndGet);
+  private final AppliedWrites writes = new AppliedWrites(history);
   private final Workload keys = Workload.Kind.KEYS.make();
   private long applied;
 
@@ -47,8 +50,8 @@ class LinearizabilityTest {
         case Request.Change(var command, var done) -> done.accept(store.apply(command));
         case Request.Read(var range, var done) -> done.accept(read(range));
         case Request.LocalRead(var range, _, var done) -> {
-          RecordedRequest asked = history.callLocal(1, range);
-          history.answerLocal(asked, (KvResponse.Range) store.range(range));
+          RecordedRequest asked = RecordedRequest.stale(history, 1, range);
+          asked.answered((KvResponse.Range) store.range(range));
           done.accept(asked);
         }
         case Request.EarlierRead _ -> {} // not part of the history that is judged here
@@ -62,11 +65,11 @@ class LinearizabilityTest {
       value = Workload.Kind.class,
       names = {"REGISTERS", "KEYS"})
   void a_read_that_misses_an_earlier_write_is_detected(Workload.Kind kind) {
-    RecordedRequest late = history.call(2, new KvOperation.Range(key()));
+    RecordedRequest late = RecordedRequest.linearizable(history, 2, new KvOperation.Range(key()));
     KvResponse.Range before = (KvResponse.Range) store.range(new KvOperation.Range(key()));
-    history.answer(late, before);
+    late.answered(before);
     write(PUT);
-    history.answer(history.call(2, new KvOperation.Range(key())), before);
+    RecordedRequest.linearizable(history, 2, new KvOperation.Range(key())).answered(before);
     assertThatThrownBy(() -> kind.make().check(history))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("fits nowhere")
@@ -75,14 +78,13 @@ class LinearizabilityTest {
 
   @Test
   void a_violation_tells_when_the_requests_were_sent_and_answered() {
-    AtomicLong now = new AtomicLong();
-    history.setClock(now::incrementAndGet);
     write(PUT);
-    RecordedRequest read = history.call(2, new KvOperation.Range(key()));
-    history.answer(read, (KvResponse.Range) new KvStore().range(new KvOperation.Range(key())));
+    RecordedRequest read = RecordedRequest.linearizable(history, 2, new KvOperation.Range(key()));
+    read.answered((KvResponse.Range) new KvStore().range(new KvOperation.Range(key())));
     Violation violation =
         catchThrowableOfType(Violation.class, () -> Workload.Kind.REGISTERS.make().check(history));
-    ClientOperation last = history.timed(violation.example().orElseThrow(), 1).getLast();
+    ClientOperation last =
+        ClientOperation.timed(history, violation.example().orElseThrow(), 1).getLast();
     assertThat(last.client()).isEqualTo(2);
     assertThat(last.calledAt()).isEqualTo(now.get() - 1);
     assertThat(last.answeredAt()).contains(now.get());
@@ -90,27 +92,28 @@ class LinearizabilityTest {
 
   @Test
   void concurrent_requests_may_take_effect_in_any_order() {
-    RecordedRequest read = history.call(2, new KvOperation.Range(key()));
+    RecordedRequest read = RecordedRequest.linearizable(history, 2, new KvOperation.Range(key()));
     KvResponse.Range before = (KvResponse.Range) store.range(new KvOperation.Range(key()));
     write(PUT);
-    history.answer(read, before);
+    read.answered(before);
     assertThatCode(() -> keys.check(history)).doesNotThrowAnyException();
   }
 
   @Test
   void a_write_without_answer_counts_if_the_log_contains_it() {
     Bytes command = KvCodec.encode(PUT);
-    history.call(1, PUT, command);
+    writes.call(1, PUT, command);
     KvResponse response = (KvResponse) store.apply(PUT);
     KvResponse.Range seen = read(new KvOperation.Range(key()));
     assertThatThrownBy(() -> keys.check(history))
         .as("not in the log")
         .isInstanceOf(Violation.class);
 
-    ClientHistory logged = new ClientHistory();
-    logged.call(1, PUT, command);
-    logged.onApply(ANY, 1, command, response);
-    logged.answer(logged.call(2, new KvOperation.Range(key())), seen);
+    HistoryRecorder logged = new HistoryRecorder(() -> 0);
+    AppliedWrites loggedWrites = new AppliedWrites(logged);
+    loggedWrites.call(1, PUT, command);
+    loggedWrites.onApply(ANY, 1, command, response);
+    RecordedRequest.linearizable(logged, 2, new KvOperation.Range(key())).answered(seen);
     assertThatCode(() -> keys.check(logged)).doesNotThrowAnyException();
   }
 
@@ -118,10 +121,10 @@ class LinearizabilityTest {
   @Test
   void a_write_without_answer_does_not_count_if_it_comes_after_the_end() {
     Bytes command = KvCodec.encode(PUT);
-    history.call(1, PUT, command);
-    history.end();
+    writes.call(1, PUT, command);
+    writes.end();
     var _ = store.apply(PUT);
-    history.onApply(ANY, 2, command, (KvResponse) store.apply(PUT));
+    writes.onApply(ANY, 2, command, (KvResponse) store.apply(PUT));
     assertThatCode(() -> keys.check(history)).doesNotThrowAnyException();
   }
 
@@ -131,17 +134,17 @@ class LinearizabilityTest {
 
   private RecordedRequest write(Command command) {
     Bytes encoded = KvCodec.encode(command);
-    RecordedRequest asked = history.call(1, (KvOperation) command, encoded);
+    RecordedRequest asked = writes.call(1, (KvOperation) command, encoded);
     KvResponse response = (KvResponse) store.apply(command);
-    history.onApply(ANY, ++applied, encoded, response);
-    history.answer(asked, response, encoded);
+    writes.onApply(ANY, ++applied, encoded, response);
+    asked.answered(response);
     return asked;
   }
 
   private KvResponse.Range read(KvOperation.Range range) {
-    RecordedRequest asked = history.call(1, range);
+    RecordedRequest asked = RecordedRequest.linearizable(history, 1, range);
     KvResponse.Range response = (KvResponse.Range) store.range(range);
-    history.answer(asked, response);
+    asked.answered(response);
     return response;
   }
 }

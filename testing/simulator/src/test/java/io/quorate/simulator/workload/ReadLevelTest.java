@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.checker.CounterExample;
 import io.quorate.checker.History;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.checker.Limit;
 import io.quorate.checker.Operation;
 import io.quorate.checker.Verdict;
@@ -54,10 +55,11 @@ class ReadLevelTest {
   /// Reads of several keys have places between those of other requests.
   @Test
   void the_requests_of_a_history_have_times() {
-    ClientHistory history = new ClientHistory();
+    HistoryRecorder history = new HistoryRecorder(() -> 0);
     SessionReads workload = new SessionReads(List.of(ReadLevel.SERIALIZABLE));
     List<Operation> operations = run(1, workload, history, ReadLevel.SERIALIZABLE);
-    assertThat(history.timed(new CounterExample(operations, ""), workload.places()))
+    assertThat(
+            ClientOperation.timed(history, new CounterExample(operations, ""), workload.places()))
         .hasSameSizeAs(operations);
   }
 
@@ -67,14 +69,15 @@ class ReadLevelTest {
 
   /// The history of clients with this level. One of three nodes lags behind the others.
   private static List<Operation> run(long seed, ReadLevel level) {
-    return run(seed, new SessionReads(List.of(level)), new ClientHistory(), level);
+    return run(seed, new SessionReads(List.of(level)), new HistoryRecorder(() -> 0), level);
   }
 
   private static List<Operation> run(
-      long seed, SessionReads workload, ClientHistory history, ReadLevel level) {
-    World world = new World(seed, 3, Settings.TIGHT, false, List.of(history));
+      long seed, SessionReads workload, HistoryRecorder history, ReadLevel level) {
+    AppliedWrites writes = new AppliedWrites(history);
+    World world = new World(seed, 3, Settings.TIGHT, false, List.of(writes));
     Clients clients =
-        new Clients(world, world.group(), workload, history, CLIENTS, REQUESTS_PER_SECOND);
+        new Clients(world, world.group(), workload, history, writes, CLIENTS, REQUESTS_PER_SECOND);
     world.start();
     clients.begin();
     for (int node = 2; node <= 3; node++) {

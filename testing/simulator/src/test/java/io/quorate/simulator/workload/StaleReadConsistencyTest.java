@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.checker.HistoryRecorder;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
@@ -22,7 +23,8 @@ class StaleReadConsistencyTest {
   private static final KvOperation.Range GET = new KvOperation.Range(Bytes.utf8("key"));
 
   private final KvStore store = new KvStore();
-  private final ClientHistory history = new ClientHistory();
+  private final HistoryRecorder history = new HistoryRecorder(() -> 0);
+  private final AppliedWrites writes = new AppliedWrites(history);
   private int index;
 
   @Test
@@ -31,10 +33,10 @@ class StaleReadConsistencyTest {
     write("one");
     KvResponse.Range one = read();
     write("two");
-    history.addStaleRead(1, GET, one);
-    history.addStaleRead(1, GET, read());
-    history.addStaleRead(1, GET, empty);
-    assertThatCode(history::checkStaleReads).doesNotThrowAnyException();
+    RecordedRequest.stale(history, 1, GET).answered(one);
+    RecordedRequest.stale(history, 1, GET).answered(read());
+    RecordedRequest.stale(history, 1, GET).answered(empty);
+    assertThatCode(() -> StaleReadConsistency.require(history)).doesNotThrowAnyException();
   }
 
   @Test
@@ -43,9 +45,9 @@ class StaleReadConsistencyTest {
     KvResponse.Range one = read();
     write("two");
     long revision = read().revision();
-    history.addStaleRead(
-        1, GET, new KvResponse.Range(revision, one.kvs(), one.more(), one.count()));
-    assertThatThrownBy(history::checkStaleReads)
+    RecordedRequest.stale(history, 1, GET)
+        .answered(new KvResponse.Range(revision, one.kvs(), one.more(), one.count()));
+    assertThatThrownBy(() -> StaleReadConsistency.require(history))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("get key: [key=one] at 3")
         .hasMessageContaining("but the store held [KeyValue[key=key, value=two");
@@ -56,10 +58,10 @@ class StaleReadConsistencyTest {
     write("one");
     KvOperation.Range then = new KvOperation.Range(GET.key(), GET.rangeEnd(), 0, read().revision());
     write("two");
-    history.addStaleRead(1, then, (KvResponse.Range) store.range(then));
-    assertThatCode(history::checkStaleReads).doesNotThrowAnyException();
-    history.addStaleRead(1, then, read());
-    assertThatThrownBy(history::checkStaleReads)
+    RecordedRequest.stale(history, 1, then).answered((KvResponse.Range) store.range(then));
+    assertThatCode(() -> StaleReadConsistency.require(history)).doesNotThrowAnyException();
+    RecordedRequest.stale(history, 1, then).answered(read());
+    assertThatThrownBy(() -> StaleReadConsistency.require(history))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("get key at revision 2: [key=two] at 3");
   }
@@ -67,8 +69,8 @@ class StaleReadConsistencyTest {
   private void write(String value) {
     Command.Put put = new Command.Put(Bytes.utf8("key"), Bytes.utf8(value));
     Bytes command = KvCodec.encode(put);
-    history.call(1, put, command);
-    history.onApply(ANY, ++index, command, (KvResponse) store.apply(put));
+    writes.call(1, put, command);
+    writes.onApply(ANY, ++index, command, (KvResponse) store.apply(put));
   }
 
   private KvResponse.Range read() {
