@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -16,6 +17,7 @@ final class Nodes implements AutoCloseable {
   private final Environment environment;
   private final List<Endpoint> endpoints;
   private final List<ManagedChannel> connections;
+  private final ReplicaRoutes routes;
   private final AtomicInteger preferred = new AtomicInteger();
 
   /// @param connections one for each endpoint
@@ -28,6 +30,7 @@ final class Nodes implements AutoCloseable {
     this.environment = environment;
     this.endpoints = List.copyOf(endpoints);
     this.connections = List.copyOf(connections);
+    this.routes = new ReplicaRoutes(environment, this.endpoints, this.connections);
   }
 
   /// Connects with the first requests.
@@ -62,12 +65,24 @@ final class Nodes implements AutoCloseable {
     return connection;
   }
 
+  /// The channel for the calls of a keyspace at a node, or at the replica that this node names.
+  Channel inKeyspace(int node, String keyspace) {
+    return routes.channel(node, keyspace);
+  }
+
+  /// How many attempts a request gets that begins at this node: one for each node, and another one
+  /// if the first may go to a replica instead.
+  int attempts(int first) {
+    return routes.hasRoute(first) ? count() + 1 : count();
+  }
+
   int preferred() {
     return preferred.get();
   }
 
   /// Prefers the next node, unless another request has changed the preferred one meanwhile.
   void leave(int node) {
+    routes.forget(node);
     preferred.compareAndSet(node, (node + 1) % count());
   }
 
@@ -99,6 +114,7 @@ final class Nodes implements AutoCloseable {
   @Override
   public void close() {
     connections.forEach(ManagedChannel::shutdownNow);
+    routes.close();
   }
 
   /// Waits until requests can be sent to a node. Otherwise the deadline of a request would include

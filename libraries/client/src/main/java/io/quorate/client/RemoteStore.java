@@ -70,7 +70,8 @@ final class RemoteStore implements Store {
               .environment()
               .call(
                   ClientInterceptors.intercept(
-                      Channels.withHistory(channel, keyspace),
+                      nodes.inKeyspace(node, keyspace),
+                      Channels.askForHistory(),
                       MetadataUtils.newCaptureMetadataInterceptor(
                           new AtomicReference<>(), trailers)),
                   KVGrpc.getRangeMethod(),

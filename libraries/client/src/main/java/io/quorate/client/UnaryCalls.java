@@ -13,7 +13,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.bytes.Backoff;
 import io.quorate.bytes.system.Retry;
-import io.quorate.client.connection.Channels;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests with one response each to the nodes of a cluster.
 ///
-/// Each node gets a request at most once. A write goes to another node only if it has certainly had
-/// no effect.
+/// Each node gets a request at most once, apart from a first attempt at a replica
+/// ([ReplicaRoutes]). A write goes to another node only if it has certainly had no effect.
 final class UnaryCalls {
   static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
 
@@ -61,9 +60,7 @@ final class UnaryCalls {
   UnaryCalls inKeyspace(String name) {
     return new UnaryCalls(
         nodes,
-        IntStream.range(0, nodes.count())
-            .mapToObj(node -> Channels.inKeyspace(nodes.connection(node), name))
-            .toList(),
+        IntStream.range(0, nodes.count()).mapToObj(node -> nodes.inKeyspace(node, name)).toList(),
         timeout,
         deadline);
   }
@@ -249,6 +246,7 @@ final class UnaryCalls {
     private final Function<R, T> value;
     private final Deadline end = deadline();
     private final int first = nodes.preferred();
+    private final int attempts = nodes.attempts(first);
     private int tried;
 
     Write(MethodDescriptor<Q, R> method, Q request, Function<R, T> value) {
@@ -259,7 +257,7 @@ final class UnaryCalls {
 
     void sendToNext() {
       int node = (first + tried++) % nodes.count();
-      boolean isLast = tried == nodes.count();
+      boolean isLast = tried == attempts;
       boolean isConnected = nodes.connection(node).getState(false) == ConnectivityState.READY;
       var tracer = new WriteOutcomeTracer();
       var options = CallOptions.DEFAULT.withDeadline(end).withStreamTracerFactory(tracer);
@@ -287,10 +285,7 @@ final class UnaryCalls {
         nodes.leave(node);
       }
       Outcome<T> outcome = tracer.of(status);
-      if (faulty
-          && outcome instanceof Outcome.Failed<T>
-          && tried < nodes.count()
-          && !end.isExpired()) {
+      if (faulty && outcome instanceof Outcome.Failed<T> && tried < attempts && !end.isExpired()) {
         sendToNext();
       } else {
         end(node, outcome);
@@ -310,6 +305,7 @@ final class UnaryCalls {
     private final Function<R, T> value;
     private final Deadline end = deadline();
     private final int first = nodes.preferred();
+    private final int attempts = nodes.attempts(first);
 
     // Guarded by this object's lock.
     private int asked;
@@ -324,13 +320,13 @@ final class UnaryCalls {
     void askNext() {
       int number;
       synchronized (this) {
-        if (asked == nodes.count() || result.isDone()) {
+        if (asked == attempts || result.isDone()) {
           return;
         }
         number = asked++;
       }
       int node = (first + number) % nodes.count();
-      if (number + 1 < nodes.count()) {
+      if (number + 1 < attempts) {
         afterAttempt(
             result,
             () -> {
@@ -350,7 +346,7 @@ final class UnaryCalls {
       boolean last;
       synchronized (this) {
         failed++;
-        last = failed == nodes.count();
+        last = failed == attempts;
       }
       if (faulty) {
         nodes.leave(node);
@@ -365,7 +361,7 @@ final class UnaryCalls {
 
   /// Sends a request. One of the two consumers gets its end, once, even if the call cannot be
   /// started, for example because there is too little memory.
-  private static <Q, R> void send(
+  static <Q, R> void send(
       ClientCall<Q, R> call, Q request, Consumer<R> done, Consumer<Status> failed) {
     var responses = new ResponseObserver<>(done, failed);
     try {

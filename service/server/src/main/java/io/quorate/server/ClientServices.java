@@ -6,8 +6,13 @@ import io.grpc.ServerServiceDefinition;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.server.etcd.HealthService;
 import io.quorate.server.etcd.WatchService;
+import io.quorate.server.forward.ForwardedService;
+import io.quorate.server.forward.Forwarder;
+import io.quorate.server.forward.ForwardingParts;
 import io.quorate.server.guard.MethodGuard;
+import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.OpenStreams;
+import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
@@ -24,7 +29,9 @@ final class ClientServices {
   private final List<ApiMethod> methods;
   private final NodeEventService events;
   private final WatchService watches;
-  private final OpenStreams streams = new OpenStreams();
+  private final OpenStreams streams;
+  private final Forwarder forwarder;
+  private final ForwardedService forwarded;
   private final int requestBytesMax;
   private final WorkerThreads workers;
 
@@ -32,11 +39,21 @@ final class ClientServices {
   ClientServices(
       List<ApiMethod> methods,
       MethodGuard guard,
+      OpenStreams streams,
+      KeyspaceSelector selector,
+      ForwardingParts forwarding,
       NodeEventService events,
       WatchService watches,
       int requestBytesMax,
       WorkerThreads workers) {
-    this.methods = methods.stream().map(this::closeable).map(guard::guard).toList();
+    this.streams = streams;
+    List<ApiMethod> local = methods.stream().map(this::closeable).map(guard::guard).toList();
+    this.forwarded = new ForwardedService(forwarding, local);
+    this.forwarder = new Forwarder(forwarding);
+    this.methods =
+        local.stream()
+            .map(method -> selector.needsReplica(method) ? forwarder.route(method) : method)
+            .toList();
     this.events = events;
     this.watches = watches;
     this.requestBytesMax = requestBytesMax;
@@ -62,10 +79,21 @@ final class ClientServices {
 
   /// Ends all open calls, and later ones at once.
   void stop() {
+    forwarder.stop();
+    forwarded.stop();
     events.close();
     streams.stop();
     watches.stop();
     workers.stopPasswords();
+  }
+
+  /// Waits, after [#stop], for the calls that other members have forwarded.
+  void drainForwarded() {
+    forwarded.awaitDrained();
+  }
+
+  MetricSource forwardingMetrics() {
+    return forwarder.metrics();
   }
 
   /// All methods.

@@ -231,7 +231,13 @@ public final class EtcdServer implements AutoCloseable {
                 accounts.of(Share.CLIENTS).bytes(),
                 "Estimated memory that client connections use.");
     List<MetricSource> sources =
-        new ArrayList<>(List.of(calls, held, ports.limit(), services.watches().metrics()));
+        new ArrayList<>(
+            List.of(
+                calls,
+                held,
+                ports.limit(),
+                services.watches().metrics(),
+                services.forwardingMetrics()));
     List<Page> monitoring = new ArrayList<>();
     if (options.zooKeeper().isPresent()) {
       ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), bounds);
@@ -383,6 +389,7 @@ public final class EtcdServer implements AutoCloseable {
     }
     services.stop();
     ports.drain();
+    services.drainForwarded();
     node.live().close();
     workers.stopReads();
     ports.close();

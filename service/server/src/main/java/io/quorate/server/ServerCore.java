@@ -31,7 +31,10 @@ import io.quorate.server.etcd.EtcdServices;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.forward.ForwardingParts;
 import io.quorate.server.forward.KeyspaceRoutes;
+import io.quorate.server.forward.RemovedReplicas;
+import io.quorate.server.forward.ReplicaHint;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
@@ -47,6 +50,7 @@ import io.quorate.server.keyspace.status.ReplicaMetrics;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.metadata.OpenStreams;
 import io.quorate.server.metadata.ReadMetadata;
 import io.quorate.server.metadata.RequireLeader;
 import io.quorate.server.metrics.MetricSource;
@@ -98,6 +102,9 @@ public final class ServerCore {
   private final Keyspace keyspace;
   private final HostedKeyspaces keyspaces;
   private final KeyspaceRoutes routes;
+  private final OpenStreams streams = new OpenStreams();
+  private final RemovedReplicas removedReplicas;
+  private final Duration requestTimeout;
   private final AlarmRaiser alarmRaiser;
   private final Membership membership;
   private final ZonePublisher zone;
@@ -146,6 +153,8 @@ public final class ServerCore {
     this.keyspaces =
         new HostedKeyspaces(node, clusterId, state, cluster, defaultEntry, memory, scheduler);
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
+    this.removedReplicas = new RemovedReplicas(routes, streams);
+    this.requestTimeout = requestTimeout;
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =
         new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());
@@ -211,6 +220,7 @@ public final class ServerCore {
   /// stop, since a partly executed change cannot be repeated.
   public void reconcile() {
     keyspaces.reconcile();
+    removedReplicas.reconcile();
     keyspaces.maintain(options.autoCompaction());
     keyspace.size().confirmRefusals();
     alarmRaiser.reconcile(keyspace.problems());
@@ -305,9 +315,9 @@ public final class ServerCore {
             node::memberVersions,
             accounts);
     SessionIds sessionIds = keyspaces.sessionIds();
-    KeyspaceSelector selector =
-        new KeyspaceSelector(new AddressedKeyspaces(keyspaces, options), sessionIds);
-    AccessGuard access = new AccessGuard(users, logins, keyspaces, commands, workers.answers());
+    Keyspaces served = routes.serving(new AddressedKeyspaces(keyspaces, options));
+    KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds);
+    AccessGuard access = new AccessGuard(users, logins, served, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(
             keyspace,
@@ -331,6 +341,21 @@ public final class ServerCore {
     return new ClientServices(
         methods,
         new MethodGuard(membership, access, alarms),
+        streams,
+        selector,
+        new ForwardingParts(
+            memberCalls,
+            routes,
+            served,
+            scheduler,
+            node::now,
+            requestTimeout,
+            electionTimeout,
+            withoutLeaderMax(),
+            users,
+            logins,
+            workers,
+            accounts.of(Share.CLIENTS)),
         new NodeEventService(events, access, workers.answers()),
         etcd.watches(),
         limits.requestBytesMax(),
@@ -349,7 +374,11 @@ public final class ServerCore {
   /// The interceptors that process each call before the services. The last one does so first.
   List<ServerInterceptor> interceptors() {
     return List.of(
-        new RequireLeader(name -> knowsLeader(ofName(name)), name -> !hasBeenWithoutLeader(name)),
+        new ReplicaHint(routes, keyspace.header().getClusterId()),
+        // The replica checks a forwarded call.
+        new RequireLeader(
+            name -> !routes.isLocal(name) || knowsLeader(ofName(name)),
+            name -> !hasBeenWithoutLeader(name)),
         new ReadMetadata(),
         new KeyspaceMetadata(),
         new CredentialsMetadata());

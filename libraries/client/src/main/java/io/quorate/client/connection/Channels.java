@@ -62,16 +62,11 @@ public final class Channels {
   }
 
   /// The same connection, with the name of a keyspace in the headers of every request.
-  public static Channel inKeyspace(ManagedChannel channel, String name) {
+  public static Channel inKeyspace(Channel channel, String name) {
     Metadata headers = new Metadata();
     headers.put(KEYSPACE, name);
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-  }
-
-  /// As [#inKeyspace], for reads whose trailers also name the history of the keyspace.
-  public static Channel withHistory(ManagedChannel channel, String name) {
-    return ClientInterceptors.intercept(inKeyspace(channel, name), askForHistory());
   }
 
   /// Has the trailers of reads name the [history][#keyspaceHistory] of the keyspace.

@@ -56,6 +56,13 @@ public final class Logins {
         : caller(credentials, state);
   }
 
+  /// See [Tokens#noteUse].
+  public void noteUse(Credentials credentials, AuthState state) {
+    if (credentials instanceof Credentials.Token(String text)) {
+      tokens.noteUse(text, state);
+    }
+  }
+
   /// Checks a password and creates a token.
   ///
   /// A signature of a JSON web token can take a millisecond, so this should not run on an event

@@ -114,6 +114,15 @@ final class SimpleTokens implements Tokens {
         : authentic(token, state).map(claims -> claims.user);
   }
 
+  @Override
+  public void noteUse(String token, AuthState state) {
+    if (!state.secret().isEmpty() && alive(token, state) == null) {
+      authentic(token, state)
+          .ifPresent(
+              claims -> uses.put(token, new Use(claims, state.secret(), nanoTime.getAsLong())));
+    }
+  }
+
   private @Nullable Claims alive(String token, AuthState state) {
     long now = nanoTime.getAsLong();
     Use use = uses.get(token);

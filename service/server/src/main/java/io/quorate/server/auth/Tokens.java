@@ -17,6 +17,9 @@ public sealed interface Tokens permits SimpleTokens, JsonWebTokens, Tokens.None 
   /// if it was not issued by this cluster.
   Optional<String> owner(String token, AuthState state);
 
+  /// Another member has just accepted this token, so it is not idle.
+  default void noteUse(String token, AuthState state) {}
+
   /// Clients use certificates only.
   record None() implements Tokens {
     @Override

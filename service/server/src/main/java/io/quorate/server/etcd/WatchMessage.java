@@ -8,6 +8,7 @@ import io.quorate.api.etcd.WatchResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /// A [WatchResponse] whose events are already encoded, because many watchers receive the same ones.
@@ -27,7 +28,11 @@ record WatchMessage(byte[] head, List<byte[]> events, int length) {
 
         @Override
         public WatchMessage parse(InputStream in) {
-          throw new UnsupportedOperationException("a server only sends these messages");
+          try {
+            return of(in.readAllBytes(), List.of()); // a forwarded message stays encoded
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
         }
       };
 

@@ -14,6 +14,7 @@ import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.watch.ChangeFeed;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,8 @@ public final class WatchService {
   private final Account memory;
   private final int fragmentBytesMax;
 
-  /// By the number of the group.
-  private final Map<Long, WatchDispatcher<byte[]>> dispatchers = new ConcurrentHashMap<>();
+  /// By replica: a keyspace that returns to this member has the same group, but another feed.
+  private final Map<ChangeFeed, WatchDispatcher<byte[]>> dispatchers = new ConcurrentHashMap<>();
 
   private final WatchCounts counts = new WatchCounts();
   private volatile boolean isStopped;
@@ -95,7 +96,7 @@ public final class WatchService {
   WatchDispatcher<byte[]> dispatcher(Keyspace keyspace) {
     WatchDispatcher<byte[]> dispatcher =
         dispatchers.computeIfAbsent(
-            keyspace.entry().group(),
+            keyspace.changes(),
             _ ->
                 new WatchDispatcher<>(
                     keyspace.changes(), executor, EventMessage::encode, limits, memory));

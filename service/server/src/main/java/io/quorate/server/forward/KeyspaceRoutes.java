@@ -51,6 +51,7 @@ public final class KeyspaceRoutes {
     ReplicaStatus status = replica.status();
     Engine.Status engine = status.engine();
     return replica.entry().group() == entry.group()
+        && entry.placement().isHeldBy(engine.self())
         && engine.configuration().isVoter(engine.self())
         && (engine.leads() || status.appliedIndex() >= entry.placement().settledIndex());
   }

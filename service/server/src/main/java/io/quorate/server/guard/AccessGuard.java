@@ -341,7 +341,12 @@ public final class AccessGuard {
                       keyspaces
                           .find(name)
                           .ifPresentOrElse(
-                              done, () -> reply.fail(KeyspaceSelector.unknown(name)))));
+                              done,
+                              () ->
+                                  reply.fail(
+                                      keyspaces.findPlaced(name).isPresent()
+                                          ? Errors.withoutEffect(Errors.NOT_SERVED_HERE)
+                                          : KeyspaceSelector.unknown(name)))));
     }
   }
 

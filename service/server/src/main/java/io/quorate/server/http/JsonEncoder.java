@@ -11,11 +11,20 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a long response as JSON, with the same text as if its message had been built.
-final class JsonEncoder implements PartEncoder {
+public final class JsonEncoder implements PartEncoder {
+  public static final String JSON = "json";
+
   private StringBuilder text = new StringBuilder();
 
   /// Whether the open object has a member.
   private boolean hasMember;
+
+  public JsonEncoder() {}
+
+  @Override
+  public String format() {
+    return JSON;
+  }
 
   @Override
   public void open(ResponseShape message, @Nullable FieldDescriptor field, boolean isFirst) {

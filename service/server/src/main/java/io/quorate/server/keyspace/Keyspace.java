@@ -169,6 +169,12 @@ public final class Keyspace {
     leases.end();
   }
 
+  /// As [#release], for a keyspace that has moved to other members, where its calls continue.
+  public void releaseMoved() {
+    changes().end(ChangeFeed.MOVED);
+    release();
+  }
+
   /// What may activate alarms. Called on the node's thread.
   public AlarmRaiser.Problems problems() {
     return new AlarmRaiser.Problems(

@@ -41,6 +41,11 @@ public final class CredentialsMetadata implements ServerInterceptor {
     return outer.withValue(KEY, token(authorization));
   }
 
+  /// A context in which calls have these credentials.
+  public static Context context(Context outer, Credentials credentials) {
+    return outer.withValue(KEY, credentials);
+  }
+
   private static Credentials token(String text) {
     return new Credentials.Token(text.startsWith(BEARER) ? text.substring(BEARER.length()) : text);
   }

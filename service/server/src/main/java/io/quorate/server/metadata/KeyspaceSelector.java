@@ -10,15 +10,19 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.keyspace.request.SessionIds;
+import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.DeferredRequests;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.ReplyTask;
+import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.rpc.UnaryMethod;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -42,6 +46,7 @@ public final class KeyspaceSelector {
 
   private final Keyspaces keyspaces;
   private final SessionIds sessionIds;
+  private final Set<String> unaryMethods = new HashSet<>();
 
   /// @param sessionIds for the first session of a keyspace, which begins its history
   public KeyspaceSelector(Keyspaces keyspaces, SessionIds sessionIds) {
@@ -80,6 +85,7 @@ public final class KeyspaceSelector {
       ToLongFunction<Q> group,
       Function<Keyspace, S> service,
       Handler<S, Q, A> handler) {
+    unaryMethods.add(method.getFullMethodName());
     return new UnaryMethod<>(
         method,
         (request, reply) -> {
@@ -97,6 +103,13 @@ public final class KeyspaceSelector {
                 .begin();
           }
         });
+  }
+
+  /// Whether a method needs a replica of the selected keyspace: every stream, and the methods that
+  /// this object has created.
+  public boolean needsReplica(ApiMethod method) {
+    return method instanceof StreamMethod<?, ?>
+        || unaryMethods.contains(method.method().getFullMethodName());
   }
 
   /// Finds the keyspace of a call that may have to wait for the catalogue or for the keyspace's
@@ -234,7 +247,13 @@ public final class KeyspaceSelector {
 
   /// The error for a keyspace that was not found. It is reported as unknown only after the
   /// catalogue was read successfully.
-  private static Status notFound(String name, long group, Outcome<?> refreshed) {
+  private Status notFound(String name, long group, Outcome<?> refreshed) {
+    if (keyspaces
+        .findPlaced(name)
+        .filter(entry -> group == ANY_GROUP || group == entry.group())
+        .isPresent()) {
+      return Errors.withoutEffect(Errors.NOT_SERVED_HERE);
+    }
     return switch (refreshed) {
       case Outcome.Done<?> _ when group == ANY_GROUP -> unknown(name);
       case Outcome.Done<?> _ ->

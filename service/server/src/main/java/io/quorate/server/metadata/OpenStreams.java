@@ -1,13 +1,15 @@
 package io.quorate.server.metadata;
 
 import io.grpc.Status;
+import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /// The open calls of streaming methods. Their clients stay connected for a long time, so these
@@ -16,9 +18,11 @@ public final class OpenStreams {
   /// @param requests ends the call
   /// @param keyspace its name
   /// @param requiresLeader whether the client wants to be told that there is no leader
-  private record Call(Requests<?> requests, String keyspace, boolean requiresLeader) {}
+  /// @param followsChanges false for a backup, which has a fixed state
+  private record Call(
+      Requests<?> requests, String keyspace, boolean requiresLeader, boolean followsChanges) {}
 
-  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+  private final Set<Call> calls = Collections.synchronizedSet(new LinkedHashSet<>());
   private volatile boolean isStopped;
 
   /// Returns the same method, whose calls can be ended.
@@ -28,7 +32,12 @@ public final class OpenStreams {
 
   private <Q, A> Requests<Q> begin(StreamMethod<Q, A> method, Answers<A> client) {
     Requests<Q> requests = method.call().apply(client);
-    Call call = new Call(requests, KeyspaceSelector.selected(), RequireLeader.isRequired());
+    Call call =
+        new Call(
+            requests,
+            KeyspaceSelector.selected(),
+            RequireLeader.isRequired(),
+            !method.method().equals(MaintenanceGrpc.getSnapshotMethod()));
     calls.add(call);
     if (isStopped) {
       requests.fail(Errors.STOPPED);
@@ -75,6 +84,17 @@ public final class OpenStreams {
     for (Call call : List.copyOf(calls)) {
       if (call.requiresLeader && isWithoutLeader.test(call.keyspace)) {
         call.requests.fail(Errors.NO_LEADER);
+      }
+    }
+  }
+
+  /// Ends the calls that need further changes of a keyspace whose replica gets none any more.
+  ///
+  /// @param isRemoved gets the name of a keyspace
+  public void loseReplica(Predicate<String> isRemoved) {
+    for (Call call : List.copyOf(calls)) {
+      if (call.followsChanges && isRemoved.test(call.keyspace)) {
+        call.requests.fail(Errors.NOT_SERVED_HERE);
       }
     }
   }

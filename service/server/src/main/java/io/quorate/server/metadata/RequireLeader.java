@@ -48,7 +48,12 @@ public final class RequireLeader implements ServerInterceptor {
   }
 
   /// Whether the client of the current call requires a leader.
-  static boolean isRequired() {
+  public static boolean isRequired() {
     return REQUIRED.get();
+  }
+
+  /// A context in which [#isRequired] has this value.
+  public static Context context(Context outer, boolean isRequired) {
+    return outer.withValue(REQUIRED, isRequired);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.protocol.Event.TransferRefused;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
+import io.quorate.server.watch.ChangeFeed;
 import java.util.Objects;
 
 /// The errors that clients receive. Those of etcd have its exact code and text, because clients
@@ -68,6 +69,9 @@ public final class Errors {
 
   public static final Status STOPPED = of(Reason.STOPPED);
 
+  /// The replica has moved. Clients resume, and their next call is forwarded.
+  public static final Status NOT_SERVED_HERE = Status.UNAVAILABLE.withDescription(ChangeFeed.MOVED);
+
   /// Clients of etcd repeat a read at another member then.
   public static final Status VALUE_UNAVAILABLE =
       Status.UNAVAILABLE.withDescription(
@@ -104,6 +108,19 @@ public final class Errors {
   /// Whether the server stops, or the keyspace was dropped.
   public static boolean isStopped(Status error) {
     return Objects.equals(error.getDescription(), STOPPED.getDescription());
+  }
+
+  /// Whether a replica has stopped or moved, so that another one may execute the call.
+  public static boolean isReplicaGone(Status error) {
+    return isStopped(error)
+        || Objects.equals(error.getDescription(), NOT_SERVED_HERE.getDescription());
+  }
+
+  /// No replica has taken a forwarded call in time.
+  public static Status noReplica(String keyspace) {
+    return Status.UNAVAILABLE.withDescription(
+        "quorate: this member reaches no replica of keyspace '%s'; ask another member, or see 'quorate status'"
+            .formatted(keyspace));
   }
 
   public static Status of(KvError error) {

@@ -8,6 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// Writes one long response in the format of a transport, as a [ResponseCursor] passes through it.
 /// Used by one thread at a time.
 public interface PartEncoder {
+  String GRPC = "grpc";
+
+  /// Names the format, so that another member can encode the response of a forwarded call.
+  default String format() {
+    return GRPC;
+  }
+
   /// Whether the format can have a response of this length. It may take a pass over the keys.
   default boolean fits(ResponseShape response) {
     return true;

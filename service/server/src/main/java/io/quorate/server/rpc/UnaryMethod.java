@@ -54,12 +54,20 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
         }));
   }
 
+  /// A parser that accepts [#NESTED_MESSAGES_MAX] levels.
   @SuppressWarnings("unchecked") // the prototype determines the message type
-  private static <Q> Marshaller<Q> deep(Marshaller<Q> usual) {
+  public static <Q> Marshaller<Q> deep(Marshaller<Q> usual) {
     return usual instanceof PrototypeMarshaller<Q> known
             && known.getMessagePrototype() instanceof Message prototype
         ? (Marshaller<Q>) ProtoUtils.marshallerWithRecursionLimit(prototype, NESTED_MESSAGES_MAX)
         : usual;
+  }
+
+  /// An encoder for a long response over gRPC.
+  public static PartEncoder partEncoder(MethodDescriptor<?, ?> method) {
+    return method.getFullMethodName().equals(KVGrpc.getRangeStreamMethod().getFullMethodName())
+        ? new RangeStreamEncoder()
+        : new MessageEncoder();
   }
 
   private Reply<A> replyTo(StreamObserver<A> observer) {
@@ -97,12 +105,7 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
 
     @Override
     public @Nullable PartEncoder newPartEncoder() {
-      if (!connection.takesLongAnswers()) {
-        return null;
-      }
-      return method.getFullMethodName().equals(KVGrpc.getRangeStreamMethod().getFullMethodName())
-          ? new RangeStreamEncoder()
-          : new MessageEncoder();
+      return connection.takesLongAnswers() ? partEncoder(method) : null;
     }
 
     @Override

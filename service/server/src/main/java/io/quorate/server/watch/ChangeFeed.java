@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A compaction removes changes that the watchers may not have got yet. So each compaction begins a
 /// new period, and the reader first finishes the last state of the previous one.
 public final class ChangeFeed {
+  /// The reason for the [end][#end(String)] of a replica whose keyspace lives on at other members.
+  public static final String MOVED = "quorate: the keyspace has left this member; try again";
+
   /// The time between two compactions.
   private static final class Period {
     volatile Changes latest;
@@ -22,7 +25,7 @@ public final class ChangeFeed {
 
   private volatile Period current;
   private volatile Runnable listener = () -> {};
-  private volatile boolean ended;
+  private volatile @Nullable String endReason;
 
   public ChangeFeed(Changes first) {
     this.current = new Period(first);
@@ -49,13 +52,24 @@ public final class ChangeFeed {
 
   /// Ends all watchers, because the keyspace was dropped, and frees the memory of its changes.
   public void end() {
-    ended = true;
+    end("quorate: the keyspace was dropped");
+  }
+
+  /// As [#end()]. Watchers are told the reason of the first call.
+  public void end(String reason) {
+    if (endReason == null) {
+      endReason = reason;
+    }
     current = new Period(new KvStore().changes());
     listener.run();
   }
 
   boolean isEnded() {
-    return ended;
+    return endReason != null;
+  }
+
+  @Nullable String endReason() {
+    return endReason;
   }
 
   /// Sets what is called on the node's thread after each publication. It must be quick.

@@ -155,7 +155,7 @@ public final class WatchDispatcher<E> {
       accepted.remove().accept(watchers);
     }
     isMore |= watchers.resumeInterrupted(feed.latest());
-    String reason = feed.isEnded() ? "quorate: the keyspace was dropped" : stopReason;
+    String reason = feed.isEnded() ? feed.endReason() : stopReason;
     if (reason != null) {
       endAll(reason);
     } else if (watchers.isEmpty()) {
@@ -192,7 +192,7 @@ public final class WatchDispatcher<E> {
     return begun;
   }
 
-  /// Whether the keyspace was dropped. Then the dispatcher ends its watchers by itself.
+  /// Whether the replica was deleted. Then the dispatcher ends its watchers by itself.
   public boolean isEnded() {
     return feed.isEnded();
   }

@@ -59,6 +59,14 @@ class SimpleTokensTest {
   }
 
   @Test
+  void a_replica_accepts_a_token_that_the_forwarding_member_has_kept_alive() {
+    String token = token();
+    pass(LIFETIME.multipliedBy(2));
+    other.noteUse(token, STATE);
+    assertThat(other.verify(token, STATE)).isEqualTo(ANN);
+  }
+
+  @Test
   void the_owner_of_an_expired_token_is_known_unless_it_is_forged() {
     String token = token();
     pass(LIFETIME.multipliedBy(100));

@@ -40,7 +40,11 @@ public record ReadOptions(
 
   /// A context in which [#current] returns these options.
   public Context context() {
-    return Context.current().withValue(KEY, this);
+    return context(Context.current());
+  }
+
+  public Context context(Context outer) {
+    return outer.withValue(KEY, this);
   }
 
   /// Whether the call neither has a session nor asks for the history of its keyspace.

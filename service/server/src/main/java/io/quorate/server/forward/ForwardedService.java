@@ -1,0 +1,142 @@
+package io.quorate.server.forward;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Outcome.Reason;
+import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.peer.MemberStream;
+import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.StreamMethod;
+import io.quorate.server.rpc.UnaryMethod;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Executes the calls that members forward. It has the methods with all their checks but without a
+/// [Forwarder], so no call goes round in a loop.
+///
+/// Owned by the node's thread, except for [#stop] and [#awaitDrained].
+public final class ForwardedService {
+  /// A stopping member declines calls for at least this long, so that callers choose another
+  /// replica while their outcomes are still certain.
+  private static final Duration DRAIN_MIN = Duration.ofMillis(400);
+
+  private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+
+  /// A client's connection to another member.
+  private record Connection(NodeId member, long id) {}
+
+  private final ForwardingParts parts;
+  private final Map<String, ApiMethod> methods = new HashMap<>();
+  private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+  private int openCalls;
+  private boolean hasDeclinedLongEnough;
+  private volatile boolean wasCalled;
+  private volatile boolean isStopped;
+
+  public ForwardedService(ForwardingParts parts, List<ApiMethod> local) {
+    this.parts = parts;
+    local.forEach(method -> methods.put(method.method().getFullMethodName(), method));
+    parts.calls().serveStream(ForwardedRequest.METHOD, this::begin);
+  }
+
+  private MemberStream.Listener begin(NodeId caller, Bytes encoded, MemberStream stream) {
+    ResponseMetadata metadata = new ResponseMetadata();
+    ForwardedRequest request = ForwardedRequest.decode(encoded, metadata);
+    CallContext context = request.context();
+    Optional<Keyspace> replica = parts.routes().served(context.keyspace());
+    NodeId self = parts.calls().self();
+    NodeId leader = replica.flatMap(found -> found.status().engine().leader()).orElse(self);
+    ReplicaEnd end =
+        new ReplicaEnd(stream, leader, metadata, parts.clients().part(), this::callEnded);
+    wasCalled = true;
+    openCalls++;
+
+    ApiMethod method = methods.get(request.body().method());
+    // If the keyspace was dropped during the search, the caller's own services report that.
+    boolean isTaken =
+        replica
+            .map(found -> request.isLastResort() || isHealthy(found))
+            .orElseGet(() -> caller.equals(self) && parts.routes().isLocal(context.keyspace()));
+    if (method == null || isStopped || !isTaken) {
+      end.finish(ReplicaResponse.Kind.DECLINED, Bytes.EMPTY);
+    } else if (context.requiresLeader()
+        && replica.isPresent()
+        && isLeaderless(replica.get(), method)) {
+      end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
+    } else if (!end.memory().tryAdd(encoded.length())) {
+      end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
+    } else {
+      return execute(method, request, new Connection(caller, request.client()), end);
+    }
+    return _ -> end.ended();
+  }
+
+  private MemberStream.Listener execute(
+      ApiMethod method, ForwardedRequest request, Connection client, ReplicaEnd end) {
+    if (request.context().isAuthenticated()) {
+      parts.logins().noteUse(request.context().credentials(), parts.users().latest().state());
+    }
+    return switch (method) {
+      case UnaryMethod<?, ?> unary -> ServedUnary.begin(parts, unary, request, client, end);
+      case StreamMethod<?, ?> stream ->
+          ServedStream.begin(parts, stream, request.context().toContext(), end);
+    };
+  }
+
+  private boolean isHealthy(Keyspace replica) {
+    ReplicaStatus status = replica.status();
+    return status.engine().leader().isPresent()
+        && !status.lags(parts.nodeClock().getAsLong(), parts.lagMax())
+        && parts.routes().isLocal(replica.entry().name());
+  }
+
+  /// The rule of [io.quorate.server.metadata.RequireLeader].
+  private boolean isLeaderless(Keyspace replica, ApiMethod method) {
+    return switch (method) {
+      case UnaryMethod<?, ?> _ -> replica.status().engine().leader().isEmpty();
+      case StreamMethod<?, ?> _ ->
+          replica.withoutLeaderFor().compareTo(parts.withoutLeaderMax()) >= 0;
+    };
+  }
+
+  private void callEnded() {
+    openCalls--;
+    completeIfDrained();
+  }
+
+  private void completeIfDrained() {
+    if (hasDeclinedLongEnough && openCalls == 0) {
+      parts.scheduler().execute(() -> drained.complete(true)); // after the last result is sent
+    }
+  }
+
+  /// Declines all further calls.
+  public void stop() {
+    isStopped = true;
+    parts
+        .calls()
+        .execute(() ->
+            parts
+                .scheduler()
+                .schedule(
+                    DRAIN_MIN,
+                    () -> {
+                      hasDeclinedLongEnough = true;
+                      completeIfDrained();
+                    }));
+  }
+
+  /// Waits for a limited time, after [#stop], until the open calls have ended.
+  public void awaitDrained() {
+    if (wasCalled) {
+      drained.completeOnTimeout(false, DRAIN_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    }
+  }
+}

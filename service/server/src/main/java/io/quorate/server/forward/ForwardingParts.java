@@ -1,0 +1,39 @@
+package io.quorate.server.forward;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.memory.Account;
+import io.quorate.server.auth.AuthStore;
+import io.quorate.server.auth.Logins;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.peer.MemberCalls;
+import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/// The parts of a server that both ends of forwarded calls use.
+///
+/// @param keyspaces those that this member [serves][KeyspaceRoutes#serving]
+/// @param requestTimeout how long a call searches for a replica
+/// @param lagMax a replica that is further behind takes calls only if no other does
+/// @param withoutLeaderMax after this time without a leader, streams that require one are refused
+/// @param clients the account for the memory of calls
+public record ForwardingParts(
+    MemberCalls calls,
+    KeyspaceRoutes routes,
+    Keyspaces keyspaces,
+    Scheduler scheduler,
+    LongSupplier nodeClock,
+    Duration requestTimeout,
+    Duration lagMax,
+    Duration withoutLeaderMax,
+    AuthStore users,
+    Logins logins,
+    WorkerThreads workers,
+    Account clients) {
+  /// Where a message of this length is parsed, if it arrives on the node's thread.
+  Executor parserOf(Bytes message) {
+    return message.length() <= Wire.SHORT_BYTES_MAX ? Runnable::run : workers.answers();
+  }
+}

@@ -1,0 +1,153 @@
+package io.quorate.server.forward;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.bytes.Bytes;
+import io.quorate.grpc.LongAnswer;
+import io.quorate.runtime.Outcome;
+import io.quorate.server.http.JsonEncoder;
+import io.quorate.server.peer.MemberStream;
+import io.quorate.server.rpc.PartEncoder;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.UnaryMethod;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// A forwarded unary call at the replica. A long response is encoded here, for the client's
+/// transport, and sent part by part as the forwarding member grants credit.
+///
+/// Thread-safe; the state of a long response is owned by the node's thread.
+final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
+  private final Executor nodeThread;
+  private final MethodDescriptor<?, A> method;
+  private final String partFormat;
+  private final int shortBytesMax;
+  private final Object client;
+  private final ReplicaEnd end;
+  private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
+  private @Nullable LongAnswer longResponse;
+  private boolean isEncoding;
+  private boolean hasEnded;
+
+  private ServedUnary(
+      Executor nodeThread,
+      MethodDescriptor<?, A> method,
+      ForwardedRequest.Body body,
+      Object client,
+      ReplicaEnd end) {
+    this.nodeThread = nodeThread;
+    this.method = method;
+    this.partFormat = body.partFormat();
+    this.shortBytesMax = body.shortBytesMax();
+    this.client = client;
+    this.end = end;
+  }
+
+  static <Q, A> ServedUnary<A> begin(
+      ForwardingParts parts,
+      UnaryMethod<Q, A> unary,
+      ForwardedRequest request,
+      Object client,
+      ReplicaEnd end) {
+    ServedUnary<A> call =
+        new ServedUnary<>(parts.calls()::execute, unary.method(), request.body(), client, end);
+    Bytes message = request.body().message();
+    Runnable execution =
+        () ->
+            unary
+                .handler()
+                .accept(Wire.parse(unary.method().getRequestMarshaller(), message), call);
+    call.answerBy(parts.parserOf(message), request.context().toContext().wrap(execution));
+    return call;
+  }
+
+  @Override
+  public void answer(A answer) {
+    end.finish(ReplicaResponse.Kind.MESSAGE, Wire.encode(method.getResponseMarshaller(), answer));
+  }
+
+  @Override
+  public void fail(Status status) {
+    end.finish(status);
+  }
+
+  @Override
+  public int shortBytesMax() {
+    return shortBytesMax;
+  }
+
+  @Override
+  public @Nullable PartEncoder newPartEncoder() {
+    return switch (partFormat) {
+      case PartEncoder.GRPC -> UnaryMethod.partEncoder(method);
+      case JsonEncoder.JSON -> new JsonEncoder();
+      default -> null;
+    };
+  }
+
+  @Override
+  public void answerInParts(LongAnswer answer) {
+    end.memory().add(answer.memory());
+    nodeThread.execute(() -> {
+      longResponse = answer;
+      continueLongResponse();
+    });
+  }
+
+  @Override
+  public void onReady() {
+    continueLongResponse();
+  }
+
+  private void continueLongResponse() {
+    if (longResponse == null) {
+      return;
+    }
+    if (hasEnded) {
+      longResponse.close();
+    } else if (!isEncoding && end.stream().isReady()) {
+      isEncoding = true;
+      longResponse.next(this::sendPart, this::fail);
+    }
+  }
+
+  private void sendPart(LongAnswer.Part part) {
+    Bytes content = Bytes.copyOf(part.bytes(), part.bytes().remaining());
+    if (part.isLast()) {
+      end.finish(ReplicaResponse.Kind.LAST_PART, content);
+    } else {
+      end.send(ReplicaResponse.Kind.PART, content);
+    }
+    nodeThread.execute(() -> {
+      part.reservation().close(); // the stream is charged by now
+      isEncoding = false;
+      continueLongResponse();
+    });
+  }
+
+  @Override
+  public Object client() {
+    return client;
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return abandoned.isDone();
+  }
+
+  @Override
+  public void onAbandon(Runnable action) {
+    var _ = abandoned.thenRun(action);
+  }
+
+  @Override
+  public void onEnd(Outcome<Bytes> outcome) {
+    hasEnded = true;
+    end.ended();
+    continueLongResponse();
+    if (!(outcome instanceof Outcome.Done<Bytes>)) {
+      abandoned.complete(null);
+    }
+  }
+}

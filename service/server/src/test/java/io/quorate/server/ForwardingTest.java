@@ -1,0 +1,270 @@
+package io.quorate.server;
+
+import static io.quorate.server.PlacedCluster.TIMEOUT;
+import static io.quorate.server.PlacedCluster.key;
+import static io.quorate.server.TestServer.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.AuthenticateRequest;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.RangeResponse;
+import io.quorate.api.etcd.WatchCreateRequest;
+import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockRequest;
+import io.quorate.client.EtcdClient;
+import io.quorate.testsupport.SlowTest;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Clients call member 0, which has no replica of their keyspace.
+@SlowTest
+@Timeout(120)
+class ForwardingTest {
+  private static final PutRequest PUT =
+      PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("v")).build();
+  private static final RangeRequest READ =
+      RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l")).build();
+  private static final WatchRequest WATCH =
+      WatchRequest.newBuilder()
+          .setCreateRequest(
+              WatchCreateRequest.newBuilder()
+                  .setKey(bytes("k"))
+                  .setRangeEnd(bytes("l"))
+                  .setStartRevision(1))
+          .build();
+
+  private static PlacedCluster cluster;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    cluster = new PlacedCluster(3, folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /// Sends one request of a stream, and ends the requests.
+  private static <Q, A> Iterator<A> stream(
+      Channel channel, MethodDescriptor<Q, A> method, Q request) {
+    return ClientCalls.blockingServerStreamingCall(
+        channel, method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), request);
+  }
+
+  private static HttpResponse<String> post(int member, String keyspace, String path, String body)
+      throws Exception {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(
+          HttpRequest.newBuilder(URI.create("http://" + cluster.endpoint(member) + path))
+              .header("quorate-keyspace", keyspace)
+              .POST(BodyPublishers.ofString(body))
+              .build(),
+          BodyHandlers.ofString());
+    }
+  }
+
+  private static StatusRuntimeException failure(Runnable call) {
+    return catchThrowableOfType(StatusRuntimeException.class, call::run);
+  }
+
+  private static LockRequest lockRequest(Channel channel) {
+    long lease =
+        LeaseGrpc.newBlockingStub(channel)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+            .getID();
+    return LockRequest.newBuilder().setName(bytes("k")).setLease(lease).build();
+  }
+
+  @Test
+  void metadata_and_errors_pass_in_both_directions() {
+    cluster.create("meta", 1);
+    AtomicReference<Metadata> trailers = new AtomicReference<>();
+    var capture = MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers);
+    var _ = cluster.kv(0, "meta", "quorate-session", "new").withInterceptors(capture).put(PUT);
+    String token = trailers.get().get(key("quorate-session"));
+
+    var inSession =
+        cluster.kv(
+            0,
+            "meta",
+            "quorate-session",
+            token,
+            "quorate-consistency",
+            "causal",
+            "quorate-keyspace-history",
+            "name");
+    assertThat(inSession.withInterceptors(capture).range(READ).getCount()).isOne();
+    assertThat(trailers.get().keys())
+        .contains(
+            "quorate-session",
+            "quorate-keyspace-group",
+            "quorate-keyspace-history",
+            "quorate-lag-entries");
+
+    var refusal = failure(() -> cluster.kv(0, "meta").put(PUT.toBuilder().setLease(7).build()));
+    assertThat(refusal).hasMessage("NOT_FOUND: etcdserver: requested lease not found");
+    assertThat(refusal.getTrailers().get(key("quorate-executed"))).isEqualTo("no");
+    assertThatThrownBy(() ->
+            stream(
+                    cluster.channel(0, "meta", "quorate-keyspace-group", "5"),
+                    WatchGrpc.getWatchMethod(),
+                    WATCH)
+                .next())
+        .hasMessageContaining("with group 5 was dropped");
+  }
+
+  @Test
+  void responses_of_many_windows_arrive_as_ranges_json_watches_and_backups() throws Exception {
+    cluster.create("long", 1);
+    for (int i = 0; i < 10; i++) {
+      var _ =
+          cluster
+              .kv(0, "long")
+              .put(
+                  PUT.toBuilder()
+                      .setKey(bytes("k" + i))
+                      .setValue(bytes(("" + i).repeat(200_000)))
+                      .build());
+    }
+    RangeResponse all = cluster.kv(1, "long").range(READ);
+    assertThat(cluster.kv(0, "long").range(READ).equals(all)).isTrue();
+
+    String json = "{\"key\":\"aw==\",\"range_end\":\"bA==\"}";
+    String text = post(0, "long", "/v3/kv/range", json).body();
+    assertThat(text.length()).isGreaterThan(2_000_000);
+    assertThat(text.equals(post(1, "long", "/v3/kv/range", json).body())).isTrue();
+
+    var watch = stream(cluster.channel(0, "long"), WatchGrpc.getWatchMethod(), WATCH);
+    List<Object> watched = new ArrayList<>();
+    while (watched.size() < 10) {
+      watch.next().getEventsList().forEach(event -> watched.add(event.getKv()));
+    }
+    assertThat(watched.equals(all.getKvsList())).isTrue();
+
+    try (EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
+      ByteArrayOutputStream backup = new ByteArrayOutputStream();
+      client.inKeyspace("long").backup(backup);
+      assertThat(backup.size()).isGreaterThan(2_000_000);
+    }
+  }
+
+  @Test
+  void a_json_stream_renews_a_lease_and_ends() throws Exception {
+    cluster.create("json", 2);
+    assertThat(post(0, "json", "/v3/lease/grant", "{\"ID\":5,\"TTL\":600}").statusCode())
+        .isEqualTo(200);
+    assertThat(post(0, "json", "/v3/lease/keepalive", "{\"ID\":5}{\"ID\":5}").body().lines())
+        .hasSize(2)
+        .allMatch(line -> line.contains("\"TTL\":\"600\""));
+  }
+
+  @Test
+  void a_lock_call_leaves_the_queue_at_its_deadline() {
+    cluster.create("lock", 1);
+    Channel channel = cluster.channel(0, "lock");
+    var _ = LockGrpc.newBlockingStub(channel).lock(lockRequest(channel));
+    LockRequest second = lockRequest(channel);
+    assertThatThrownBy(() ->
+            LockGrpc.newBlockingStub(channel).withDeadlineAfter(Duration.ofSeconds(1)).lock(second))
+        .hasMessageMatching("(?s)(DEADLINE_EXCEEDED|CANCELLED).*");
+    cluster.server(0).await("one key", () -> cluster.kv(0, "lock").range(READ).getCount() == 1);
+  }
+
+  @Test
+  void the_java_client_goes_to_a_replica_that_it_was_not_given() {
+    cluster.create("direct", 2);
+    TestServer given = cluster.server(0);
+    try (EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
+      BooleanSupplier readsDirectly =
+          () -> {
+            double before = given.metric("quorate_forwarded_calls_total");
+            var _ = client.inKeyspace("direct").leases();
+            return given.metric("quorate_forwarded_calls_total") == before;
+          };
+      assertThat(readsDirectly.getAsBoolean()).isFalse();
+      given.await("a direct read", readsDirectly);
+    }
+  }
+
+  @Test
+  void the_replica_checks_the_rights_of_the_caller(@TempDir Path folder) {
+    try (PlacedCluster own = new PlacedCluster(2, folder)) {
+      own.create("secret", 1);
+      var auth = AuthGrpc.newBlockingStub(own.server(0).channel());
+      for (String user : List.of("root", "ann")) {
+        var _ =
+            auth.userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword("p").build());
+      }
+      var _ =
+          auth.userGrantRole(
+              AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+      var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+      Function<String, String> login =
+          user ->
+              auth.authenticate(
+                      AuthenticateRequest.newBuilder().setName(user).setPassword("p").build())
+                  .getToken();
+
+      var _ = own.kv(0, "secret", "token", login.apply("root")).put(PUT);
+      assertThatThrownBy(() -> own.kv(0, "secret", "token", login.apply("ann")).range(READ))
+          .hasMessageContaining("permission denied");
+      assertThatThrownBy(() -> own.kv(0, "secret").range(READ))
+          .hasMessageContaining("user name is empty");
+    }
+  }
+
+  @Test
+  void a_dead_replica_is_avoided_and_its_streams_end(@TempDir Path folder) {
+    try (PlacedCluster own = new PlacedCluster(3, folder)) {
+      own.create("pair", 1, 2);
+      var _ = own.kv(0, "pair", "hasleader", "true").put(PUT);
+      var watch = stream(own.channel(0, "pair"), WatchGrpc.getWatchMethod(), WATCH);
+      long serving = watch.next().getHeader().getMemberId();
+      int dead = own.kv(1, "pair").range(READ).getHeader().getMemberId() == serving ? 1 : 2;
+      var _ = own.kv(3 - dead, "pair").range(READ);
+      own.kill(dead);
+
+      RangeRequest local = READ.toBuilder().setSerializable(true).build();
+      assertThat(own.kv(0, "pair").range(local).getCount()).isOne();
+      assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
+          .hasMessageStartingWith("UNAVAILABLE");
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.quorate.server;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.client.Endpoint;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.Quota;
+import io.quorate.server.forward.KeyspaceRoutes;
+import io.quorate.testsupport.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Servers in this JVM whose keyspaces are where the test puts them.
+final class PlacedCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final List<TestServer> servers = new ArrayList<>();
+  private final Set<TestServer> killed = new HashSet<>();
+
+  PlacedCluster(int size, Path folder) {
+    List<Integer> ports = FreePorts.find(size);
+    for (int i = 0; i < size; i++) {
+      servers.add(
+          TestServer.member(
+              i,
+              ports,
+              folder.resolve("m" + i),
+              "--heartbeat-interval=50",
+              "--election-timeout=1000",
+              "--bcrypt-cost=4"));
+    }
+    servers.forEach(each -> each.await("the registration", each.server().ready()::isDone));
+    submit(
+        new PlacementCommand.Configure(
+            Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty()));
+  }
+
+  TestServer server(int index) {
+    return servers.get(index);
+  }
+
+  /// Creates a keyspace, and waits until its replicas know a leader.
+  void create(String name, int... replicas) {
+    SortedSet<NodeId> ids = ids(replicas);
+    submit(
+        new KeyspaceCommand.Create(
+            name,
+            Configuration.of(List.copyOf(ids)),
+            EngineName.RAFT,
+            Quota.DEFAULT,
+            100,
+            true,
+            KeyspaceLimits.NONE,
+            Placement.of(ids.size(), ids)));
+    for (int replica : replicas) {
+      KeyspaceRoutes routes = server(replica).server().core().routes();
+      server(replica)
+          .await(
+              "a leader",
+              () ->
+                  routes
+                      .served(name)
+                      .flatMap(found -> found.status().engine().leader())
+                      .isPresent());
+    }
+  }
+
+  private void submit(ClusterCommand command) {
+    var _ = server(0).server().core().cluster().submit(command.encode()).join().orElseThrow();
+  }
+
+  private SortedSet<NodeId> ids(int... indexes) {
+    SortedSet<NodeId> ids = new TreeSet<>();
+    for (int index : indexes) {
+      ids.add(server(index).server().core().memberCalls().self());
+    }
+    return ids;
+  }
+
+  /// The connection to a member, for calls of a keyspace.
+  ///
+  /// @param metadata further names and values
+  Channel channel(int member, String keyspace, String... metadata) {
+    Metadata headers = new Metadata();
+    headers.put(key("quorate-keyspace"), keyspace);
+    for (int i = 0; i < metadata.length; i += 2) {
+      headers.put(key(metadata[i]), metadata[i + 1]);
+    }
+    return ClientInterceptors.intercept(
+        server(member).channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  KVGrpc.KVBlockingStub kv(int member, String keyspace, String... metadata) {
+    return KVGrpc.newBlockingStub(channel(member, keyspace, metadata)).withDeadlineAfter(TIMEOUT);
+  }
+
+  Endpoint endpoint(int member) {
+    return new Endpoint("127.0.0.1", server(member).port());
+  }
+
+  static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  void kill(int member) {
+    killed.add(server(member));
+    server(member).server().kill();
+    var _ = server(member).channel().shutdownNow();
+  }
+
+  @Override
+  public void close() {
+    for (int member = 0; member < servers.size(); member++) {
+      if (!killed.contains(server(member))) {
+        kill(member);
+      }
+    }
+  }
+}
