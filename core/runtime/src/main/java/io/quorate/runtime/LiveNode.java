@@ -188,13 +188,21 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   ///
   /// @throws IllegalStateException if the directory holds no data of a node
   public static LiveNode reopen(Settings settings) {
+    return reopen(settings, _ -> Optional.empty());
+  }
+
+  /// As [#reopen(Settings)], for groups that keep a part of their state in [files][StateFiles].
+  ///
+  /// @param stateMachines see [#open(Settings, Supplier, LongFunction)]
+  public static LiveNode reopen(
+      Settings settings, LongFunction<Optional<StateMachine<?>>> stateMachines) {
     if (identity(settings.directory).isEmpty()) {
       throw new IllegalStateException(
           ("%s holds no data of a node. A new cluster begins with LiveNode.found. If node %s has lost its"
                   + " disk, remove it from its cluster, and add it with a new number")
               .formatted(settings.directory, settings.self));
     }
-    return open(settings);
+    return open(settings, Map::of, stateMachines);
   }
 
   /// For a node that [joins][#join]. Founders should use [#found] and [#reopen], because this
