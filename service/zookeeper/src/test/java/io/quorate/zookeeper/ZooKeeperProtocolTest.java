@@ -422,7 +422,12 @@ class ZooKeeperProtocolTest {
 
   /// With the names of ZooKeeper's HTTP server.
   @Test
-  void commands_have_pages_with_json() {
+  void commands_have_pages_with_json() throws IOException {
+    try (RawTreeClient client = RawTreeClient.connected(port)) {
+      client.send(RawTreeClient.CREATE, new Record().text("/of-pages").text("").open().i32(0));
+      assertThat(client.read().error()).isZero();
+    }
+
     assertThat(server.get("/commands/ruok").body())
         .isEqualToIgnoringWhitespace("{\"command\":\"ruok\",\"error\":null}");
     for (String name : new String[] {"monitor", "mntr"}) {
