@@ -28,5 +28,10 @@
       <artifactId>quorate-testkit</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-zookeeper</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 </project>

@@ -18,7 +18,7 @@ module io.quorate.kv {
       io.quorate.server,
       io.quorate.serversimulator,
       io.quorate.simulator,
-      io.quorate.verify,
+      io.quorate.workloads,
       io.quorate.zookeeper,
       io.quorate.zookeeperimport;
   exports io.quorate.kv.watch to

@@ -19,12 +19,11 @@ module io.quorate.zookeeper {
   exports io.quorate.zookeeper.client to
       io.quorate.bench,
       io.quorate.migrate,
-      io.quorate.serversimulator,
-      io.quorate.verify;
+      io.quorate.verify,
+      io.quorate.workloads;
   exports io.quorate.zookeeper.wire to
       io.quorate.migrate,
-      io.quorate.serversimulator,
-      io.quorate.verify;
+      io.quorate.workloads;
 
   provides io.quorate.server.extension.ProtocolPort.ZooKeeperProvider with
       io.quorate.zookeeper.ZooKeeperPort.Provider;

@@ -6,12 +6,16 @@ module io.quorate.workloads {
   requires transitive io.quorate.client;
   requires io.quorate.histories;
   requires io.quorate.testkit;
+  requires io.quorate.zookeeper;
 
   exports io.quorate.workloads to
       io.quorate.serversimulator,
       io.quorate.verify;
   exports io.quorate.workloads.testbed to
       io.quorate.serversimulator;
+  exports io.quorate.workloads.znodes to
+      io.quorate.serversimulator,
+      io.quorate.verify;
 
   opens io.quorate.workloads to
       tools.jackson.databind;

@@ -70,6 +70,14 @@ class VerifyProcessTest {
     assertThat(result.exitCode()).as(result.report()).isOne();
   }
 
+  @Test
+  @CampaignTest
+  void zookeeper_sessions_keep_their_promises_while_servers_are_killed() throws Exception {
+    Result result = verify(List.of("--faults=kill", "--workloads=zk-sessions"));
+
+    assertThat(result.exitCode()).as(result.report()).isZero();
+  }
+
   private record Result(int exitCode, String report) {}
 
   private Result verify(List<String> arguments) throws Exception {

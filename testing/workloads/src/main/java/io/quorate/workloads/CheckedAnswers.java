@@ -4,16 +4,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// A workload without a history: its clients check each answer when it arrives.
-abstract class CheckedAnswers implements Workload {
-  final AtomicLong answers = new AtomicLong();
+public abstract class CheckedAnswers implements Workload {
+  protected final AtomicLong answers = new AtomicLong();
 
   /// Why the promise is broken; empty as long as it is kept.
-  final AtomicReference<String> broken = new AtomicReference<>("");
+  protected final AtomicReference<String> broken = new AtomicReference<>("");
 
   private final String name;
   private final String promise;
 
-  CheckedAnswers(String name, String promise) {
+  protected CheckedAnswers(String name, String promise) {
     this.name = name;
     this.promise = promise;
   }

@@ -8,6 +8,7 @@ import io.quorate.testkit.ClusterTiming;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.verify.agent.FaultAgent;
+import io.quorate.workloads.znodes.ZnodeKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,6 +129,9 @@ record TestedSystem(
 
   @Override
   public Optional<String> refusal(String workload) {
+    if (kind != Kind.QUORATE && workload.equals(ZnodeKind.SESSIONS.word())) {
+      return Optional.of("only Quorate promises that");
+    }
     boolean hasApi =
         WorkloadNames.isOfTree(workload)
             ? servesTree

@@ -111,8 +111,8 @@ public final class VerifyCommand extends Subcommand {
       paramLabel = "NAME",
       description =
           "registers, sets, queues, appends, transactions, locks, elections, leases, watches,"
-              + " causal-reads, sequential-reads, zk-writes, zk-reads; or unfenced-locks and"
-              + " compactions, which are not part of all (default: all).")
+              + " causal-reads, sequential-reads, zk-writes, zk-reads; or zk-sessions,"
+              + " unfenced-locks and compactions, which are not part of all (default: all).")
   private List<String> workloads = List.of(ALL);
 
   @Option(

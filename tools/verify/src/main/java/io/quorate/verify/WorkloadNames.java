@@ -1,17 +1,17 @@
 package io.quorate.verify;
 
 import io.quorate.client.Endpoint;
-import io.quorate.workloads.Setup;
 import io.quorate.workloads.WorkloadKind;
+import io.quorate.workloads.znodes.ZnodeKind;
+import io.quorate.workloads.znodes.ZnodePorts;
+import io.quorate.zookeeper.client.ZooKeeperClient;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The workloads of `--workloads`: those of the library, and two of ZooKeeper's protocol.
+/// The workloads of `--workloads`.
 final class WorkloadNames {
-  private static final String TREE_WRITES = "zk-writes";
-  private static final String TREE_READS = "zk-reads";
 
   private static final List<WorkloadKind> OTHERS =
       List.of(WorkloadKind.UNFENCED_LOCKS, WorkloadKind.COMPACTIONS);
@@ -19,17 +19,16 @@ final class WorkloadNames {
   static final List<String> DEFAULT =
       Stream.concat(
               WorkloadKind.USUAL.stream().map(WorkloadKind::name),
-              Stream.of(TREE_WRITES, TREE_READS))
+              Stream.of(ZnodeKind.WRITES.word(), ZnodeKind.READS.word()))
           .toList();
 
-  static final List<String> ALL =
-      Stream.concat(DEFAULT.stream(), OTHERS.stream().map(WorkloadKind::name)).toList();
+  static final List<String> ALL = kinds(Map.of()).map(WorkloadKind::name).toList();
 
   private WorkloadNames() {}
 
   /// Whether the clients of a workload speak ZooKeeper's protocol.
   static boolean isOfTree(String name) {
-    return name.equals(TREE_WRITES) || name.equals(TREE_READS);
+    return Stream.of(ZnodeKind.values()).anyMatch(kind -> kind.word().equals(name));
   }
 
   /// etcd has only one.
@@ -40,18 +39,14 @@ final class WorkloadNames {
 
   /// @param treePorts where clients of ZooKeeper's protocol reach each node
   static WorkloadKind kind(String name, Map<Endpoint, Endpoint> treePorts) {
-    Function<Setup, TreeClients> clients =
-        setup -> new TreeClients(treePorts, "/%s-%s".formatted(setup.id(), name));
-    return switch (name) {
-      case TREE_WRITES ->
-          new WorkloadKind(name, setup -> new TreeWrites(clients.apply(setup), setup.newHistory()));
-      case TREE_READS ->
-          new WorkloadKind(name, setup -> new TreeReads(clients.apply(setup), setup.newHistory()));
-      default ->
-          Stream.concat(WorkloadKind.USUAL.stream(), OTHERS.stream())
-              .filter(kind -> kind.name().equals(name))
-              .findFirst()
-              .orElseThrow();
-    };
+    return kinds(treePorts).filter(kind -> kind.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private static Stream<WorkloadKind> kinds(Map<Endpoint, Endpoint> treePorts) {
+    ZnodePorts ports =
+        (server, timeout) ->
+            ZooKeeperClient.connect(Objects.requireNonNull(treePorts.get(server)), timeout);
+    List<WorkloadKind> ofTree = Stream.of(ZnodeKind.values()).map(kind -> kind.at(ports)).toList();
+    return Stream.of(WorkloadKind.USUAL, ofTree, OTHERS).flatMap(List::stream);
   }
 }

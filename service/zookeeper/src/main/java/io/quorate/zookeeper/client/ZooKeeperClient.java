@@ -40,14 +40,21 @@ public final class ZooKeeperClient implements AutoCloseable {
   /// @param timeout for the connection and each answer
   /// @param seenZxid a server with an older state refuses the session
   public ZooKeeperClient(Endpoint server, Duration timeout, long seenZxid) throws IOException {
+    this(server, connect(server, timeout), NodeSession.ofNew(SESSION_TIMEOUT), seenZxid);
+  }
+
+  /// Asks for a new or an existing session over a connected socket, which this client then owns.
+  public ZooKeeperClient(Endpoint server, Socket socket, NodeSession session, long seenZxid)
+      throws IOException {
     this.server = server;
-    this.socket = connect(server, timeout);
+    this.socket = socket;
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER));
-    NodeSession.ofNew(SESSION_TIMEOUT).request(seenZxid, out);
+    session.request(seenZxid, out);
     flush();
   }
 
-  private static Socket connect(Endpoint server, Duration timeout) throws IOException {
+  /// @param timeout for the connection and each read
+  public static Socket connect(Endpoint server, Duration timeout) throws IOException {
     int millis = Math.toIntExact(timeout.toMillis());
     Socket socket = new Socket();
     try {
@@ -66,7 +73,7 @@ public final class ZooKeeperClient implements AutoCloseable {
   /// Waits until the server has granted the session. Otherwise closes the connection.
   public ZooKeeperClient awaitSession() throws IOException {
     try {
-      if (NodeSession.read(readFrame()).isEmpty()) {
+      if (receiveSession().isEmpty()) {
         throw new IOException("the server refuses a session");
       }
       return this;
@@ -74,6 +81,25 @@ public final class ZooKeeperClient implements AutoCloseable {
       socket.close();
       throw new IOException("%s: %s".formatted(server, e.getMessage()), e);
     }
+  }
+
+  /// Waits for the server's first frame; empty if the session has ended.
+  public Optional<NodeSession> receiveSession() throws IOException {
+    return NodeSession.read(readFrame());
+  }
+
+  public Endpoint server() {
+    return server;
+  }
+
+  /// The number of the last request, which its answer repeats.
+  public int lastNumber() {
+    return lastNumber;
+  }
+
+  /// Sends a ping, at the latest with [#flush]. Its answer may overtake others.
+  public void ping() throws IOException {
+    send(NodeReply.PING, NodeRequest.ping());
   }
 
   /// Sends a request, at the latest with [#flush].
@@ -154,6 +180,15 @@ public final class ZooKeeperClient implements AutoCloseable {
   @Override
   public String toString() {
     return server.toString();
+  }
+
+  /// Closes the connection, and leaves the session for another one.
+  public void disconnect() {
+    try {
+      socket.close();
+    } catch (IOException _) {
+      // The socket is unusable either way.
+    }
   }
 
   /// Ends the session, too.

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -105,29 +106,22 @@ final class RecoveryChecks {
 
   /// All of ZooKeeper's clients get a session, and keep it from then on. All nodes of ended
   /// sessions are gone.
-  void checkNodes(List<NodeClient> clients) {
+  ///
+  /// @param hasResponses a workload without responses would not be judged
+  void checkZnodes(List<LibraryWorkloads> sessions, BooleanSupplier hasResponses) {
     catchUp();
-    awaitQuiet(clients);
-    clients.forEach(NodeClient::writeAgain);
-    awaitQuiet(clients);
-    List<Long> sessions = clients.stream().map(NodeClient::session).toList();
-    world.world().advance(SESSIONS_END);
-    awaitQuiet(clients);
-    NodeClient.HEARD.require(
-        clients.stream().map(NodeClient::session).toList().equals(sessions),
-        "a session has ended, although its client was heard");
-    clients.forEach(NodeClient::lookForAll);
-    awaitQuiet(clients);
-    world.world().await("ReplicasConverge", soon, this::isEverywhereTheSame);
-  }
-
-  private void awaitQuiet(List<NodeClient> clients) {
+    Duration atMost = soon.plus(SESSIONS_END.multipliedBy(2));
+    world
+        .world()
+        .await("ClientsAreServed", atMost, () -> sessions.isEmpty() || hasResponses.getAsBoolean());
+    sessions.forEach(LibraryWorkloads::stop);
     world
         .world()
         .await(
             "ClientsAreServed",
-            soon.plus(SESSIONS_END),
-            () -> clients.stream().allMatch(NodeClient::isQuiet));
+            atMost,
+            () -> sessions.stream().allMatch(LibraryWorkloads::isJudged));
+    world.world().await("ReplicasConverge", soon, this::isEverywhereTheSame);
   }
 
   /// Writes to each keyspace through each server, and creates and drops a keyspace.

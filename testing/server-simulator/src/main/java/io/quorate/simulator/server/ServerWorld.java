@@ -7,8 +7,6 @@ import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
 import io.quorate.simulator.Swarm;
 import io.quorate.simulator.event.Trace;
-import io.quorate.simulator.fault.NetworkFault;
-import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
 import io.quorate.simulator.workload.Workload;
@@ -16,12 +14,12 @@ import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
-import io.quorate.simulator.world.Violation;
 import io.quorate.store.StoreOptions;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.workloads.WorkloadKind;
 import io.quorate.workloads.testbed.Testbed;
 import io.quorate.workloads.testbed.TestbedKinds;
+import io.quorate.workloads.znodes.ZnodeKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +29,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Simulates production servers. Clients write in sessions and in transactions over several
@@ -70,6 +67,7 @@ final class ServerWorld extends SimulatedCluster {
   private final DamagedValues values = new DamagedValues(this);
   private final Backups backups = new Backups(this);
   private final SimulatedTestbed testbed;
+  private final SimulatedZnodePorts znodePorts = new SimulatedZnodePorts(this);
   private final Delays delays;
 
   /// With the default, keyspaces are too small to have files.
@@ -77,7 +75,6 @@ final class ServerWorld extends SimulatedCluster {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final MembershipOperator operator;
-  private final List<NodeClient> nodeClients = new ArrayList<>();
 
   /// The time limit of each recovery step.
   private final Duration soon;
@@ -113,12 +110,6 @@ final class ServerWorld extends SimulatedCluster {
     TestbedKinds kinds = new TestbedKinds(testbed);
     this.workloads = workloads(kinds);
     this.watchers = watchers(kinds);
-    if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
-      NodeHistory history = new NodeHistory();
-      for (int i = 0; i < Math.min(CLIENTS, scenario.clients()); i++) {
-        nodeClients.add(new NodeClient(this, history, i, CLIENTS));
-      }
-    }
   }
 
   private static StoreOptions drawFiles(Workload.Kind workload, RandomGenerator random) {
@@ -144,7 +135,7 @@ final class ServerWorld extends SimulatedCluster {
       case FILES -> runsOf(kinds.storedValues(values::next));
       case DELAYS -> runsOf(kinds.timedRequests());
       case TRANSFERS -> runsOf(WorkloadKind.TRANSFERS);
-      case ZOOKEEPER -> List.of();
+      case ZOOKEEPER -> runsOf(ZnodeKind.WRITES.at(znodePorts), ZnodeKind.READS.at(znodePorts));
       case VERIFY -> List.of(someOfLibrary());
       case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
           throw new IllegalArgumentException(scenario.workload() + " runs without servers");
@@ -156,6 +147,7 @@ final class ServerWorld extends SimulatedCluster {
     return switch (scenario.workload()) {
       case WATCHES, WIPED, RESTORED -> runsOf(kinds.watchesOfDefault(catchUpMax));
       case KEYSPACES -> runsOf(kinds.watchesOfChurn(catchUpMax));
+      case ZOOKEEPER -> runsOf(ZnodeKind.SESSIONS.at(znodePorts));
       default -> List.of();
     };
   }
@@ -269,30 +261,6 @@ final class ServerWorld extends SimulatedCluster {
     }
   }
 
-  /// For some time, delays all messages of a server to its peers by that time.
-  void slowDown(SimulatedServer server, Duration time) {
-    int from = (int) server.life().id().value();
-    int micros = (int) (time.toNanos() / 1000);
-    IntStream.rangeClosed(1, world.machines().size())
-        .filter(to -> to != from)
-        .mapToObj(to -> new ScheduledFault(0, micros, new NetworkFault.SlowLink(from, to, micros)))
-        .forEach(fault -> fault.schedule(world));
-  }
-
-  /// Runs a client's action within a call of a server. The server would survive a violation, so
-  /// that ends the simulation a moment later.
-  void reportViolation(Runnable action) {
-    try {
-      action.run();
-    } catch (Violation violation) {
-      after(
-          1,
-          () -> {
-            throw violation;
-          });
-    }
-  }
-
   // ---- the run
 
   private void live() {
@@ -316,7 +284,6 @@ final class ServerWorld extends SimulatedCluster {
     }
     workloads.forEach(LibraryWorkloads::start);
     watchers.forEach(LibraryWorkloads::start);
-    nodeClients.forEach(NodeClient::scheduleNext);
     scenario.faults().forEach(strike -> strike.schedule(world));
     world.advance(scenario.duration());
   }
@@ -363,7 +330,7 @@ final class ServerWorld extends SimulatedCluster {
       return;
     }
     if (scenario.workload() == Workload.Kind.ZOOKEEPER) {
-      checks.checkNodes(nodeClients);
+      checks.checkZnodes(watchers, () -> counts.containsKey("connections of nodes"));
       return;
     }
     checks.check();

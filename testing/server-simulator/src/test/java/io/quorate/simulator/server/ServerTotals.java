@@ -152,7 +152,8 @@ final class ServerTotals {
       case WIPED, RESTORED ->
           List.of("transactions: OK", "session writes: OK", "locks: OK", "watched");
       case DELAYS -> List.of("requests in time");
-      case ZOOKEEPER -> List.of("writes of nodes", "events of nodes");
+      case ZOOKEEPER ->
+          List.of("writes of nodes", "events of nodes", "zk-writes: answers", "zk-reads: answers");
       case VERIFY -> List.of(); // each run draws other library workloads
       case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
           throw new IllegalArgumentException(workload + " runs without servers");
