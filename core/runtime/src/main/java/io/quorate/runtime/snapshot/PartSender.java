@@ -6,6 +6,8 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.PeerMessage.StatePartRequest;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -25,7 +27,7 @@ public final class PartSender {
   private final TransferPorts ports;
 
   /// For each part that this replica lacks, its applied index when the part was first requested.
-  private final SequencedMap<Question, Long> lackingSince = new LinkedHashMap<>();
+  private final SequencedMap<Bytes, Long> lackingSince = new LinkedHashMap<>();
 
   PartSender(TransferPorts ports) {
     this.ports = ports;
@@ -75,10 +77,19 @@ public final class PartSender {
 
   /// Returns the index since which this replica is known to lack the part.
   private long recordLack(Bytes text, long appliedIndex) {
-    Question question = Question.of(text);
+    Bytes question = digest(text);
     if (lackingSince.size() >= QUESTIONS_MAX && !lackingSince.containsKey(question)) {
       lackingSince.pollFirstEntry();
     }
     return lackingSince.computeIfAbsent(question, _ -> appliedIndex);
+  }
+
+  /// Stands for a question where many are remembered, since each may be long.
+  static Bytes digest(Bytes question) {
+    try {
+      return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(question.toArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every JVM has SHA-256", e);
+    }
   }
 }

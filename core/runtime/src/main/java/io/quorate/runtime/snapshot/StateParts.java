@@ -77,10 +77,7 @@ public final class StateParts {
     this.snapshots = snapshots;
     this.search =
         new PartSearch(
-            context.self(),
-            context.origin(),
-            transfers.sourceTimeoutNanos(),
-            text -> Question.of(text).digest());
+            context.self(), context.origin(), transfers.sourceTimeoutNanos(), PartSender::digest);
     this.sender = new PartSender(transfers);
   }
 

@@ -62,8 +62,7 @@ class ServersUnderFaultsTest {
   @SlowTest
   @Test
   void the_events_of_a_long_command_are_not_read_on_the_thread_of_the_node() {
-    assertThat(run(scenario(Workload.Kind.ZOOKEEPER, EngineName.RAFT, 14)).requests())
-        .isPositive();
+    assertThat(run(scenario(Workload.Kind.ZOOKEEPER, EngineName.RAFT, 14)).requests()).isPositive();
   }
 
   private static Scenario inTurn(long seed) {
