@@ -81,6 +81,15 @@ public interface Engine {
   /// engine.
   Optional<Event.ChangeRefused.Reason> objectionTo(Input.ChangeMembers change);
 
+  /// What this node has to keep if it gives up its log now. Empty if the group may need the log: it
+  /// shows that the node is a member at `settledIndex` or later, or the only voter. Does not change
+  /// the engine.
+  ///
+  /// @param settledIndex an entry that some member has applied, and at which this node is no member
+  default Optional<ForgottenLog> forget(long settledIndex) {
+    return Optional.empty();
+  }
+
   /// The highest epoch that this node has entered or promised.
   default Epoch epoch() {
     return new Epoch(status().epoch());

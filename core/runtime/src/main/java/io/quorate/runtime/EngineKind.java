@@ -7,6 +7,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
@@ -42,6 +43,10 @@ public sealed interface EngineKind {
   @API(status = INTERNAL)
   Engine found(NodeId self, EngineOptions options, Configuration founders);
 
+  /// An engine for a node that joins a group whose log it has forgotten.
+  @API(status = INTERNAL)
+  Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten);
+
   /// The record with which a new group's log begins.
   @API(status = INTERNAL)
   LogRecord founding(RecordCodec codec, long group, Configuration founders);
@@ -67,6 +72,12 @@ public sealed interface EngineKind {
     @Override
     public Engine found(NodeId self, EngineOptions options, Configuration founders) {
       return new io.quorate.protocol.raft.Raft(self, options, RaftState.initial(founders));
+    }
+
+    @API(status = INTERNAL)
+    @Override
+    public Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten) {
+      return new io.quorate.protocol.raft.Raft(self, options, RaftState.joining(), 0, forgotten);
     }
 
     @API(status = INTERNAL)
@@ -109,7 +120,13 @@ public sealed interface EngineKind {
     @API(status = INTERNAL)
     @Override
     public Engine found(NodeId self, EngineOptions options, Configuration founders) {
-      return engine(self, options, MultiPaxosState.initial(founders));
+      return engine(self, options, MultiPaxosState.initial(founders), ForgottenLog.NONE);
+    }
+
+    @API(status = INTERNAL)
+    @Override
+    public Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten) {
+      return engine(self, options, MultiPaxosState.initial(Configuration.UNKNOWN), forgotten);
     }
 
     @API(status = INTERNAL)
@@ -120,8 +137,10 @@ public sealed interface EngineKind {
     }
 
     @API(status = INTERNAL)
-    public Engine engine(NodeId self, EngineOptions options, MultiPaxosState state) {
-      return new io.quorate.protocol.multipaxos.MultiPaxos(self, options, quorums, state);
+    public Engine engine(
+        NodeId self, EngineOptions options, MultiPaxosState state, ForgottenLog forgotten) {
+      return new io.quorate.protocol.multipaxos.MultiPaxos(
+          self, options, quorums, state, forgotten);
     }
 
     @API(status = INTERNAL)

@@ -35,6 +35,9 @@ public interface GroupHost {
   /// See [io.quorate.runtime.node.Node#drop].
   void drop(long group);
 
+  /// See [io.quorate.runtime.node.Node#release].
+  boolean release(long group, long settledIndex);
+
   /// See [io.quorate.runtime.node.Node#unhosted].
   SortedSet<Long> unhosted();
 

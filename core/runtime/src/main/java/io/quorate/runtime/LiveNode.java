@@ -323,6 +323,18 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     });
   }
 
+  @API(status = INTERNAL)
+  @Override
+  public boolean release(long group, long settledIndex) {
+    return loop.call(() -> {
+      boolean isReleased = node.release(group, settledIndex);
+      if (isReleased) {
+        driver.groups.remove(group);
+      }
+      return isReleased;
+    });
+  }
+
   /// The groups that this node's log knows and that are not hosted yet; see [Node#unhosted].
   ///
   /// @deprecated internal to the server

@@ -5,6 +5,7 @@ import io.quorate.protocol.Effect;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.Event;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
@@ -51,6 +52,10 @@ public final class MultiPaxos implements Engine {
   private final PaxosEffects effects;
   private final NodeContext context;
   private final Acceptor acceptor;
+
+  /// This node has [forgotten][ForgottenLog] what it had accepted up to this slot.
+  private final long forgottenSlot;
+
   private Proposer proposer;
   private boolean started;
   private Event.Leadership announced = new Event.Leadership(0, Optional.empty());
@@ -61,13 +66,26 @@ public final class MultiPaxos implements Engine {
   /// @param quorums the same on all nodes of the group, since safety depends on it
   /// @throws IllegalArgumentException if the quorums do not intersect among the voters
   public MultiPaxos(NodeId self, EngineOptions options, Quorums quorums, MultiPaxosState state) {
+    this(self, options, quorums, state, ForgottenLog.NONE);
+  }
+
+  /// @param forgotten must be durable before the first message arrives
+  public MultiPaxos(
+      NodeId self,
+      EngineOptions options,
+      Quorums quorums,
+      MultiPaxosState state,
+      ForgottenLog forgotten) {
     this.self = self;
     this.options = options;
     this.quorums = quorums;
     this.timeouts = new Timeouts(options.electionTimeout(), options.heartbeatInterval());
     this.slots = new Slots(state.base(), state.accepted());
     this.learner = new Learner(slots, state.snapshot(), state.chosen());
-    this.effects = new PaxosEffects(slots, learner, state.promised());
+    this.forgottenSlot = forgotten.lastIndex();
+    Ballot lowest = new Ballot(forgotten.nextEpoch(), Ballot.NONE.node());
+    Ballot promised = lowest.isAbove(state.promised()) ? lowest : state.promised();
+    this.effects = new PaxosEffects(slots, learner, promised);
     this.context =
         new NodeContext(self, options, timeouts, this::now, this::configuration, effects);
     this.acceptor = new Acceptor(this, slots, learner);
@@ -179,6 +197,29 @@ public final class MultiPaxos implements Engine {
     return new MultiPaxosWrite(List.of(new MultiPaxosRecord.AcceptedValues(slots.accepted())));
   }
 
+  /// Values after `settledIndex` count only if this node has accepted them as a member, and then it
+  /// knows that configuration. Members are needed until a slot after the next configuration is
+  /// chosen.
+  @Override
+  public Optional<ForgottenLog> forget(long settledIndex) {
+    long chosen = learner.chosen();
+    boolean isMember =
+        chosen >= settledIndex
+            && learner.configurations().possible(Math.max(settledIndex, chosen - 1)).stream()
+                .anyMatch(each -> each.isMember(self));
+    if (isMember
+        || (mayLead() && configuration().isQuorum(self::equals) && slots.last() <= chosen)) {
+      return Optional.empty();
+    }
+    long lastSlot = Math.max(forgottenSlot, Math.max(settledIndex, chosen));
+    return Optional.of(new ForgottenLog(promised().round() + 1, 0, lastSlot));
+  }
+
+  /// Whether a promise would have to name values from this slot on that this node has forgotten.
+  private boolean hasForgottenFrom(long slot) {
+    return Math.max(slot, learner.chosen() + 1) <= forgottenSlot;
+  }
+
   /// The snapshot of another node replaces the log up to its end, if this node does not know as
   /// many slots to be chosen. In that case the node stops leading, or trying to.
   ///
@@ -211,6 +252,7 @@ public final class MultiPaxos implements Engine {
       case PreVoteRequest _ ->
           send(from, new PreVoteResponse(promised(), !proposer.hasActiveLeader()));
       case PreVoteResponse opinion -> proposer.receive(from, opinion);
+      case Prepare prepare when hasForgottenFrom(prepare.from()) -> {}
       case Prepare prepare -> prepare(from, prepare);
       case Learn learn -> sendChosen(from, learn);
       case Rejection(var ballot) -> rejected(from, ballot);
@@ -352,6 +394,9 @@ public final class MultiPaxos implements Engine {
   /// and no slot after the new configuration is known to be chosen. In that case the new members
   /// may not know that they are members, and need a leader that tells them.
   boolean mayLead() {
+    if (hasForgottenFrom(1)) {
+      return false;
+    }
     return learner.configurations().possible(learner.chosen() - 1).stream()
         .anyMatch(each -> each.isVoter(self));
   }

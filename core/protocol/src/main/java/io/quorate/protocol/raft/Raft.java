@@ -6,6 +6,7 @@ import io.quorate.protocol.Effect;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.Event;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
@@ -44,6 +45,10 @@ public final class Raft implements Engine {
   private final RaftLog log;
   private final RaftEffects effects;
   private final NodeContext context;
+
+  /// The end of the [log that this server has forgotten][ForgottenLog].
+  private final EntryId forgottenEnd;
+
   private Role role;
   private boolean started;
   private Event.Leadership announced = new Event.Leadership(0, Optional.empty());
@@ -66,12 +71,27 @@ public final class Raft implements Engine {
   ///
   /// @param commitIndex one that this server had before its restart
   public Raft(NodeId self, EngineOptions options, RaftState state, long commitIndex) {
+    this(self, options, state, commitIndex, ForgottenLog.NONE);
+  }
+
+  /// @param forgotten must be durable before the first message arrives
+  public Raft(
+      NodeId self,
+      EngineOptions options,
+      RaftState state,
+      long commitIndex,
+      ForgottenLog forgotten) {
     this.self = self;
     this.options = options;
     this.timeouts = new Timeouts(options.electionTimeout(), options.heartbeatInterval());
     this.log = new RaftLog(state.base(), state.snapshot(), state.entries());
     log.commitTo(commitIndex);
-    this.effects = new RaftEffects(log, state.hardState());
+    this.forgottenEnd = new EntryId(forgotten.lastTerm(), forgotten.lastIndex());
+    HardState hardState = state.hardState();
+    if (hardState.term() < forgotten.nextEpoch()) {
+      hardState = new HardState(forgotten.nextEpoch(), Optional.empty());
+    }
+    this.effects = new RaftEffects(log, hardState);
     this.context =
         new NodeContext(self, options, timeouts, this::now, this::configuration, effects);
     this.announcedMembers = configuration();
@@ -190,6 +210,30 @@ public final class Raft implements Engine {
     return new RaftWrite(Optional.empty(), Optional.empty(), entries);
   }
 
+  /// A log that is not committed up to `settledIndex` says nothing about the members after it: its
+  /// later entries may be those of a deposed leader.
+  @Override
+  public Optional<ForgottenLog> forget(long settledIndex) {
+    boolean isMember =
+        log.commit() >= settledIndex
+            && log.configurations().possible(log.commit()).stream()
+                .anyMatch(each -> each.isMember(self));
+    if (isMember || (mayStartElection() && configuration().isQuorum(self::equals))) {
+      return Optional.empty();
+    }
+    EntryId last = lastForVotes();
+    return Optional.of(new ForgottenLog(term() + 1, last.term(), last.index()));
+  }
+
+  /// A server votes as if it still had the entries that it has forgotten.
+  private EntryId lastForVotes() {
+    return lacksForgottenEntries() ? forgottenEnd : log.last();
+  }
+
+  private boolean lacksForgottenEntries() {
+    return !log.last().isAtLeastAsUpToDateAs(forgottenEnd);
+  }
+
   /// The last steps of InstallSnapshot (figure 13). If the log contains the snapshot's last entry,
   /// the entries after it stay, and only the commit index changes. Otherwise the whole log is
   /// discarded.
@@ -246,8 +290,19 @@ public final class Raft implements Engine {
               && !request.handover() -> {}
       // A removed server that does not know yet that it is removed must not depose the leader.
       case NewerTerm _ when !configuration().isMember(from) -> {}
+      case NewerTerm(var newer) when isLearnerOneTermAhead(from, newer) -> startElection(true);
       default -> receiveInTerm(from, message);
     }
+  }
+
+  /// A server that returns to the leader which has removed it is [one term ahead][ForgottenLog].
+  /// The leader then transfers the leadership to itself, which spares the group an election
+  /// timeout.
+  private boolean isLearnerOneTermAhead(NodeId server, long itsTerm) {
+    return role instanceof Leader
+        && itsTerm == term() + 1
+        && !configuration().isVoter(server)
+        && mayStartElection();
   }
 
   /// Whether the sender needs heartbeats from a leader that may be quiescent. The sender's term
@@ -288,7 +343,7 @@ public final class Raft implements Engine {
         request.term() > term()
             && !role.hasActiveLeader()
             && !isBoundByLease()
-            && request.last().isAtLeastAsUpToDateAs(log.last());
+            && request.last().isAtLeastAsUpToDateAs(lastForVotes());
     send(candidate, new PreVote(grants ? request.term() : term(), grants));
   }
 
@@ -300,7 +355,7 @@ public final class Raft implements Engine {
     boolean free = vote.isEmpty() ? role.leader().isEmpty() : vote.get().equals(candidate);
     boolean grants =
         free
-            && request.last().isAtLeastAsUpToDateAs(log.last())
+            && request.last().isAtLeastAsUpToDateAs(lastForVotes())
             && (request.handover() || !isBoundByLease());
     if (grants && vote.isEmpty()) {
       effects.change(new HardState(term(), Optional.of(candidate)));
@@ -336,6 +391,9 @@ public final class Raft implements Engine {
   /// before the last, and the last may not be committed. Until it is committed, the others may need
   /// entries that only this server holds (thesis §4.2.2). Its own vote does not count in that case.
   boolean mayStartElection() {
+    if (lacksForgottenEntries()) {
+      return false;
+    }
     return log.configurations().possible(log.commit()).stream()
         .anyMatch(each -> each.isVoter(self));
   }

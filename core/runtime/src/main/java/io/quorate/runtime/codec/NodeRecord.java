@@ -3,6 +3,7 @@ package io.quorate.runtime.codec;
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.commit.TransactionId;
@@ -30,6 +31,13 @@ public sealed interface NodeRecord {
 
   /// This node has dropped the group; all earlier records of it are void.
   record GroupDropped(long group) implements NodeRecord {}
+
+  /// This node has released its replica of a group that lives on.
+  ///
+  /// @param hasReturned whether the node hosts the group again. Otherwise all earlier records of
+  ///   the group are void, and so are its files until a later record begins a new log
+  record GroupReleased(long group, ForgottenLog forgotten, boolean hasReturned)
+      implements NodeRecord {}
 
   /// A group of registers was created with these acceptors.
   record RegistersCreated(long group, Configuration acceptors) implements NodeRecord {}

@@ -59,6 +59,7 @@ public final class PeerCodec {
 
   private static final int REJOIN_REQUEST = 20;
   private static final int REJOIN_ANSWER = 21;
+  private static final int NOT_MEMBER = 40;
   private static final int ADDRESSES = 22;
 
   private static final int NOTICE = 23;
@@ -169,6 +170,8 @@ public final class PeerCodec {
           encoder.u8(STATE_PART).u64(group).u64(number).u64(appliedIndex).payload(content);
       case PeerMessage.RejoinRequest(var group, var number) ->
           encoder.u8(REJOIN_REQUEST).u64(group).u64(number);
+      case PeerMessage.NotMember(var group, var number, var forgotten) ->
+          RecordCodec.encode(encoder.u8(NOT_MEMBER).u64(group).u64(number), forgotten);
       case PeerMessage.RejoinResponse(var group, var number, var index, var objection) ->
           encoder
               .u8(REJOIN_ANSWER)
@@ -326,6 +329,8 @@ public final class PeerCodec {
                 new PeerMessage.StatePartRequest(group, in.u64(), in.payload());
             case STATE_PART -> new PeerMessage.StatePart(group, in.u64(), in.u64(), in.payload());
             case REJOIN_REQUEST -> new PeerMessage.RejoinRequest(group, in.u64());
+            case NOT_MEMBER ->
+                new PeerMessage.NotMember(group, in.u64(), RecordCodec.decodeForgotten(in));
             case REJOIN_ANSWER ->
                 new PeerMessage.RejoinResponse(group, in.u64(), in.u64(), objection(in.u8()));
             default -> throw new MalformedException("unknown peer message " + tag);

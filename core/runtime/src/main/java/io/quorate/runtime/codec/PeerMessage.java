@@ -8,6 +8,7 @@ import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.Event.ChangeRefused;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -39,6 +40,7 @@ public sealed interface PeerMessage {
           StatePartRequest _,
           RejoinRequest _,
           RejoinResponse _,
+          NotMember _,
           Notice _ ->
           Lane.SHORT;
       case Version _,
@@ -85,6 +87,7 @@ public sealed interface PeerMessage {
           ChangeCheckResponse _,
           StateChecksum _,
           RejoinResponse _,
+          NotMember _,
           Notice _,
           StatePartRequest _ ->
           true;
@@ -119,7 +122,7 @@ public sealed interface PeerMessage {
   /// | 11 | no message: a server enforces quotas of nodes |
   /// | 12 | [Marks] |
   /// | 13 | no message: snapshots may name the root of the keys in state files |
-  /// | 14 | [VersionReport] |
+  /// | 14 | [VersionReport], [NotMember] |
   ///
   /// [io.quorate.runtime.version.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
@@ -420,6 +423,14 @@ public sealed interface PeerMessage {
   record RejoinResponse(
       long group, long number, long index, Optional<ChangeRefused.Reason> objection)
       implements OfGroup {}
+
+  /// Answers a [RejoinRequest] if the committed configuration does not include its sender. That
+  /// node needs no snapshot: it continues as if it had released its replica. Sent from cluster
+  /// version 0.5 on.
+  ///
+  /// @param number that of the request
+  /// @param forgotten ends with the configuration that the leader proposed
+  record NotMember(long group, long number, ForgottenLog forgotten) implements OfGroup {}
 
   /// A message between the hosts of a group's state machine that bypasses the log. It may be lost.
   record Notice(long group, Bytes content) implements OfGroup {}

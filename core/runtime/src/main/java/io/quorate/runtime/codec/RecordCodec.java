@@ -6,6 +6,7 @@ import io.quorate.bytes.Encoder;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.Write;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
   /// The version of the set of record types: 1 are those of release 0.4, and 2 adds
-  /// [#CLUSTER_VERSION] and [#RAFT_COMMIT]. It is not stored. See
+  /// [#CLUSTER_VERSION], [#RAFT_COMMIT] and [#GROUP_RELEASED]. It is not stored. See
   /// [io.quorate.runtime.version.Format#LOG_RECORDS].
   static final int VERSION = 2;
 
@@ -56,6 +57,9 @@ public final class RecordCodec {
 
   /// A group's commit index.
   static final int RAFT_COMMIT = 10;
+
+  /// This node has released its replica of a group.
+  static final int GROUP_RELEASED = 11;
 
   /// A group of registers was created with these acceptors.
   static final int REGISTERS_CREATED = 16;
@@ -200,6 +204,19 @@ public final class RecordCodec {
     return new LogRecord(GROUP_DROPPED, group, encoder.toParcel());
   }
 
+  public LogRecord encode(NodeRecord.GroupReleased release) {
+    encode(encoder, release.forgotten()).flag(release.hasReturned());
+    return new LogRecord(GROUP_RELEASED, release.group(), encoder.toParcel());
+  }
+
+  static Encoder encode(Encoder encoder, ForgottenLog log) {
+    return encoder.u64(log.nextEpoch()).u64(log.lastTerm()).u64(log.lastIndex());
+  }
+
+  static ForgottenLog decodeForgotten(Decoder<MalformedException> in) {
+    return new ForgottenLog(in.u64(), in.u64(), in.u64());
+  }
+
   public LogRecord encodeIncarnation(NodeId peer, long incarnation) {
     return new LogRecord(
         PEER_INCARNATION, NO_GROUP, encoder.u64(peer.value()).u64(incarnation).toParcel());
@@ -291,6 +308,7 @@ public final class RecordCodec {
       case PAXOS_CHOSEN -> new NodeRecord.MultiPaxos(group, MultiPaxosCodec.decodeChosen(in));
       case PAXOS_BEGUN -> new NodeRecord.MultiPaxos(group, MultiPaxosCodec.decodeBegun(in));
       case GROUP_DROPPED -> new NodeRecord.GroupDropped(group);
+      case GROUP_RELEASED -> new NodeRecord.GroupReleased(group, decodeForgotten(in), in.flag());
       case LINEAGE -> new NodeRecord.OwnLineage(Lineage.decode(in));
       case CLUSTER_VERSION -> new NodeRecord.Version(StoredVersion.decode(in));
       case MARKS -> new NodeRecord.Marks(Mark.decodeAll(in));

@@ -179,11 +179,14 @@ final class LogCompaction {
     droppedBefore = needed;
     long before = needed;
     for (Replica<?, ?> replica : replicas.all()) {
-      writes.addAll(codec.encode(replica.group(), replica.checkpoint()));
+      if (!replica.isWaiting()) {
+        writes.addAll(codec.encode(replica.group(), replica.checkpoint()));
+      }
     }
     registers.recordAgain();
     introductions.recordAgain();
     upgrade.recordAgain();
+    writes.addAll(recovery.releases().encode(codec));
 
     recovery.dropped().forEach(group -> writes.add(codec.encodeDropped(group)));
     recovery

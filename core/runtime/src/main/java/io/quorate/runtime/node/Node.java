@@ -7,6 +7,7 @@ import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.CoordinatorLog;
@@ -27,6 +28,7 @@ import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
+import io.quorate.runtime.recovery.ReleaseRecords;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterReplica;
 import io.quorate.runtime.replica.Replica;
@@ -86,6 +88,7 @@ public final class Node {
   private final LeaderTransfers transfers;
   private final CoordinatorLog coordinatorLog;
   private final Inbox inbox;
+  private final ReleasedFiles releasedFiles;
 
   /// A node without groups, with [its own accounts][#accountsFor].
   public Node(NodeId self, NodeOptions options, Ports ports, RecoveredState recovery) {
@@ -133,6 +136,7 @@ public final class Node {
             introductions);
     this.transfers = new LeaderTransfers(context, peers.placement(), replicas);
     this.coordinatorLog = new NodeCoordinatorLog(context, log, recovery.coordinator());
+    this.releasedFiles = new ReleasedFiles(context, writes, ports.snapshots());
     this.inbox = new Inbox(context, recovery, writes, peers, replicas, registers);
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
@@ -159,7 +163,7 @@ public final class Node {
   /// Makes this node a member of a group. A group that the log does not know is founded with these
   /// voters, or joined if they are [Configuration#UNKNOWN]: then it exists already, and its leader
   /// will add this node. A group that the log knows continues where it was, with the members that
-  /// it had.
+  /// it had. A group that this node has [released][#release] is joined, whatever the founders are.
   ///
   /// If this throws, the node is as it was before.
   ///
@@ -170,14 +174,20 @@ public final class Node {
       long group, EngineKind kind, Configuration founders, S stateMachine) {
     requireNew(group);
     Optional<RecoveredState.Group> recovered = recovery.group(group);
+    boolean isReturning = recovery.releases().isAbsent(group);
+    ForgottenLog forgotten = recovery.releases().forgotten(group).orElse(ForgottenLog.NONE);
+    Configuration firstMembers = isReturning ? Configuration.UNKNOWN : founders;
     Engine engine =
         recovered
-            .map(known -> known.log().start(self, kind, options.engineOptions()))
-            .orElseGet(() -> kind.found(self, options.engineOptions(), founders));
+            .map(known -> known.log().start(self, kind, options.engineOptions(), forgotten))
+            .orElseGet(() ->
+                isReturning
+                    ? kind.rejoin(self, options.engineOptions(), forgotten)
+                    : kind.found(self, options.engineOptions(), founders));
     List<LogRecord> beginning =
         recovered
             .map(known -> known.log().newBeginning(log.codec()))
-            .orElseGet(() -> List.of(kind.founding(log.codec(), group, founders)));
+            .orElseGet(() -> List.of(kind.founding(log.codec(), group, firstMembers)));
     Replica.Start start =
         recovered
             .map(known ->
@@ -188,11 +198,18 @@ public final class Node {
                     known.log().configurations(),
                     known.segments(),
                     known.snapshot()))
-            .orElseGet(
-                () -> Replica.Start.founded(group, kind, engine, founders, ports.log().segment()));
-    Replica<S, R> replica = new Replica<>(sharedParts, start, stateMachine, replicas::activate);
+            .orElseGet(() ->
+                Replica.Start.founded(group, kind, engine, firstMembers, ports.log().segment()));
+    NodeContext replicaContext = context.forReplica(isReturning);
+    Replica<S, R> replica =
+        new Replica<>(sharedParts.with(replicaContext), start, stateMachine, replicas::activate);
     recovery.hosted(group);
-    writes.addAll(beginning);
+    if (isReturning) {
+      replica.setWaiting(true);
+      releasedFiles.whenDeleted(group, () -> endWaiting(replica, beginning));
+    } else {
+      writes.addAll(beginning);
+    }
     replicas.add(replica);
     replica.begin();
     context.report(new NodeEvent.GroupHosted(group));
@@ -203,9 +220,22 @@ public final class Node {
           new NodeEvent.MembersChanged(group, begun.configurationIndex(), begun.configuration()));
     }
     peers.knownPeers().groupHosted(group, replica.members());
-    members().stream().filter(peer -> !peer.equals(self)).forEach(replica::connected);
+    connectToMembers(replica);
     context.wakeUp();
-    return new Group<>(context, peers.placement(), replica);
+    return new Group<>(replicaContext, peers.placement(), replica);
+  }
+
+  private void endWaiting(Replica<?, ?> replica, List<LogRecord> beginning) {
+    if (replica.isHosted()) {
+      recovery.releases().returned(replica.group());
+      writes.addAll(beginning);
+      replica.setWaiting(false);
+      connectToMembers(replica);
+    }
+  }
+
+  private void connectToMembers(Replica<?, ?> replica) {
+    members().stream().filter(peer -> !peer.equals(self)).forEach(replica::connected);
   }
 
   /// As [#host(long, EngineKind, Configuration, StateMachine)], with the engine of [NodeOptions].
@@ -228,12 +258,53 @@ public final class Node {
   /// @throws IllegalArgumentException if this node does not know the group
   public void drop(long group) {
     Optional<Replica<?, ?>> replica = replicas.remove(group);
-    if (replica.isEmpty() && !recovery.groups().contains(group)) {
+    if (replica.isEmpty()
+        && !recovery.groups().contains(group)
+        && !recovery.releases().isAbsent(group)) {
       throw new IllegalArgumentException("group %d is not known".formatted(group));
     }
     recovery.drop(group);
     writes.add(log.codec().encodeDropped(group));
     writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
+    left(group, replica);
+  }
+
+  /// Gives up the replica of a group that lives on, hosted or not: its log, files and memory. Its
+  /// open requests end as with [#drop]. The group can be [hosted][#host] again at once. After a
+  /// crash the replica is there as before, or released.
+  ///
+  /// @param settledIndex see [Engine#forget]
+  /// @return false if nothing was changed: the node has no replica, the replica knows that the
+  ///   group needs it, or the cluster version is before 0.5
+  public boolean release(long group, long settledIndex) {
+    Optional<ForgottenLog> forgotten = forget(group, settledIndex);
+    if (forgotten.isEmpty() || !ReleaseRecords.areAllowedAt(clusterVersion())) {
+      return false;
+    }
+    Optional<Replica<?, ?>> replica = replicas.remove(group);
+    writes.add(log.codec().encode(recovery.release(group, forgotten.get())));
+    releasedFiles.delete(group, () -> replica.filter(Replica::hasBackgroundWork).isPresent());
+    left(group, replica);
+    return true;
+  }
+
+  private Optional<ForgottenLog> forget(long group, long settledIndex) {
+    Optional<Replica<?, ?>> replica = replicas.get(group);
+    if (replica.isPresent()) {
+      return replica.get().forget(settledIndex);
+    }
+    ForgottenLog before = recovery.releases().forgotten(group).orElse(ForgottenLog.NONE);
+    return recovery
+        .group(group)
+        .map(RecoveredState.Group::log)
+        .flatMap(stored ->
+            stored
+                .start(self, stored.kind(), options.engineOptions(), before)
+                .forget(settledIndex));
+  }
+
+  /// The record that drops or releases the group was added.
+  private void left(long group, Optional<Replica<?, ?>> replica) {
     replica.ifPresent(commitIndexes::dropped);
     replica.ifPresent(dropped -> dropped.leave(now()));
     context.report(new NodeEvent.GroupDropped(group));
@@ -314,6 +385,7 @@ public final class Node {
     writes.complete();
     long upgradeDeadline = peers.upgrade().run(now, members());
     introductions.run();
+    long deletionDeadline = releasedFiles.run(now);
     requests.enter(now);
     peers.heartbeats().run(now);
     replicas.active().forEach(replica -> replica.expireTimers(now));
@@ -346,7 +418,7 @@ public final class Node {
       context.wakeUp();
     }
     peers.outbox().flush(now);
-    deadline = Math.min(deadline, commitIndexes.run(now));
+    deadline = Math.min(deadline, Math.min(commitIndexes.run(now), deletionDeadline));
     submitBatch();
     if (runsAgain) {
       deadline = Math.min(deadline, now + MAINTENANCE_PAUSE_NANOS);

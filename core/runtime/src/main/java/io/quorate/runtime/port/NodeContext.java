@@ -6,6 +6,7 @@ import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.event.LogNames;
 import io.quorate.runtime.event.NodeEvent;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -21,7 +22,12 @@ public final class NodeContext {
   private final NodeOptions options;
   private final Ports ports;
   private final long origin;
-  private final LogNames names = new LogNames();
+  private final LogNames names;
+
+  /// The context of the whole node, which has the time and the failure.
+  private final NodeContext root;
+
+  private final AtomicInteger backgroundTasks = new AtomicInteger();
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
   private long now;
 
@@ -29,7 +35,30 @@ public final class NodeContext {
     this.self = self;
     this.options = options;
     this.ports = ports;
-    this.origin = ports.random().nextLong() & ~1L;
+    this.origin = drawOrigin(ports);
+    this.names = new LogNames();
+    this.root = this;
+  }
+
+  private NodeContext(NodeContext root, long origin) {
+    this.self = root.self;
+    this.options = root.options;
+    this.ports = root.ports;
+    this.origin = origin;
+    this.names = root.names;
+    this.root = root;
+  }
+
+  private static long drawOrigin(Ports ports) {
+    return ports.random().nextLong() & ~1L;
+  }
+
+  /// A context for one replica, which counts [its background work][#hasBackgroundWork].
+  ///
+  /// @param hasPredecessor whether the node has released a replica of the group. Requests of that
+  ///   one are in the log and in flight, so the new one gets another [#origin]
+  public NodeContext forReplica(boolean hasPredecessor) {
+    return new NodeContext(root, hasPredecessor ? drawOrigin(ports) : origin);
   }
 
   public NodeId self() {
@@ -73,19 +102,26 @@ public final class NodeContext {
 
   /// Does some work on another thread, and then hands its result to `done` on the node's thread.
   public <T> void background(Callable<T> work, Consumer<T> done) {
+    backgroundTasks.incrementAndGet();
     ports
         .background()
         .run(
             work,
             result -> {
+              backgroundTasks.decrementAndGet();
               done.accept(result);
               wakeUp();
             });
   }
 
+  /// Whether work that was begun with this context has not ended.
+  public boolean hasBackgroundWork() {
+    return backgroundTasks.get() > 0;
+  }
+
   /// Stops the node because of a failure. May be called by any thread.
   public void fail(RuntimeException cause) {
-    failure.compareAndSet(null, cause);
+    root.failure.compareAndSet(null, cause);
     wakeUp();
   }
 
@@ -100,7 +136,7 @@ public final class NodeContext {
 
   /// When the present run of the node began.
   public long now() {
-    return now;
+    return root.now;
   }
 
   /// Makes the node run soon.

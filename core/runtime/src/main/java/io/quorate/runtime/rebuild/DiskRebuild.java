@@ -74,6 +74,8 @@ import org.slf4j.LoggerFactory;
 /// [RebuildPeers] has the answers of step 1. [RebuildGroups] knows what is still missing in each
 /// group. [RebuildSources] chooses the peers of step 3, and [LogRepair] writes the log.
 ///
+/// A group of which the node is [no member][PeerMessage.NotMember] ends with step 2.
+///
 /// *The disk is an older copy.* That counts as a damaged log. If so many are that no group can
 /// decide without them, some keep their logs instead ([Resumption]).
 ///
@@ -246,6 +248,8 @@ public final class DiskRebuild {
               peers.answered(from, answer);
           case PeerMessage.RejoinResponse answer when answer.number() == number ->
               groups.rejoined(answer);
+          case PeerMessage.NotMember answer when answer.number() == number ->
+              groups.excluded(answer, peers.clusterVersion());
           case PeerMessage.InventoryRequest(var asked) ->
               comparison.ifPresent(copies -> copies.requested(from, asked));
           case PeerMessage.InventoryResponse answer when answer.number() == number ->

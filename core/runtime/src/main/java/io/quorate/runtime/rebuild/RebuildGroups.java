@@ -3,16 +3,21 @@ package io.quorate.runtime.rebuild;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.Event.ChangeRefused.Reason;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.PeerMessage.DiskRebuildResponse;
+import io.quorate.runtime.codec.PeerMessage.NotMember;
 import io.quorate.runtime.codec.PeerMessage.RejoinResponse;
 import io.quorate.runtime.codec.PeerMessage.ReplicaSummary;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.LoggedMembers;
+import io.quorate.runtime.recovery.ReleaseRecords;
 import io.quorate.runtime.recovery.SalvagedMetadata;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.LogRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -70,6 +75,12 @@ final class RebuildGroups {
   /// The groups that this node has dropped, or that all members have dropped meanwhile.
   private final Set<Long> dropped;
 
+  /// What the new log says of released replicas.
+  private final ReleaseRecords releases;
+
+  /// The groups that have decided without this node that it is no member.
+  private final Set<Long> foreign = new TreeSet<>();
+
   /// The intact snapshots on the disk, by group.
   private final Map<Long, SnapshotHead> snapshots;
 
@@ -80,10 +91,13 @@ final class RebuildGroups {
   RebuildGroups(Damage damage, SalvagedMetadata salvaged, EngineName engine) {
     this.logIsDamaged = damage.log().isPresent();
     this.dropped = new TreeSet<>(salvaged.dropped());
+    this.releases = salvaged.releases();
     this.snapshots = new TreeMap<>(damage.intactSnapshots());
     if (logIsDamaged) {
       onDisk.addAll(salvaged.groups());
       onDisk.addAll(snapshots.keySet());
+      onDisk.removeIf(releases::isAbsent);
+      snapshots.keySet().removeIf(releases::isAbsent);
     } else {
       known = true;
       for (Damage.DamagedSnapshot each : damage.damagedSnapshots()) {
@@ -115,6 +129,9 @@ final class RebuildGroups {
       known = true;
     }
     needs.keySet().removeAll(dropped);
+    needs.keySet().removeAll(foreign);
+    needs.keySet().forEach(releases::remove);
+    dropped.forEach(releases::remove);
   }
 
   /// A leader has let this node rejoin, or objects because the group cannot decide without this
@@ -125,6 +142,28 @@ final class RebuildGroups {
     } else {
       needs.computeIfPresent(answer.group(), (_, need) -> need.reaching(answer.index()));
     }
+  }
+
+  /// A group has committed members without this node. The node may have been one, so the new log
+  /// says that it has released a replica. If it cannot, the node rejoins with a snapshot.
+  void excluded(NotMember answer, ClusterVersion version) {
+    long group = answer.group();
+    ForgottenLog log = answer.forgotten();
+    Need need = needs.get(group);
+    if (need == null || need.atLeast.isPresent()) {
+      return;
+    }
+    if (!ReleaseRecords.areAllowedAt(version)) {
+      needs.put(group, need.reaching(log.lastIndex()));
+      return;
+    }
+    long nextEpoch = Math.max(log.nextEpoch(), need.epoch.number() + 1);
+    releases.add(
+        new NodeRecord.GroupReleased(
+            group, new ForgottenLog(nextEpoch, log.lastTerm(), log.lastIndex()), false));
+    needs.remove(group);
+    onDisk.remove(group);
+    foreign.add(group);
   }
 
   /// Whether a peer's snapshot may replace a damaged one. That of a removed member may have a value
@@ -212,7 +251,7 @@ final class RebuildGroups {
   /// With these records the log of each group continues after its snapshot. To be called when the
   /// groups [are complete][#areComplete].
   List<LogRecord> encode(RecordCodec codec, NodeId self) {
-    List<LogRecord> records = new ArrayList<>();
+    List<LogRecord> records = new ArrayList<>(releases.encode(codec));
     needs.forEach((group, need) -> {
       SnapshotHead head = Optional.ofNullable(snapshots.get(group)).orElseThrow();
       records.addAll(EngineKind.of(need.engine).rebuilt(codec, group, self, need.epoch, head));

@@ -4,6 +4,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.codec.RecordCodec;
@@ -31,7 +32,12 @@ public sealed interface GroupLog permits RaftGroupLog, PaxosGroupLog {
   /// Creates an engine of this kind that continues from here.
   ///
   /// @throws IllegalStateException if another kind of engine has written this log
-  Engine start(NodeId self, EngineKind wanted, EngineOptions options);
+  Engine start(NodeId self, EngineKind wanted, EngineOptions options, ForgottenLog forgotten);
+
+  /// The same, to inspect the log: the engine does not know of a log that was forgotten before it.
+  default Engine start(NodeId self, EngineKind wanted, EngineOptions options) {
+    return start(self, wanted, options, ForgottenLog.NONE);
+  }
 
   /// What has to be written before anything else, if the log does not lead to the snapshot: that it
   /// is void. Otherwise the next start would read its entries again.

@@ -4,6 +4,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
@@ -256,9 +257,10 @@ final class RaftGroupLog implements GroupLog {
   }
 
   @Override
-  public Engine start(NodeId self, EngineKind wanted, EngineOptions options) {
+  public Engine start(
+      NodeId self, EngineKind wanted, EngineOptions options, ForgottenLog forgotten) {
     if (wanted instanceof EngineKind.Raft) {
-      return new Raft(self, options, state(), commitIndex());
+      return new Raft(self, options, state(), commitIndex(), forgotten);
     }
     throw GroupLog.foreign(group, kind(), wanted);
   }

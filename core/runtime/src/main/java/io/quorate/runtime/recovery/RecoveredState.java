@@ -3,6 +3,7 @@ package io.quorate.runtime.recovery;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineOptions;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
@@ -53,6 +54,7 @@ public final class RecoveredState {
   private final Set<Long> groupsWithoutBase = new TreeSet<>();
 
   private final SortedSet<Long> dropped = new TreeSet<>();
+  private final ReleaseRecords releases = new ReleaseRecords();
 
   /// Snapshots of groups that were dropped.
   private final List<Snapshot> droppedSnapshots = new ArrayList<>();
@@ -168,6 +170,7 @@ public final class RecoveredState {
     if (hasEntries(decoded)) {
       lastActiveRuns.clear();
     }
+    releases.replay(decoded);
     switch (decoded) {
       case NodeRecord.RaftBase(var group, var head) ->
           foundOrKnown(group, head, segment).goesOnFrom(head).raft().begin(head);
@@ -185,6 +188,11 @@ public final class RecoveredState {
       case NodeRecord.MultiPaxos(var group, var other) ->
           known(group).ifPresent(found -> found.paxos().add(other));
       case NodeRecord.GroupDropped(var group) -> drop(group);
+      case NodeRecord.GroupReleased(var group, _, var hasReturned) -> {
+        if (!hasReturned) {
+          discardLog(group);
+        }
+      }
       case NodeRecord.RegistersCreated(var group, var acceptors) ->
           registersOf(group).setAcceptors(acceptors);
       case NodeRecord.Register(var group, var name, var write) ->
@@ -198,6 +206,15 @@ public final class RecoveredState {
           coordinator.committed(transaction, participants);
       case NodeRecord.TransactionEnded(var transaction) -> coordinator.ended(transaction);
       case NodeRecord.CommitsComplete(var epoch) -> coordinator.completeFrom(epoch);
+    }
+  }
+
+  /// The snapshot stays: it belongs to a later replica if a new log follows.
+  private void discardLog(long group) {
+    groupsWithoutBase.remove(group);
+    Found found = groups.remove(group);
+    if (found != null && found.hasSnapshotFile) {
+      groups.put(group, new Found(group, found.snapshot, found.head, found.keptBytes));
     }
   }
 
@@ -217,6 +234,7 @@ public final class RecoveredState {
     Found found = groups.get(group);
     if (found == null) {
       found = new Found(group, Optional.empty(), head, 0);
+      found.hasSnapshotFile = false;
       found.begins(segment);
       groups.put(group, found);
     }
@@ -252,7 +270,9 @@ public final class RecoveredState {
   /// All records of an intact log were added. Forgets groups that have a snapshot and no records,
   /// and returns their snapshots, to be deleted by the caller.
   ///
-  /// This happens if a node crashes soon after it began to host a group. The leader sent it a
+  /// This happens if a node crashes before it has deleted the files of a released replica.
+  ///
+  /// It also happens if a node crashes soon after it began to host a group. The leader sent it a
   /// snapshot, and the file was complete before the first record of the group was durable, for
   /// example because the disk was full for the log.
   ///
@@ -390,6 +410,19 @@ public final class RecoveredState {
         .ifPresent(snapshot -> droppedSnapshots.add(snapshot.stored()));
     groupsWithoutBase.remove(group);
     dropped.add(group);
+    releases.remove(group);
+  }
+
+  public ReleaseRecords releases() {
+    return releases;
+  }
+
+  /// The node releases its replica of the group, hosted or not. Returns the record that says so.
+  public NodeRecord.GroupReleased release(long group, ForgottenLog forgotten) {
+    var release = new NodeRecord.GroupReleased(group, forgotten, false);
+    groups.remove(group);
+    releases.add(release);
+    return release;
   }
 
   /// What was found of a group that is not hosted yet.
@@ -431,6 +464,9 @@ public final class RecoveredState {
 
     /// How far the snapshot has to reach from which the log continues.
     private long goesOnFrom;
+
+    /// Whether `head` is that of a snapshot on the disk, which may be damaged, and not of a record.
+    private boolean hasSnapshotFile = true;
 
     Found(long group, Optional<RecoveredSnapshot> snapshot, SnapshotHead head, long keptBytes) {
       this.group = group;

@@ -74,10 +74,13 @@ final class SalvagedLog {
   /// Begins a group whose first record is lost. Its members are in its entries, or do not matter.
   private final SnapshotHead beginning;
 
+  private final RecoveredState snapshots;
+
   /// Whether there is something that is of no use without the lost records.
   private boolean needsAll;
 
   private SalvagedLog(NodeId self, RecoveredState snapshots) {
+    this.snapshots = snapshots;
     beginning = new SnapshotHead(0, 0, Configuration.of(List.of(self)));
     for (long group : snapshots.groups()) {
       groups.put(group, new Group(snapshots.snapshot(group).orElseThrow()));
@@ -93,17 +96,20 @@ final class SalvagedLog {
         disk,
         (_, type, group, content) ->
             log.add(RecordCodec.decode(new LogRecord(type, group, content))));
+    SalvagedMetadata metadata = SalvagedMetadata.of(disk);
+    log.groups.keySet().removeIf(metadata.releases()::isAbsent);
     boolean hasAll =
         damage.damagedSnapshots().stream()
             .allMatch(damaged -> log.groups.containsKey(damaged.stored().group()));
     return hasAll && !log.needsAll && !log.groups.isEmpty()
-        ? Optional.of(log.encode(new RecordCodec(), SalvagedMetadata.of(disk)))
+        ? Optional.of(log.encode(new RecordCodec(), metadata))
         : Optional.empty();
   }
 
   private List<LogRecord> encode(RecordCodec codec, SalvagedMetadata metadata) {
     List<LogRecord> records = new ArrayList<>();
     metadata.dropped().forEach(group -> records.add(codec.encodeDropped(group)));
+    records.addAll(metadata.releases().encode(codec));
     metadata
         .incarnations()
         .forEach((peer, each) -> records.add(codec.encodeIncarnation(peer, each)));
@@ -138,6 +144,11 @@ final class SalvagedLog {
       }
       case NodeRecord.RaftCommit _ -> {} // it may refer to lost entries
       case NodeRecord.GroupDropped(var group) -> groups.remove(group);
+      case NodeRecord.GroupReleased(var group, _, var hasReturned) -> {
+        if (!hasReturned) {
+          groups.compute(group, (_, _) -> snapshots.snapshot(group).map(Group::new).orElse(null));
+        }
+      }
       case NodeRecord.MultiPaxos _, NodeRecord.RegistersCreated _, NodeRecord.Register _ ->
           needsAll = true;
       case NodeRecord.OwnLineage _,

@@ -23,6 +23,7 @@ public final class SalvagedMetadata {
   private final Map<NodeId, List<HostPort>> addresses = new TreeMap<>();
   private final SortedSet<Long> dropped = new TreeSet<>();
   private final SortedSet<Long> groups = new TreeSet<>();
+  private final ReleaseRecords releases = new ReleaseRecords();
 
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private Lineage lineage = Lineage.FIRST;
@@ -74,7 +75,13 @@ public final class SalvagedMetadata {
     return groups;
   }
 
+  /// The groups that the node has released. It may have returned to them by a lost record.
+  public ReleaseRecords releases() {
+    return releases;
+  }
+
   private void add(NodeRecord record) {
+    releases.replay(record);
     switch (record) {
       case NodeRecord.PeerIncarnation(var peer, var incarnation) ->
           incarnations.put(peer, incarnation);
@@ -91,7 +98,10 @@ public final class SalvagedMetadata {
           coordinator.committed(transaction, participants);
       case NodeRecord.TransactionEnded(var transaction) -> coordinator.ended(transaction);
       case NodeRecord.CommitsComplete _ -> {} // the log is damaged, so no epoch is complete
-      case NodeRecord.Marks _, NodeRecord.RegistersCreated _, NodeRecord.Register _ -> {}
+      case NodeRecord.Marks _,
+          NodeRecord.GroupReleased _,
+          NodeRecord.RegistersCreated _,
+          NodeRecord.Register _ -> {}
     }
   }
 }

@@ -45,7 +45,9 @@ public final class StateRepair {
           });
       SnapshotStore store = SnapshotStore.open(disk);
       store.list().forEach(snapshot -> groups.add(snapshot.group()));
-      groups.removeAll(SalvagedMetadata.of(disk).dropped());
+      SalvagedMetadata metadata = SalvagedMetadata.of(disk);
+      groups.removeAll(metadata.dropped());
+      groups.removeIf(metadata.releases()::isAbsent);
       for (long group : groups) {
         store.giveUp(group, "by an operator");
       }

@@ -4,12 +4,14 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.SnapshotOptions;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
@@ -33,6 +35,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The disk of a node that is not running, for an operator whose cluster has lost its quorum for
 /// good. While it is open the node cannot be started.
@@ -48,6 +51,7 @@ public final class StoppedNode implements AutoCloseable {
   private final Log log;
   private final Optional<Damage> damage;
   private final Lineage lineage;
+  private final ReleaseRecords releases;
   private final SortedMap<Long, RecoveredState.Group> groups = new TreeMap<>();
 
   /// The node's log.
@@ -68,6 +72,7 @@ public final class StoppedNode implements AutoCloseable {
     this.log = log;
     this.damage = damage;
     this.lineage = recovery.lineage();
+    this.releases = recovery.releases();
     for (long group : recovery.groups()) {
       groups.put(group, recovery.group(group).orElseThrow());
     }
@@ -110,6 +115,7 @@ public final class StoppedNode implements AutoCloseable {
       List<LogRecord> left =
           SalvagedLog.records(disk, damage, recovery).orElseThrow(damage::unrecoverable);
       left.forEach(record -> recovery.replay(1, record));
+      var _ = recovery.forgetGroupsWithoutRecords(); // released ones
       Log log =
           new Log() {
             @Override
@@ -279,6 +285,11 @@ public final class StoppedNode implements AutoCloseable {
               .toList();
       records.addAll(found.log().asOnlyMember(codec, self, contents));
     });
+    // An only member must not wait for entries that it has forgotten.
+    Stream.concat(missing.keySet().stream(), groups.keySet().stream())
+        .filter(group -> releases.forgotten(group).isPresent())
+        .map(group -> new NodeRecord.GroupReleased(group, ForgottenLog.NONE, true))
+        .forEach(release -> records.add(codec.encode(release)));
     records.add(codec.encode(lineage.recovered(new SecureRandom().nextLong())));
     try {
       log.append(records);

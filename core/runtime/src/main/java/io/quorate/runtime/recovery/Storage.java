@@ -197,14 +197,18 @@ public sealed interface Storage {
     }
   }
 
-  /// Ignores damaged snapshots of groups that this node has dropped.
+  /// Ignores damaged snapshots of groups that this node has dropped or released.
   private static void forgetDropped(Disk disk, SnapshotStore store, List<DamagedSnapshot> damaged)
       throws IOException {
-    SortedSet<Long> dropped = SalvagedMetadata.of(disk).dropped();
+    SalvagedMetadata metadata = SalvagedMetadata.of(disk);
+    SortedSet<Long> dropped = metadata.dropped();
     for (DamagedSnapshot each : List.copyOf(damaged)) {
       if (dropped.contains(each.stored().group())) {
         damaged.remove(each);
         store.delete(each.stored());
+      } else if (metadata.releases().isAbsent(each.stored().group())) {
+        damaged.remove(each);
+        var _ = store.deleteGroup(each.stored().group());
       }
     }
   }

@@ -273,6 +273,9 @@ final class EngineDriver {
 
   /// A peer without room for entries would treat them as lost, so they are not sent.
   private void send(NodeId to, Message message) {
+    if (!mailbox.isOpen()) {
+      return; // the message has waited for a write while the node left the group
+    }
     if (!message.carriesEntries() || placement.takesEntries(to)) {
       outbox.send(to, new PeerMessage.Protocol(group, message));
     }

@@ -5,6 +5,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Event.ChangeRefused;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -114,6 +115,9 @@ public final class Replica<S extends StateMachine<R>, R> {
   private final ReplicaMonitor monitor;
   private final EngineDriver driver;
 
+  /// See [#setWaiting].
+  private boolean isWaiting;
+
   /// Loads the state machine from the snapshot. The replica does nothing more before [#begin].
   ///
   /// @param onActivation is told when the hosted replica has work, or a new deadline
@@ -208,7 +212,27 @@ public final class Replica<S extends StateMachine<R>, R> {
     return mailbox.isOpen();
   }
 
-  /// The node has dropped the group, and is writing that down.
+  /// A replica waits while the files of a released one are deleted. It ignores its peers meanwhile,
+  /// so it has nothing to store.
+  public void setWaiting(boolean waits) {
+    isWaiting = waits;
+  }
+
+  public boolean isWaiting() {
+    return isWaiting;
+  }
+
+  /// See [Engine#forget].
+  public Optional<ForgottenLog> forget(long settledIndex) {
+    return engine.forget(settledIndex);
+  }
+
+  /// Whether another thread may be using the replica's snapshots.
+  public boolean hasBackgroundWork() {
+    return context.hasBackgroundWork();
+  }
+
+  /// The node has dropped or released the group, and is writing that down.
   public void leave(long now) {
     mailbox.close();
     snapshots.drop();
@@ -236,6 +260,9 @@ public final class Replica<S extends StateMachine<R>, R> {
   // ---- inputs and steps
 
   public void receive(NodeId from, PeerMessage.OfGroup message) {
+    if (isWaiting) {
+      return;
+    }
     switch (message) {
       case PeerMessage.Protocol(_, var inner) -> driver.deliver(from, inner);
       case PeerMessage.Forward forward -> requests.commands().forwarded(from, forward);
@@ -253,9 +280,12 @@ public final class Replica<S extends StateMachine<R>, R> {
       case PeerMessage.StatePartRequest request -> parts.requested(from, request);
       case PeerMessage.StatePart part -> parts.arrived(from, part);
       case PeerMessage.RejoinRequest(_, var number) ->
-          requests.leaderRequests().rejoinRequested(from, number);
+          requests
+              .leaderRequests()
+              .rejoinRequested(
+                  from, number, areMembersAtLeast(PeerMessage.Version.CLUSTER_VERSION));
       case PeerMessage.Notice(_, var content) -> notices.received(from, content);
-      case PeerMessage.RejoinResponse _ -> {} // of a finished rebuild
+      case PeerMessage.RejoinResponse _, PeerMessage.NotMember _ -> {} // of a finished rebuild
     }
   }
 

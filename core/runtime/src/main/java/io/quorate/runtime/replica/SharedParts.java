@@ -54,4 +54,17 @@ public record SharedParts(
         new SnapshotTurns(),
         new RateLimiter(Duration.ofMinutes(1)));
   }
+
+  /// The same parts with the [context of one replica][NodeContext#forReplica].
+  public SharedParts with(NodeContext own) {
+    return new SharedParts(
+        own,
+        background,
+        log,
+        peers,
+        queue,
+        transfers.with(own::background),
+        turns,
+        slowQuorumWarnings);
+  }
 }

@@ -5,6 +5,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.protocol.Event.TransferRefused;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Input;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -172,7 +173,9 @@ public final class LeaderRequests {
   ///
   /// The engine is told that the member is disconnected, though the leader may just have heard of
   /// it. So the leader does not count on it when it judges whether the others can decide.
-  public void rejoinRequested(NodeId member, long number) {
+  ///
+  /// @param mayRelease whether the cluster version allows [PeerMessage.NotMember]
+  public void rejoinRequested(NodeId member, long number, boolean mayRelease) {
     if (!engine.status().leads()) {
       return;
     }
@@ -188,9 +191,28 @@ public final class LeaderRequests {
         },
         outcome -> {
           if (outcome instanceof Outcome.Done(var objection, var index)) {
-            outbox.send(member, new PeerMessage.RejoinResponse(group, number, index, objection));
+            Optional<ForgottenLog> forgotten =
+                mayRelease && objection.isEmpty()
+                    ? logOfNonMember(member, index)
+                    : Optional.empty();
+            outbox.send(
+                member,
+                forgotten.isPresent()
+                    ? new PeerMessage.NotMember(group, number, forgotten.get())
+                    : new PeerMessage.RejoinResponse(group, number, index, objection));
           }
         });
+  }
+
+  /// All that a node may have forgotten, if the configuration at this committed entry excludes it.
+  private Optional<ForgottenLog> logOfNonMember(NodeId node, long index) {
+    if (index < engine.status().baseIndex()) {
+      return Optional.empty();
+    }
+    return engine
+        .snapshotHead(index)
+        .filter(head -> !head.configuration().isMember(node))
+        .map(head -> new ForgottenLog(engine.epoch().number() + 1, head.epoch(), index));
   }
 
   public void refused(Event.ChangeRefused refusal) {

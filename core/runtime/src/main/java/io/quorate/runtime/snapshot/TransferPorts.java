@@ -44,4 +44,8 @@ public record TransferPorts(
   public void respond(NodeId to, PeerMessage response) {
     var _ = network.test(to, response);
   }
+
+  public TransferPorts with(Ports.Background other) {
+    return new TransferPorts(store, other, network, versions, clock, names, options, fetchRate);
+  }
 }

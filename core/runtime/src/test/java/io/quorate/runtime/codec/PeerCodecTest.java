@@ -12,6 +12,7 @@ import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.Event.ChangeRefused;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
@@ -229,6 +230,7 @@ class PeerCodecTest {
             new ClusterVersion(1, 4),
             new StoredVersion(new ClusterVersion(0, 5), new ClusterVersion(0, 6)),
             true));
+    MESSAGES.add(new PeerMessage.NotMember(11, -12, new ForgottenLog(15, 13, 14)));
   }
 
   /// A new kind of message fails here until it has a sample above. No node runs Zab.

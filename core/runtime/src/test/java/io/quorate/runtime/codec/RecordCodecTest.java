@@ -10,6 +10,7 @@ import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Content;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
@@ -33,6 +34,7 @@ import io.quorate.wal.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,6 +172,13 @@ class RecordCodecTest {
     Bytes index = Bytes.wrap(new byte[] {0, 0, 0, 0, 0, 0, 1, 2});
     assertThat(RecordCodec.decode(new LogRecord(10, GROUP, new Parcel(index))))
         .isEqualTo(new NodeRecord.RaftCommit(GROUP, 258));
+  }
+
+  @Test
+  void the_encoding_of_a_release_does_not_change() {
+    Bytes content = Bytes.wrap(HexFormat.of().parseHex("%016x%016x%016x01".formatted(5, 3, 40)));
+    assertThat(RecordCodec.decode(new LogRecord(11, GROUP, new Parcel(content))))
+        .isEqualTo(new NodeRecord.GroupReleased(GROUP, new ForgottenLog(5, 3, 40), true));
   }
 
   /// A new protocol's writes fail here until they have records of their own. No node runs Zab.
@@ -315,6 +324,7 @@ class RecordCodecTest {
           case NodeRecord.OwnLineage(var lineage) -> List.of(codec.encode(lineage));
           case NodeRecord.Version(var version) -> codec.encode(version);
           case NodeRecord.Marks(var byNode) -> List.of(codec.encodeMarks(byNode));
+          case NodeRecord.GroupReleased release -> List.of(codec.encode(release));
           case NodeRecord.GroupDropped(var group) -> List.of(codec.encodeDropped(group));
           case NodeRecord.RegistersCreated(_, var acceptors) ->
               List.of(codec.encodeRegistersCreated(GROUP, acceptors));

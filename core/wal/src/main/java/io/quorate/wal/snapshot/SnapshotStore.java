@@ -493,6 +493,37 @@ public final class SnapshotStore {
     }
   }
 
+  /// Durably deletes all snapshots and state files of a group. None of them may be in use.
+  ///
+  /// @return false if a snapshot stays, because the disk has no room for its deletion
+  public boolean deleteGroup(long group) throws IOException {
+    for (Snapshot snapshot : list()) {
+      if (snapshot.group() == group) {
+        delete(snapshot);
+        if (isLeftover(snapshot)) {
+          return false;
+        }
+      }
+    }
+    Optional<GivenUpStates.State> state = givenUp.of(group);
+    if (state.isPresent()) {
+      givenUp.remove(group, state.get());
+    }
+    try {
+      syncUncertainName();
+    } catch (DiskFullException _) {
+      return false;
+    }
+    reusable.deleteKept(group);
+    for (String name : disk.list()) {
+      Matcher file = StateFile.matcher(name);
+      if (file.matches() && parse(file.group(1)) == group) {
+        deleteFile(name);
+      }
+    }
+    return !givenUp.contains(group);
+  }
+
   // ---- state files
 
   /// Creates a state file. The next start deletes it unless a snapshot needs it by then.

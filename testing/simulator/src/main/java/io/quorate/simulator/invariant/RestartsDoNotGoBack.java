@@ -8,6 +8,7 @@ import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -21,6 +22,13 @@ final class RestartsDoNotGoBack implements Observer.OnSubmit, Observer.OnPersist
   private static final class Applied {
     final ArrayDeque<Long> pending = new ArrayDeque<>();
     long durable;
+
+    void forget() {
+      int count = pending.size();
+      pending.clear();
+      pending.addAll(Collections.nCopies(count, 0L));
+      durable = 0;
+    }
   }
 
   private final Map<Member, Applied> members = new HashMap<>();
@@ -31,6 +39,9 @@ final class RestartsDoNotGoBack implements Observer.OnSubmit, Observer.OnPersist
 
   @Override
   public void onSubmit(Member member, NodeRecord record) {
+    if (Member.releasesReplica(record)) {
+      of(member).forget();
+    }
     of(member).pending.add(member.hosted().map(RestartsDoNotGoBack::indexToKeep).orElse(0L));
   }
 

@@ -3,6 +3,7 @@ package io.quorate.simulator.invariant;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvResult;
+import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Raft's state machine safety: no two nodes apply different commands at the same index (figure 3).
 /// A hash over the results of all commands so far shows that equal commands lead to equal states.
-final class StateMachineSafety implements Observer.OnApply {
+final class StateMachineSafety implements Observer.OnApply, Observer.OnSubmit {
   private static final Rule RULE = Rule.of(StateMachineSafety.class);
 
   private record Applied(Bytes command, long history) {}
@@ -30,6 +31,13 @@ final class StateMachineSafety implements Observer.OnApply {
   @Override
   public void onStart(Member member) {
     histories.put(member, 0L);
+  }
+
+  @Override
+  public void onSubmit(Member member, NodeRecord record) {
+    if (Member.releasesReplica(record)) {
+      onStart(member);
+    }
   }
 
   @Override

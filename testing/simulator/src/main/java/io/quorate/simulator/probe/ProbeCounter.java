@@ -185,6 +185,7 @@ public final class ProbeCounter
           PeerMessage.Notice _,
           PeerMessage.RejoinRequest _,
           PeerMessage.RejoinResponse _,
+          PeerMessage.NotMember _,
           PeerMessage.StatePartRequest _,
           PeerMessage.StatePart _ -> {}
     }

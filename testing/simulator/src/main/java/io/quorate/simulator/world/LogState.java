@@ -1,5 +1,7 @@
 package io.quorate.simulator.world;
 
+import io.quorate.protocol.multipaxos.Ballot;
+import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.EntryId;
 import io.quorate.protocol.raft.HardState;
@@ -69,6 +71,7 @@ public final class LogState {
       case NodeRecord.RaftHardState(_, var state) -> hardState = state;
       case NodeRecord.RaftEntries(_, var written) -> add(written);
       case NodeRecord.MultiPaxos(_, var paxos) -> acceptances.add(paxos);
+      case NodeRecord.GroupReleased release -> add(release);
       case NodeRecord.GroupDropped _,
           NodeRecord.RaftCommit _,
           NodeRecord.OwnLineage _,
@@ -81,6 +84,20 @@ public final class LogState {
           NodeRecord.TransactionCommitted _,
           NodeRecord.TransactionEnded _,
           NodeRecord.CommitsComplete _ -> {}
+    }
+  }
+
+  private void add(NodeRecord.GroupReleased release) {
+    if (!release.hasReturned()) {
+      restartAt(EntryId.NONE);
+      acceptances = new AcceptorState();
+    }
+    long epoch = release.forgotten().nextEpoch();
+    if (hardState.term() < epoch) {
+      hardState = new HardState(epoch, Optional.empty());
+    }
+    if (acceptances.promised().round() < epoch) {
+      acceptances.add(new MultiPaxosRecord.Promised(new Ballot(epoch, Ballot.NONE.node())));
     }
   }
 

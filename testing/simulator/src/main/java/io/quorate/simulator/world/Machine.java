@@ -283,7 +283,8 @@ public final class Machine {
   /// Whether a process could not read the state of a group and has given it up. That it does not
   /// need the state of a group that was dropped is not damage.
   private boolean hasGivenUpState() {
-    return disk.givenUp().stream().anyMatch(group -> !memberships.isDropped(group));
+    return disk.givenUp().stream()
+        .anyMatch(group -> !memberships.isDropped(group) && !memberships.isReleased(group));
   }
 
   /// Starts the next process soon, as a supervisor does, if the last one has stopped because it
@@ -449,6 +450,10 @@ public final class Machine {
   /// Requires that a process which starts now would find the states of its groups on the disk.
   public void checkStoredStates() {
     states.check(id, disk.content().copy(), memberships::hasGroup);
+  }
+
+  void forgetStoredState(long group) {
+    states.forget(group);
   }
 
   /// The disk with its faults.

@@ -33,6 +33,9 @@ public final class Member {
   /// acknowledgements may still be in flight.
   private boolean hasDroppedGroup;
 
+  /// Whether its node may have released its replica, and has begun no new log.
+  private boolean isReleased;
+
   /// The highest index that any of its processes has applied. Its state files have no later values.
   private long appliedIndexMax;
 
@@ -108,6 +111,7 @@ public final class Member {
     if (!hasDroppedGroup && !(record instanceof NodeRecord.GroupDropped)) {
       observers.onSubmit(this, record);
       submitted.add(record);
+      trackRelease(record);
       if (installsSnapshot(record)) {
         machine.installsSnapshot();
       }
@@ -130,6 +134,30 @@ public final class Member {
         machine.snapshotInstalled();
       }
     }
+  }
+
+  /// Whether the record voids the log before it.
+  public static boolean releasesReplica(NodeRecord record) {
+    return record instanceof NodeRecord.GroupReleased release && !release.hasReturned();
+  }
+
+  private void trackRelease(NodeRecord record) {
+    if (releasesReplica(record)) {
+      mayRelease();
+    } else {
+      isReleased = false;
+    }
+  }
+
+  /// The node may delete the files of the group from now on.
+  void mayRelease() {
+    isReleased = true;
+    durablyApplied = 0;
+    machine.forgetStoredState(group.number());
+  }
+
+  boolean isReleased() {
+    return isReleased;
   }
 
   /// Whether its disk has received every value that the state files of another member may have.
@@ -171,6 +199,8 @@ public final class Member {
     if (!hasDroppedGroup) {
       LogState recovered = LogState.recover(covered);
       records.forEach(recovered::add);
+      isReleased = false;
+      records.forEach(this::trackRelease);
       if (!recovered.finish(covered) && group.isRaft()) {
         observers.tell(each -> each.onLogDiscarded(this));
       }

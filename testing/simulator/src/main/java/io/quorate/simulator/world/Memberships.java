@@ -42,7 +42,11 @@ final class Memberships {
   }
 
   boolean hasGroup(long number) {
-    return byGroup.containsKey(number) && !isDropped(number);
+    return byGroup.containsKey(number) && !isDropped(number) && !isReleased(number);
+  }
+
+  boolean isReleased(long group) {
+    return byGroup.containsKey(group) && byGroup.get(group).isReleased();
   }
 
   // ---- what the node does
@@ -77,6 +81,9 @@ final class Memberships {
   void onReceive(NodeId from, List<PeerMessage> messages) {
     byGroup.values().forEach(member -> member.observers().onContact(member, from));
     for (PeerMessage message : messages) {
+      if (message instanceof PeerMessage.NotMember) {
+        concerned(message, Member::mayRelease);
+      }
       concerned(message, member -> member.observers().onReceive(member, from, message));
     }
   }

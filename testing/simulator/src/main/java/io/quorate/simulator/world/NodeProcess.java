@@ -22,6 +22,7 @@ import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.simulator.event.Alarm;
+import io.quorate.simulator.event.TraceEvent;
 import io.quorate.store.KvGroup;
 import io.quorate.wal.Wal;
 import io.quorate.wal.snapshot.SnapshotStore;
@@ -233,6 +234,19 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
         });
     node.drop(number);
     scheduleRun();
+  }
+
+  @Override
+  public boolean release(long number, long settledIndex) {
+    boolean isReleased = node.release(number, settledIndex);
+    if (isReleased) {
+      hosted.remove(number);
+      groups.stream()
+          .filter(group -> group.number() == number)
+          .forEach(group -> group.member(machine).removeReplica());
+      machine.addTrace(TraceEvent.Kind.NODE, number, () -> "releases group " + number);
+    }
+    return isReleased;
   }
 
   @Override

@@ -65,4 +65,9 @@ final class StoredStates {
   void clear() {
     newest.clear();
   }
+
+  /// The node has released its replica of the group.
+  void forget(long group) {
+    newest.remove(group);
+  }
 }

@@ -1,0 +1,68 @@
+package io.quorate.runtime.recovery;
+
+import io.quorate.protocol.ForgottenLog;
+import io.quorate.protocol.multipaxos.MultiPaxosRecord;
+import io.quorate.runtime.codec.NodeRecord;
+import io.quorate.runtime.codec.NodeRecord.GroupReleased;
+import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.runtime.version.Format;
+import io.quorate.wal.LogRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The groups of which a node has ever released a replica. The log keeps one record for each until
+/// the group is dropped.
+public final class ReleaseRecords {
+  /// The first version of [Format#LOG_RECORDS] with these records.
+  private static final int FORMAT = 2;
+
+  private final Map<Long, GroupReleased> byGroup = new TreeMap<>();
+
+  ReleaseRecords() {}
+
+  public static boolean areAllowedAt(ClusterVersion version) {
+    return Format.LOG_RECORDS.newestAt(version) >= FORMAT;
+  }
+
+  /// Adds any record of the log, in the order in which they were written.
+  void replay(NodeRecord record) {
+    switch (record) {
+      case GroupReleased release -> add(release);
+      case NodeRecord.RaftBase(var group, _) -> returned(group);
+      case NodeRecord.MultiPaxos(var group, MultiPaxosRecord.LogStarted _) -> returned(group);
+      case NodeRecord.GroupDropped(var group) -> remove(group);
+      default -> {}
+    }
+  }
+
+  public void add(GroupReleased release) {
+    byGroup.put(release.group(), release);
+  }
+
+  /// A new log of the group begins.
+  public void returned(long group) {
+    forgotten(group).ifPresent(log -> add(new GroupReleased(group, log, true)));
+  }
+
+  public void remove(long group) {
+    byGroup.remove(group);
+  }
+
+  /// What is left of the group's earlier replicas, whether the node hosts it again or not.
+  public Optional<ForgottenLog> forgotten(long group) {
+    return Optional.ofNullable(byGroup.get(group)).map(GroupReleased::forgotten);
+  }
+
+  /// Whether the group was released, and has no new log.
+  public boolean isAbsent(long group) {
+    GroupReleased release = byGroup.get(group);
+    return release != null && !release.hasReturned();
+  }
+
+  public List<LogRecord> encode(RecordCodec codec) {
+    return byGroup.values().stream().map(codec::encode).toList();
+  }
+}
