@@ -16,6 +16,7 @@ import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.request.Commands;
 import io.quorate.runtime.request.RequestFuture;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -202,6 +203,28 @@ public final class Group<S extends StateMachine<R>, R> {
   /// Voters that have just restarted come last. To be called on the node's thread.
   public List<NodeId> transferCandidates() {
     return placement.warmestFirst(replica.transferCandidates());
+  }
+
+  /// Begins to transfer the leadership to a warm voter that is as healthy as this node and leads at
+  /// least two groups fewer. To be called on the node's thread.
+  ///
+  /// @param leaderships the number of groups that each node leads
+  /// @return whether there is such a voter
+  @API(status = INTERNAL)
+  public boolean transferToLessBusy(Map<NodeId, Integer> leaderships) {
+    Optional<NodeId> target =
+        placement.chooseLessBusy(number(), replica.transferCandidates(), leaderships);
+    if (target.isPresent()) {
+      replica.transferLeadershipTo(target.get());
+      context.wakeUp();
+    }
+    return target.isPresent();
+  }
+
+  /// Whether this node's log has room for commands. To be called on the node's thread.
+  @API(status = INTERNAL)
+  public boolean hasLogRoom() {
+    return placement.hasRoom(context.self());
   }
 
   /// Transfers the leadership to another voter, and completes when that one leads. Only the leader

@@ -45,13 +45,6 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   }
 
   @Override
-  public void spreadLeaders(long fixed, List<Long> movable) {
-    if (!driver.isStopped()) {
-      driver.node.spreadLeaders(fixed, movable);
-    }
-  }
-
-  @Override
   public NodeLoop loop() {
     return driver.loop;
   }

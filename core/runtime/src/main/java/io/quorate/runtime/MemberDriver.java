@@ -97,6 +97,11 @@ public final class MemberDriver {
     return isKnownAndSettled(status) && nextSteps(status, goal).isEmpty();
   }
 
+  /// Whether a step may still change the members, perhaps for an earlier goal.
+  public boolean isStepUnderWay() {
+    return isStepUnderWay;
+  }
+
   /// Begins the next step, unless one is under way. To be called regularly.
   public void advance(Goal goal) {
     Engine.Status basis = group.status().engine();

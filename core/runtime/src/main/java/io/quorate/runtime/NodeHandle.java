@@ -54,9 +54,6 @@ public interface NodeHandle {
   /// disk has missed the restore, and does not stop the node. To be called before the node starts.
   void markRestored();
 
-  /// See [io.quorate.runtime.node.Node#spreadLeaders]. To be called on the node's loop.
-  void spreadLeaders(long fixed, List<Long> movable);
-
   /// The traffic of the peer connections until now.
   Traffic traffic();
 

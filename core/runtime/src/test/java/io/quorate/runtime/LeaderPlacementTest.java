@@ -1,17 +1,14 @@
 package io.quorate.runtime;
 
-import static io.quorate.runtime.TestNode.GROUP;
 import static io.quorate.runtime.TestNode.SELF;
 import static io.quorate.runtime.TestNode.THREE;
 import static io.quorate.runtime.TestNode.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.raft.RaftMessage.Heartbeat;
 import io.quorate.protocol.raft.RaftMessage.HeartbeatReply;
-import io.quorate.protocol.raft.RaftMessage.PreVote;
 import io.quorate.protocol.raft.RaftMessage.RequestVote;
 import io.quorate.protocol.raft.RaftMessage.TimeoutNow;
 import io.quorate.protocol.raft.RaftMessage.Vote;
@@ -156,13 +153,7 @@ class LeaderPlacementTest {
   @Test
   void leaderships_are_not_spread_to_a_voter_that_is_warming_up() {
     TestNode leader = leaderSince(WARM_UP);
-    Configuration voters = Configuration.of(List.of(SELF, TWO, THREE));
-    Group<Notes, Integer> second = leader.node().host(GROUP + 1, voters, new Notes());
-    var _ = asked(leader, TIMEOUT.multipliedBy(3), NodeHealth.DEFAULT);
-    leader.receive(TWO, new PeerMessage.Protocol(GROUP + 1, new PreVote(1, true)));
-    leader.receive(TWO, new PeerMessage.Protocol(GROUP + 1, new Vote(1, true)));
-    assertThat(second.status().engine().leads()).isTrue();
-    restart(leader, TWO).node().spreadLeaders(GROUP + 1, List.of(GROUP));
+    assertThat(restart(leader, TWO).group().transferToLessBusy(Map.of(SELF, 2))).isTrue();
     assertThat(asked(leader, INTERVAL, NodeHealth.DEFAULT)).containsOnly(THREE);
   }
 

@@ -21,7 +21,6 @@ import io.quorate.server.cluster.MemberInquiry;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.cluster.RestoredPeers;
 import io.quorate.server.extension.ProtocolPort;
-import io.quorate.server.flags.Addresses;
 import io.quorate.server.flags.ClusterIds;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.flags.FlagException;
@@ -36,7 +35,6 @@ import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.PeerMetrics;
@@ -148,7 +146,6 @@ public final class EtcdServer implements AutoCloseable {
     live.start();
     reconcilePeriodically();
     inquirePeriodically();
-    spreadLeadersPeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
     HistoryReplacement.startIfDue(handle, core.keyspaces(), options.dataFolder());
@@ -471,28 +468,6 @@ public final class EtcdServer implements AutoCloseable {
     repeat(
         Collections.min(List.of(options.timing().heartbeatInterval(), RECONCILE_INTERVAL_MAX)),
         core::reconcile);
-  }
-
-  /// Keyspaces with addresses of their own stand for separate clusters, so they get separate
-  /// leaders.
-  private void spreadLeadersPeriodically() {
-    List<String> names =
-        options.addresses().listenKeyspaces().stream()
-            .map(Addresses.OfKeyspace::keyspace)
-            .distinct()
-            .toList();
-    if (!names.isEmpty()) {
-      repeat(
-          options.timing().electionTimeout().multipliedBy(3),
-          () ->
-              node.handle()
-                  .spreadLeaders(
-                      Keyspaces.DEFAULT_GROUP,
-                      names.stream()
-                          .flatMap(name -> core.keyspaces().find(name).stream())
-                          .map(keyspace -> keyspace.entry().group())
-                          .toList()));
-    }
   }
 
   /// Asks other members for changes that this server missed while it was down: it may have been

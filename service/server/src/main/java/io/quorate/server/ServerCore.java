@@ -9,6 +9,7 @@ import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
@@ -44,6 +45,7 @@ import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.AddressedKeyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.request.SessionIds;
+import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.keyspace.status.GroupMetrics;
 import io.quorate.server.keyspace.status.ReplicaMetrics;
@@ -56,6 +58,11 @@ import io.quorate.server.metadata.RequireLeader;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.server.peer.MemberCalls;
+import io.quorate.server.placement.LeaderBalancer;
+import io.quorate.server.placement.MemberPoll;
+import io.quorate.server.placement.MoveDriver;
+import io.quorate.server.placement.PlacementRounds;
+import io.quorate.server.placement.ReplicaReporter;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
@@ -79,9 +86,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -108,6 +117,10 @@ public final class ServerCore {
   private final AlarmRaiser alarmRaiser;
   private final Membership membership;
   private final ZonePublisher zone;
+  private final MemberPoll poll;
+  private final MoveDriver moves;
+  private final LeaderBalancer leaders;
+  private final PlacementRounds planning;
   private final AuthStore users;
   private final Coordinator coordinator;
   private final Inspection inspection;
@@ -151,7 +164,8 @@ public final class ServerCore {
             options.engine(),
             Quota.of(options.quotaBytes()));
     this.keyspaces =
-        new HostedKeyspaces(node, clusterId, state, cluster, defaultEntry, memory, scheduler);
+        new HostedKeyspaces(
+            node, clusterId, state, cluster, defaultEntry, memory, scheduler, this::chooseFounders);
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.removedReplicas = new RemovedReplicas(routes, streams);
     this.requestTimeout = requestTimeout;
@@ -162,7 +176,7 @@ public final class ServerCore {
         new Membership(
             state,
             cluster,
-            keyspaces::groups,
+            keyspaces::groupsEverywhere,
             new Membership.Rules(
                 options.memberRules().strict(),
                 options.memberRules().learnersMax(),
@@ -173,6 +187,23 @@ public final class ServerCore {
             newIds,
             names);
     this.zone = new ZonePublisher(state, cluster, options.zone());
+    this.poll =
+        new MemberPoll(
+            state,
+            memberCalls,
+            scheduler,
+            new ReplicaReporter(keyspaces::all, this::acceptsReplicas));
+    this.moves = new MoveDriver(state, cluster, keyspaces::all);
+    // Keyspaces with addresses stand for separate clusters, so they avoid the default one's leader.
+    this.leaders =
+        new LeaderBalancer(
+            keyspaces::all,
+            memberCalls,
+            options.timing().electionTimeout(),
+            !options.addresses().listenKeyspaces().isEmpty());
+    this.planning =
+        new PlacementRounds(
+            state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
     this.users = new AuthStore(state, cluster, scheduler, withoutLeaderMax());
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
@@ -225,8 +256,21 @@ public final class ServerCore {
     keyspace.size().confirmRefusals();
     alarmRaiser.reconcile(keyspace.problems());
     membership.reconcile();
+    moves.reconcile();
+    planning.reconcile();
+    leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
     users.maintain();
     zone.reconcile(node.clusterVersion());
+  }
+
+  private void chooseFounders(int replicas, Consumer<Collection<NodeId>> reply) {
+    poll.ask(report -> reply.accept(report.founders(state, replicas)));
+  }
+
+  private boolean acceptsReplicas() {
+    return state.placementSettings().zoneOf(memberCalls.self()).equals(options.zone())
+        && cluster.hasLogRoom()
+        && !KeyspaceSize.isNearlyFull(accounts.of(Share.RESIDENT));
   }
 
   /// All groups that this server currently hosts.
@@ -334,8 +378,8 @@ public final class ServerCore {
     methods.add(new BackupService(selector, backup, stallTimeout).method());
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
-    methods.addAll(new KeyspaceService(keyspaces, state, options.engine()).methods());
-    methods.addAll(new PlacementService(keyspaces, state).methods());
+    methods.addAll(new KeyspaceService(keyspaces, state, poll, options.engine()).methods());
+    methods.addAll(new PlacementService(keyspaces, state, poll).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     return new ClientServices(

@@ -1,14 +1,10 @@
 package io.quorate.runtime.node;
 
-import io.quorate.protocol.NodeId;
 import io.quorate.runtime.peer.LeaderPlacement;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /// Transfers the leaderships of a node's replicas as its [LeaderPlacement] decides.
@@ -32,30 +28,6 @@ final class LeaderTransfers {
         placement
             .chooseHealthier(replica.group(), replica.transferCandidates(), now)
             .ifPresent(replica::transferLeadershipTo);
-      }
-    }
-  }
-
-  /// See [Node#spreadLeaders].
-  void spread(long fixed, List<Long> movable) {
-    List<Replica<?, ?>> counted = new ArrayList<>(replicas.all());
-    counted.removeIf(replica -> replica.group() != fixed && !movable.contains(replica.group()));
-    Map<NodeId, Integer> leaderships = new TreeMap<>();
-    for (Replica<?, ?> replica : counted) {
-      replica
-          .engineStatus()
-          .leader()
-          .ifPresent(leader -> leaderships.merge(leader, 1, Integer::sum));
-    }
-    placement.forgetExpired(context.now());
-    counted.removeIf(replica -> replica.group() == fixed);
-    for (Replica<?, ?> replica : counted) {
-      Optional<NodeId> target =
-          placement.chooseLessBusy(replica.group(), replica.transferCandidates(), leaderships);
-      if (target.isPresent()) {
-        replica.transferLeadershipTo(target.get());
-        context.wakeUp();
-        return;
       }
     }
   }

@@ -574,14 +574,6 @@ public final class Node {
     inbox.onMemberNotice(listener);
   }
 
-  /// Transfers one leadership if this node leads at least two more of these groups than an equally
-  /// healthy voter. Each transfer makes the numbers more even, so repeated calls come to rest.
-  ///
-  /// @param fixed a group that counts, and whose leader stays where it is
-  public void spreadLeaders(long fixed, List<Long> movable) {
-    transfers.spread(fixed, movable);
-  }
-
   /// Transfers the leadership of the groups that this node leads, as far as another voter could
   /// take over at once.
   ///

@@ -190,7 +190,7 @@ public final class LeaderPlacement {
         || reports.values().stream().anyMatch(report -> isHealthier(report, now));
   }
 
-  public void forgetExpired(long now) {
+  private void forgetExpired(long now) {
     reports.values().removeIf(report -> now - report.reportedAt >= REPORT_TIMEOUTS * timeoutNanos);
     warmAt.values().removeIf(at -> at <= now);
     pausedUntil
@@ -239,6 +239,7 @@ public final class LeaderPlacement {
   /// @param leaderships the number of groups that each node leads
   public Optional<NodeId> chooseLessBusy(
       long group, List<NodeId> candidates, Map<NodeId, Integer> leaderships) {
+    forgetExpired(context.now());
     int most = leaderships.getOrDefault(context.self(), 0) - 2;
     Optional<NodeId> target =
         candidates.stream()

@@ -95,6 +95,25 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return placementSettings;
   }
 
+  /// Whether some group is not on all members alike, or will not be. Takes time in proportion to
+  /// the number of keyspaces.
+  public boolean usesPlacement() {
+    return placementSettings.defaultReplicas() > 0
+        || !placementSettings.voters().isEmpty()
+        || catalogue.byName().values().stream()
+            .map(KeyspaceEntry::placement)
+            .anyMatch(each -> each.replicas() > 0 || each.isMoving() || !each.isEverywhere());
+  }
+
+  /// Whether only the [PlacementSettings#voters] should vote in a group. Thread-safe.
+  public boolean limitsVotersOf(long group) {
+    if (placementSettings.voters().isEmpty()) {
+      return false;
+    }
+    KeyspaceEntry trees = catalogue.byName().get(KeyspaceEntry.OF_TREES);
+    return group <= Catalogue.EMPTY.lastGroup() || (trees != null && trees.group() == group);
+  }
+
   /// The active alarms. Thread-safe.
   public AlarmList alarms() {
     return alarms;
@@ -184,6 +203,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private KeyspaceAnswer apply(KeyspaceCommand command) {
     KeyspaceAnswer answer = catalogue.answer(command, memberIds());
     if (answer instanceof KeyspaceAnswer.Changed(var entry)) {
+      if (addsDrainingMember(entry)) {
+        return KeyspaceAnswer.Refusal.MEMBER_GONE;
+      }
       catalogue =
           command instanceof KeyspaceCommand.Drop
               ? catalogue.without(entry)
@@ -215,6 +237,14 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     AlarmList before = alarms;
     alarms = before.after(command);
     return new AlarmAnswer(alarms, !alarms.equals(before));
+  }
+
+  /// A drained member may be removed at any moment, so it must not become a holder again.
+  private boolean addsDrainingMember(KeyspaceEntry changed) {
+    KeyspaceEntry before = catalogue.byName().get(changed.name());
+    return changed.placement().members().stream()
+        .filter(member -> placementSettings.draining().contains(member))
+        .anyMatch(member -> before == null || !before.placement().isHeldBy(member));
   }
 
   private int snapshotFormat() {

@@ -20,6 +20,9 @@ public record KeyspaceEntry(
     Placement placement) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?");
 
+  /// The keyspace of ZooKeeper's clients, which is placed like the cluster's own groups.
+  public static final String OF_TREES = "zookeeper";
+
   /// Describes valid names.
   public static final String NAME_RULE =
       "1 to 64 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends";

@@ -34,6 +34,16 @@ public sealed interface MemberAnswer extends ClusterAnswer {
   /// No leader of this group could say in time whether it accepts the change. Nothing has changed.
   record NoLeader(String group) implements MemberAnswer {}
 
+  /// The member is still a member. It will be removed when it has given up its replicas.
+  ///
+  /// @param groups the names of the groups that still need it
+  /// @param isPaused whether no move can begin
+  record Draining(List<String> groups, boolean isPaused) implements MemberAnswer {
+    public Draining {
+      groups = List.copyOf(groups);
+    }
+  }
+
   /// The member list has changed, but some groups have not adopted it in time. They still will.
   ///
   /// @param delays for each such group, what it waits for

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Checks a change of the members with the leaders of all groups, and submits it to [ClusterState].
-/// These are the first two of the phases that [Membership] describes. Used on the node's thread.
+/// Checks a change of the members with the leaders of all groups. This is the first of the phases
+/// that [Membership] describes. Used on the node's thread.
 final class MemberChangeAttempt {
   /// This server has just joined the group and does not know its members yet. This is transient.
   private static final Outcome<Optional<ChangeRefused.Reason>> JOINING =
@@ -34,12 +34,12 @@ final class MemberChangeAttempt {
   private final Scheduler scheduler;
   private final long deadline;
   private final Consumer<Outcome<MemberAnswer>> reply;
-  private final Consumer<Outcome<MemberAnswer>> whenDecided;
+  private final Consumer<MemberCommand.Change> whenPermitted;
 
-  /// @param keyspaces all groups except `cluster`
+  /// @param keyspaces the groups on every member, except `cluster`
   /// @param deadline until when transient objections are retried, in the time of the scheduler
   /// @param reply receives the answer if the change is refused or its outcome is unknown
-  /// @param whenDecided receives the answer if the change is committed
+  /// @param whenPermitted receives the command if no leader objects
   MemberChangeAttempt(
       MemberChange change,
       Membership.Rules rules,
@@ -49,7 +49,7 @@ final class MemberChangeAttempt {
       Scheduler scheduler,
       long deadline,
       Consumer<Outcome<MemberAnswer>> reply,
-      Consumer<Outcome<MemberAnswer>> whenDecided) {
+      Consumer<MemberCommand.Change> whenPermitted) {
     this.change = change;
     this.rules = rules;
     this.cluster = cluster;
@@ -58,7 +58,7 @@ final class MemberChangeAttempt {
     this.scheduler = scheduler;
     this.deadline = deadline;
     this.reply = reply;
-    this.whenDecided = whenDecided;
+    this.whenPermitted = whenPermitted;
   }
 
   void begin() {
@@ -113,7 +113,7 @@ final class MemberChangeAttempt {
       Map<Group<?, ?>, Outcome<Optional<ChangeRefused.Reason>>> objections,
       MemberCommand.Change command) {
     if (!groups.hasNext()) {
-      decide(command);
+      whenPermitted.accept(command);
       return;
     }
     Group<?, ?> group = groups.next();
@@ -168,19 +168,6 @@ final class MemberChangeAttempt {
                         .thenAccept(answer);
               }
             }
-          }
-        });
-  }
-
-  private void decide(MemberCommand.Change command) {
-    cluster.submit(
-        command.encode(),
-        outcome -> {
-          Outcome<MemberAnswer> decided = outcome.map(MemberAnswer.class::cast);
-          if (decided instanceof Outcome.Done(MemberAnswer.Members _, _)) {
-            whenDecided.accept(decided);
-          } else {
-            reply.accept(decided);
           }
         });
   }

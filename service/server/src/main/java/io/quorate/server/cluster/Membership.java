@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -65,6 +67,10 @@ import java.util.stream.Stream;
 /// current list are skipped until it changes again, so the cost does not grow with the number of
 /// groups.
 ///
+/// Keyspaces with a [Placement] on some members take no part in these phases. Where there are such
+/// keyspaces, a removal that has passed the check only marks the member as draining. The leader of
+/// `cluster` removes it when the planner has moved its replicas away.
+///
 /// Thread-safe, except for [#reconcile], which runs on the node's thread.
 public final class Membership {
   private final ClusterState state;
@@ -89,6 +95,12 @@ public final class Membership {
   private final List<PendingAnswer> pendingAnswers = new ArrayList<>();
   private MemberList knownMembers = MemberList.EMPTY;
   private List<Group<?, ?>> knownGroups = List.of();
+  private Set<NodeId> knownVoters = Set.of();
+
+  /// Selects among the drained members, so that a refused removal does not delay the others.
+  private int drainedRemovals;
+
+  private boolean isRemovingDrained;
 
   /// Limits for changes.
   ///
@@ -141,19 +153,20 @@ public final class Membership {
     }
   }
 
-  /// An answer that is sent when the committed configuration of every group satisfies `reached`.
+  /// An answer that is sent when every group has adopted a change.
   private static final class PendingAnswer {
-    private final Predicate<Configuration> reached;
+    private final Predicate<Group<?, ?>> reached;
     private final Runnable answer;
 
-    PendingAnswer(Predicate<Configuration> reached, Runnable answer) {
+    PendingAnswer(Predicate<Group<?, ?>> reached, Runnable answer) {
       this.reached = reached;
       this.answer = answer;
     }
   }
 
   /// @param state the state of the group `cluster`
-  /// @param keyspaces all other groups; returns the same list instance until the groups change
+  /// @param keyspaces the other groups that are on every member; returns the same list instance
+  ///   until the groups change
   /// @param node receives the addresses of the members
   /// @param newIds generates ids for added members: unique, and never 0, which means "no member"
   /// @param names knows the founders' names before they have started
@@ -186,6 +199,12 @@ public final class Membership {
     return member == null
         ? !cluster.status().engine().configuration().isVoter(self)
         : member.learner();
+  }
+
+  /// Whether a replica of this server is a learner that should become a voter. In a group with
+  /// chosen voters, the other members stay learners, and serve like voters.
+  public boolean awaitsVoteIn(Group<?, ?> group) {
+    return group.status().engine().isLearner() && !state.limitsVotersOf(group.number());
   }
 
   /// All members, by id.
@@ -260,19 +279,50 @@ public final class Membership {
   }
 
   public void remove(long id, Consumer<Outcome<MemberAnswer>> reply) {
-    change(MemberChange.remove(id, rules), reply);
+    MemberChange removal = MemberChange.remove(id, rules);
+    check(
+        removal,
+        reply,
+        (command, deadline) -> {
+          if (state.usesPlacement()) {
+            NodeId member = new NodeId(id);
+            setDraining(
+                member, true, reply, () -> answerWhenRemoved(member, removal, deadline, reply));
+          } else {
+            decide(removal, command, deadline, reply);
+          }
+        });
   }
 
   public void move(long id, List<HttpUrl> peerUrls, Consumer<Outcome<MemberAnswer>> reply) {
     change(MemberChange.move(id, HttpUrl.texts(peerUrls)), reply);
   }
 
-  /// Makes a learner a voter.
+  /// Makes a learner a voter, or cancels the removal of a draining member.
   public void promote(long id, Consumer<Outcome<MemberAnswer>> reply) {
-    change(MemberChange.promote(id, rules), reply);
+    NodeId member = new NodeId(id);
+    change(
+        MemberChange.promote(id, rules),
+        outcome -> {
+          if (outcome instanceof Outcome.Done(var answer, _)
+              && answer.equals(MemberAnswer.Refusal.NOT_A_LEARNER)
+              && isDraining(member)) {
+            setDraining(member, false, reply, () -> reply.accept(currentMembers()));
+          } else {
+            reply.accept(outcome);
+          }
+        });
   }
 
   private void change(MemberChange change, Consumer<Outcome<MemberAnswer>> reply) {
+    check(change, reply, (command, deadline) -> decide(change, command, deadline, reply));
+  }
+
+  /// @param whenPermitted receives the command, and the deadline of the request
+  private void check(
+      MemberChange change,
+      Consumer<Outcome<MemberAnswer>> reply,
+      BiConsumer<MemberCommand.Change, Long> whenPermitted) {
     scheduler.execute(() -> {
       long deadline = scheduler.nanoTime() + rules.timeout.toNanos();
       new MemberChangeAttempt(
@@ -284,35 +334,139 @@ public final class Membership {
               scheduler,
               deadline,
               reply,
-              decided -> answerWhenReached(change, decided, deadline, reply))
+              command -> whenPermitted.accept(command, deadline))
           .begin();
     });
   }
 
-  /// Answers when all groups have adopted the change, or at the deadline.
-  private void answerWhenReached(
+  private void decide(
       MemberChange change,
-      Outcome<MemberAnswer> decided,
+      MemberCommand.Change command,
       long deadline,
       Consumer<Outcome<MemberAnswer>> reply) {
-    PendingAnswer reached = new PendingAnswer(change.reached(), () -> reply.accept(decided));
-    pendingAnswers.add(reached);
+    Predicate<Group<?, ?>> reached =
+        group ->
+            (command instanceof MemberCommand.Promote && state.limitsVotersOf(group.number()))
+                || hasReached(group, change.reached());
+    cluster.submit(
+        command.encode(),
+        outcome -> {
+          Outcome<MemberAnswer> decided = outcome.map(MemberAnswer.class::cast);
+          if (decided instanceof Outcome.Done(MemberAnswer.Members _, _)) {
+            await(
+                new PendingAnswer(reached, () -> reply.accept(decided)),
+                deadline,
+                () -> reply.accept(new Outcome.Done<>(delays(reached), 0)));
+          } else {
+            reply.accept(decided);
+          }
+        });
+  }
+
+  private void await(PendingAnswer answer, long deadline, Runnable onTimeout) {
+    pendingAnswers.add(answer);
     scheduler.schedule(
         Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime())),
         () -> {
-          if (pendingAnswers.remove(reached)) {
-            reply.accept(new Outcome.Done<>(new MemberAnswer.NotFollowed(delays(change)), 0));
+          if (pendingAnswers.remove(answer)) {
+            onTimeout.run();
           }
         });
   }
 
   /// What the groups wait for that have not adopted the change.
-  private List<String> delays(MemberChange change) {
+  private MemberAnswer delays(Predicate<Group<?, ?>> reached) {
     List<Member> members = state.members();
-    return Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
-        .filter(group -> !hasReached(group, change.reached()))
-        .map(group -> GroupDelay.of(group, members, names))
-        .toList();
+    return new MemberAnswer.NotFollowed(
+        Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
+            .filter(reached.negate())
+            .map(group ->
+                GroupDelay.of(
+                    group, state.limitsVotersOf(group.number()) ? List.of() : members, names))
+            .toList());
+  }
+
+  // ---- draining
+
+  private boolean isDraining(NodeId member) {
+    return state.placementSettings().draining().contains(member);
+  }
+
+  private Outcome<MemberAnswer> currentMembers() {
+    return new Outcome.Done<>(new MemberAnswer.Members(state.members()), 0);
+  }
+
+  private void setDraining(
+      NodeId member, boolean isDraining, Consumer<Outcome<MemberAnswer>> onFailure, Runnable done) {
+    cluster.submit(
+        new PlacementCommand.SetDraining(member, isDraining).encode(),
+        outcome -> {
+          if (outcome instanceof Outcome.Done(PlacementAnswer.Changed _, _)) {
+            done.run();
+          } else {
+            onFailure.accept(outcome.map(_ -> MemberAnswer.Refusal.NOT_FOUND));
+          }
+        });
+  }
+
+  /// Waits for half of the remaining time, so that etcdctl gets the answer before its own timeout.
+  private void answerWhenRemoved(
+      NodeId member, MemberChange removal, long deadline, Consumer<Outcome<MemberAnswer>> reply) {
+    BooleanSupplier isRemoved = () -> state.memberList().removed().contains(member.value());
+    Predicate<Group<?, ?>> reached =
+        group -> isRemoved.getAsBoolean() && hasReached(group, removal.reached());
+    await(
+        new PendingAnswer(reached, () -> reply.accept(currentMembers())),
+        deadline - (deadline - scheduler.nanoTime()) / 2,
+        () -> {
+          MemberAnswer unfinished =
+              isDraining(member)
+                  ? new MemberAnswer.Draining(
+                      groupsThatNeed(member), state.placementSettings().paused())
+                  : MemberAnswer.Refusal.CHANGED;
+          reply.accept(
+              new Outcome.Done<>(isRemoved.getAsBoolean() ? delays(reached) : unfinished, 0));
+        });
+  }
+
+  /// The names of the groups in which the planner has to replace a member before its removal.
+  private List<String> groupsThatNeed(NodeId member) {
+    Stream<String> placed =
+        state.catalogue().entries().stream()
+            .filter(
+                entry -> !entry.placement().isEverywhere() && entry.placement().isHeldBy(member))
+            .map(entry -> "keyspace " + entry.name());
+    Stream<String> own =
+        Stream.concat(keyspaces.get().stream(), Stream.of(cluster))
+            .filter(group ->
+                state.limitsVotersOf(group.number())
+                    && !hasReached(group, now -> !now.isVoter(member)))
+            .map(group -> GroupDelay.name(group, names));
+    return Stream.concat(placed, own).toList();
+  }
+
+  private boolean isDrained(NodeId member) {
+    return isDraining(member) && groupsThatNeed(member).isEmpty();
+  }
+
+  private void removeDrainedMember() {
+    List<NodeId> drained =
+        state.placementSettings().draining().stream().filter(this::isDrained).toList();
+    if (drained.isEmpty()) {
+      return;
+    }
+    NodeId member = drained.get(Math.floorMod(drainedRemovals++, drained.size()));
+    isRemovingDrained = true;
+    check(
+        MemberChange.remove(member.value(), rules),
+        _ -> isRemovingDrained = false,
+        (command, _) -> {
+          if (isDrained(member)) {
+            cluster.submit(command.encode(), _ -> isRemovingDrained = false);
+          } else {
+            isRemovingDrained = false;
+          }
+        });
   }
 
   // ---- following the member list
@@ -323,9 +477,11 @@ public final class Membership {
   public void reconcile() {
     MemberList memberList = state.memberList();
     List<Group<?, ?>> groups = keyspaces.get();
-    if (memberList != knownMembers || groups != knownGroups) {
-      Set<Group<?, ?>> unchanged =
-          memberList == knownMembers ? new HashSet<>(knownGroups) : Set.of();
+    Set<NodeId> voters = state.placementSettings().voters();
+    boolean hasSameGoal = memberList == knownMembers && voters.equals(knownVoters);
+    if (!hasSameGoal || groups != knownGroups) {
+      Set<Group<?, ?>> unchanged = hasSameGoal ? new HashSet<>(knownGroups) : Set.of();
+      knownVoters = voters;
       knownMembers = memberList;
       knownGroups = groups;
       pendingGroups.keySet().retainAll(groups);
@@ -337,21 +493,22 @@ public final class Membership {
     if (!memberList.members().isEmpty()) {
       advanceGroups(memberList);
     }
+    if (!isRemovingDrained && cluster.status().engine().leads()) {
+      removeDrainedMember();
+    }
     List<PendingAnswer> done =
         pendingAnswers.stream()
-            .filter(each ->
-                groups.stream().allMatch(group -> hasReached(group, each.reached))
-                    && hasReached(cluster, each.reached))
+            .filter(each -> groups.stream().allMatch(each.reached) && each.reached.test(cluster))
             .toList();
     pendingAnswers.removeAll(done);
     done.forEach(each -> each.answer.run());
   }
 
   private void advanceGroups(MemberList memberList) {
-    ListedMembers goal = new ListedMembers(cluster, memberList.members());
+
     List<Group<?, ?>> behind = new ArrayList<>();
     pendingGroups.forEach((group, pending) -> {
-      pending.driver.advance(goal);
+      pending.driver.advance(goalOf(group));
       if (!hasOnlyMembers(memberList, group)) {
         behind.add(group);
       } else if (!pending.isNewerThan(memberList)) {
@@ -360,14 +517,23 @@ public final class Membership {
       }
     });
     if (behind.isEmpty()) {
-      clusterDriver.advance(goal);
+      clusterDriver.advance(goalOf(cluster));
     } else if (!memberList.byId().containsKey(self.value())
         && behind.stream().allMatch(group -> group.status().engine().leader().isEmpty())) {
       handOver(memberList);
     }
+    // Chosen voters can return to an earlier set, which a replica that is behind seems to have.
     pendingGroups
         .values()
-        .removeIf(each -> each.driver.hasReached(goal) && each.isNewerThan(memberList));
+        .removeIf(each ->
+            !state.limitsVotersOf(each.group.number())
+                && !each.driver.isStepUnderWay()
+                && each.driver.hasReached(goalOf(each.group))
+                && each.isNewerThan(memberList));
+  }
+
+  private ListedMembers goalOf(Group<?, ?> group) {
+    return new ListedMembers(cluster, state, group.number(), Placement.EVERYWHERE);
   }
 
   /// A removed server that was cut off never learns that a group has removed it: the leader of that

@@ -104,7 +104,8 @@ final class MaintenanceService {
             .setRaftIndex(status.engine().commitIndex())
             .setRaftTerm(status.engine().epoch())
             .setRaftAppliedIndex(status.appliedIndex())
-            .setIsLearner(status.engine().isLearner() || membership.isLearner())
+            .setIsLearner(
+                membership.awaitsVoteIn(keyspace.keys().group()) || membership.isLearner())
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (status.engine().leader().isEmpty()) {
       builder.addErrors("etcdserver: no leader");

@@ -5,6 +5,7 @@ import io.grpc.Status.Code;
 import io.quorate.protocol.Event.ChangeRefused;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.rpc.Errors;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// Why the members of the cluster were not changed, or not everywhere, as clients see it.
@@ -65,15 +66,28 @@ public final class MemberErrors {
             .formatted(answer.group()));
   }
 
-  /// Names only some groups: there may be thousands.
-  public static Status of(MemberAnswer.NotFollowed answer) {
-    int others = answer.delays().size() - DELAYS_MAX;
+  public static Status of(MemberAnswer.Draining answer) {
     return Status.UNAVAILABLE.withDescription(
-        ("quorate: the members were changed, but not everywhere yet: %s%s; start the members that"
+        ("quorate: the member is draining%s%s; it is removed and stops by itself when its replicas have moved, so"
+                + " do not stop it; 'quorate status' shows the moves, and 'member promote' cancels the removal")
+            .formatted(
+                answer.groups().isEmpty() ? "" : " and still holds " + firstOf(answer.groups()),
+                answer.isPaused() ? ", but moves are paused" : ""));
+  }
+
+  public static Status of(MemberAnswer.NotFollowed answer) {
+
+    return Status.UNAVAILABLE.withDescription(
+        ("quorate: the members were changed, but not everywhere yet: %s; start the members that"
                 + " are down, stop no other, and do not repeat the change; a removed member stops"
                 + " by itself")
-            .formatted(
-                answer.delays().stream().limit(DELAYS_MAX).collect(Collectors.joining(", ")),
-                others > 0 ? ", and %d more".formatted(others) : ""));
+            .formatted(firstOf(answer.delays())));
+  }
+
+  /// Names only some groups: there may be thousands.
+  private static String firstOf(List<String> groups) {
+    int others = groups.size() - DELAYS_MAX;
+    return groups.stream().limit(DELAYS_MAX).collect(Collectors.joining(", "))
+        + (others > 0 ? ", and %d more".formatted(others) : "");
   }
 }

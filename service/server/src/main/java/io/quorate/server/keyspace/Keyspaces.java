@@ -14,7 +14,7 @@ public interface Keyspaces {
   String DEFAULT = "default";
 
   /// The keyspace that the port for ZooKeeper's clients uses.
-  String OF_TREES = "zookeeper";
+  String OF_TREES = KeyspaceEntry.OF_TREES;
 
   /// Number of the group that stores the default keyspace.
   long DEFAULT_GROUP = 2;

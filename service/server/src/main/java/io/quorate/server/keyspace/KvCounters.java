@@ -63,6 +63,11 @@ public final class KvCounters implements MetricSource {
     }
   }
 
+  /// The number of operations on keys.
+  public long operations() {
+    return puts.sum() + deletes.sum() + ranges.sum();
+  }
+
   /// The number of operations on keys by type: `put`, `delete` and `range`.
   public SortedMap<String, Long> byType() {
     return new TreeMap<>(Map.of("put", puts.sum(), "delete", deletes.sum(), "range", ranges.sum()));

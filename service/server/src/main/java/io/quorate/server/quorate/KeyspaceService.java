@@ -26,6 +26,7 @@ import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.hosting.KeyspaceChanges;
 import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -39,12 +40,15 @@ import java.util.function.Consumer;
 public final class KeyspaceService {
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
+  private final MemberPoll poll;
   private final EngineName engine;
 
   /// @param engine the engine of the default keyspace, and the default for new ones
-  public KeyspaceService(HostedKeyspaces keyspaces, ClusterState state, EngineName engine) {
+  public KeyspaceService(
+      HostedKeyspaces keyspaces, ClusterState state, MemberPoll poll, EngineName engine) {
     this.keyspaces = keyspaces;
     this.state = state;
+    this.poll = poll;
     this.engine = engine;
   }
 
@@ -206,8 +210,27 @@ public final class KeyspaceService {
                   ListKeyspacesResponse.Builder answer =
                       ListKeyspacesResponse.newBuilder().addKeyspaces(infoOfDefault());
                   entries.forEach(entry -> answer.addKeyspaces(info(entry)));
-                  reply.answer(answer.build());
+                  addRemoteSizes(answer, reply);
                 }));
+  }
+
+  /// Answers with the sizes of the keyspaces that only other members hold.
+  private void addRemoteSizes(
+      ListKeyspacesResponse.Builder answer, Reply<ListKeyspacesResponse> reply) {
+    List<KeyspaceInfo> listed = List.copyOf(answer.getKeyspacesList());
+    if (listed.stream().allMatch(info -> info.getBytesInUse() >= 0)) {
+      reply.answer(answer.build());
+      return;
+    }
+    poll.ask(report -> {
+      answer.clearKeyspaces();
+      for (KeyspaceInfo info : listed) {
+        answer.addKeyspaces(
+            info.toBuilder()
+                .setBytesInUse(report.bytesInUse(info.getGroup()).orElse(info.getBytesInUse())));
+      }
+      reply.answer(answer.build());
+    });
   }
 
   private static Consumer<Outcome<KeyspaceAnswer>> changed(

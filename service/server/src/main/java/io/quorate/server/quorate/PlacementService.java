@@ -2,17 +2,33 @@ package io.quorate.server.quorate;
 
 import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.ConfigurePlacementResponse;
+import io.quorate.api.keyspace.KeyspacePlacement;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.MemberPlacement;
 import io.quorate.api.keyspace.PlacementPolicy;
+import io.quorate.api.keyspace.PlacementRequest;
+import io.quorate.api.keyspace.PlacementResponse;
+import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.placement.MemberPoll;
+import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The calls of Quorate's `Keyspaces` service that show and configure the placement of replicas.
 public final class PlacementService {
@@ -20,14 +36,90 @@ public final class PlacementService {
 
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
+  private final MemberPoll poll;
 
-  public PlacementService(HostedKeyspaces keyspaces, ClusterState state) {
+  public PlacementService(HostedKeyspaces keyspaces, ClusterState state, MemberPoll poll) {
     this.keyspaces = keyspaces;
     this.state = state;
+    this.poll = poll;
   }
 
   public List<UnaryMethod<?, ?>> methods() {
-    return List.of(new UnaryMethod<>(KeyspacesGrpc.getConfigurePlacementMethod(), this::configure));
+    return List.of(
+        new UnaryMethod<>(KeyspacesGrpc.getConfigurePlacementMethod(), this::configure),
+        new UnaryMethod<>(KeyspacesGrpc.getPlacementMethod(), this::show));
+  }
+
+  private void show(PlacementRequest request, Reply<PlacementResponse> reply) {
+    if (!state.usesPlacement() && !keyspaces.changes().placementSupport().isGiven()) {
+      reply.fail(SettingChecks.UNSUPPORTED);
+      return;
+    }
+    String name = request.getKeyspace();
+    poll.ask(report -> {
+      PlacementResponse.Builder response =
+          PlacementResponse.newBuilder().setPolicy(message(state.placementSettings()));
+      state.members().forEach(member -> response.addMembers(memberMessage(member, report)));
+      Stream.concat(
+              keyspaces.find(Keyspaces.DEFAULT).map(Keyspace::entry).stream(),
+              state.catalogue().entries().stream())
+          .filter(entry -> name.isEmpty() || entry.name().equals(name))
+          .forEach(entry -> response.addKeyspaces(keyspaceMessage(entry, report)));
+      if (response.getKeyspacesCount() == 0) {
+        reply.fail(KeyspaceSelector.unknown(name));
+      } else {
+        reply.answer(response.build());
+      }
+    });
+  }
+
+  private MemberPlacement memberMessage(Member member, PlacementReport report) {
+    NodeId id = new NodeId(member.id());
+    return MemberPlacement.newBuilder()
+        .setId(member.id())
+        .setName(member.name())
+        .setZone(state.placementSettings().zoneOf(id))
+        .addAllClientUrls(member.clientUrls())
+        .setDraining(state.placementSettings().draining().contains(id))
+        .setUp(report.isUp(id))
+        .build();
+  }
+
+  private KeyspacePlacement keyspaceMessage(KeyspaceEntry entry, PlacementReport report) {
+    Placement placement = entry.placement();
+    List<NodeId> voters = report.voters(entry.group());
+    Collection<NodeId> wanted = wantedVoters(entry);
+    long votersUp = voters.stream().filter(report::isUp).count();
+    NodeId leader = report.leaders().get(entry.group());
+    return KeyspacePlacement.newBuilder()
+        .setName(entry.name())
+        .setGroup(entry.group())
+        .setWantedReplicas(placement.replicas())
+        .addAllReplicas(ids(state.memberIds(), placement::isHeldBy))
+        .setLeader(leader == null ? 0 : leader.value())
+        .setMoving(placement.isMoving())
+        .addAllJoining(ids(wanted, id -> placement.isMoving() && !voters.contains(id)))
+        .addAllLeaving(ids(state.memberIds(), id -> placement.leaving().contains(id)))
+        .setUnderReplicated(
+            votersUp < (placement.replicas() > 0 ? placement.replicas() : wanted.size()))
+        .setLostMajority(votersUp <= voters.size() / 2)
+        .build();
+  }
+
+  private Collection<NodeId> wantedVoters(KeyspaceEntry entry) {
+    if (state.limitsVotersOf(entry.group())) {
+      return state.placementSettings().voters();
+    }
+    return entry.placement().isEverywhere()
+        ? state.members().stream()
+            .filter(member -> !member.learner())
+            .map(member -> new NodeId(member.id()))
+            .toList()
+        : entry.placement().members();
+  }
+
+  private static List<Long> ids(Collection<NodeId> members, Predicate<NodeId> filter) {
+    return members.stream().filter(filter).map(NodeId::value).toList();
   }
 
   private void configure(

@@ -12,6 +12,10 @@ import java.util.Optional;
 
 /// Checks the settings in one request of the `Keyspaces` service, and keeps the first objection.
 final class SettingChecks {
+  static final Status UNSUPPORTED =
+      Status.FAILED_PRECONDITION.withDescription(
+          "quorate: placement, limits and updates of keyspaces need cluster version 0.5; upgrade all members and remove --cluster-version (see quorate status)");
+
   /// Durations are computed in nanoseconds, so they must be far below 292 years.
   private static final long MILLIS_MAX = Duration.ofDays(36_500).toMillis();
 
@@ -97,9 +101,7 @@ final class SettingChecks {
             keyspaces.refresh(
                 outcome -> call.continueRead(outcome, _ -> ifEnoughMembers(call, change)));
           } else {
-            call.fail(
-                Status.FAILED_PRECONDITION.withDescription(
-                    "quorate: placement, limits and updates of keyspaces need cluster version 0.5; upgrade all members and remove --cluster-version (see quorate status)"));
+            call.fail(UNSUPPORTED);
           }
         });
   }

@@ -163,6 +163,7 @@ class MembershipTest {
   private static String errorOf(MemberAnswer answer) {
     return switch (answer) {
       case MemberAnswer.NoLeader noLeader -> MemberErrors.of(noLeader).toString();
+      case MemberAnswer.Draining draining -> MemberErrors.of(draining).toString();
       case MemberAnswer.NotFollowed delays -> MemberErrors.of(delays).toString();
       default -> throw new AssertionError(answer);
     };

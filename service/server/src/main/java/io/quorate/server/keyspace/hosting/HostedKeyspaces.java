@@ -16,6 +16,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
@@ -46,12 +47,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hosts the keyspaces that are listed in the cluster's [Catalogue]. [#changes] can change that.
+/// Hosts the keyspaces that the cluster's [Catalogue] places on this server. [#changes] can change
+/// that.
 ///
 /// The catalogue names the founders of a keyspace's group. When a founder sees the new entry, it
-/// starts the group with exactly these members. Every other server hosts an empty replica, and the
+/// starts the group with exactly these members. Every other holder hosts an empty replica, and the
 /// leader of the group adds it ([io.quorate.runtime.MemberDriver]). When an entry disappears, each
-/// server deletes its replica on its own.
+/// server deletes its replica on its own, and so does a former holder when a move has ended.
 ///
 /// Thread-safe, except for [#reconcile], which runs on the node's thread.
 public final class HostedKeyspaces implements Keyspaces {
@@ -67,6 +69,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final KeyspaceMemory memory;
   private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
   private final Scheduler scheduler;
+  private final FounderChoice founderChoice;
   private final Participants participants = new ForTransactions();
   private final SessionIds sessionIds;
 
@@ -74,12 +77,16 @@ public final class HostedKeyspaces implements Keyspaces {
   private volatile Map<String, Keyspace> hosted;
 
   private volatile List<Group<?, ?>> groups;
+  private volatile List<Group<?, ?>> groupsEverywhere;
   private volatile boolean leasesAreSupported;
   private volatile boolean usersAreSupported;
   private volatile boolean treesAreSupported;
   private volatile boolean nodeQuotasAreSupported;
   private boolean isRegistered;
   private volatile Catalogue seen = Catalogue.EMPTY;
+
+  /// When a release that had to wait is tried again, in the node's time.
+  private long releaseRetryAt = Long.MAX_VALUE;
 
   /// It has once had everything of all groups.
   private volatile boolean hasCaughtUp;
@@ -96,17 +103,20 @@ public final class HostedKeyspaces implements Keyspaces {
       Group<ClusterState, ClusterAnswer> cluster,
       KeyspaceEntry defaultEntry,
       KeyspaceMemory memory,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      FounderChoice founderChoice) {
     this.node = node;
     this.clusterId = clusterId;
     this.state = state;
     this.cluster = cluster;
     this.memory = memory;
     this.scheduler = scheduler;
+    this.founderChoice = founderChoice;
     this.sessionIds = new SessionIds(scheduler);
     this.hosted = Map.of(DEFAULT, host(defaultEntry));
     this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
-    this.groups = groupsOf(hosted);
+    this.groups = groupsOf(hosted, _ -> true);
+    this.groupsEverywhere = groups;
   }
 
   @Override
@@ -122,6 +132,10 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Creates and drops keyspaces.
   public KeyspaceChanges changes() {
     return new KeyspaceChanges(this, node, state, cluster, scheduler);
+  }
+
+  FounderChoice founderChoice() {
+    return founderChoice;
   }
 
   /// The decision log of transactions.
@@ -183,6 +197,11 @@ public final class HostedKeyspaces implements Keyspaces {
     return groups;
   }
 
+  /// Those of [#groups] that every member hosts.
+  public List<Group<?, ?>> groupsEverywhere() {
+    return groupsEverywhere;
+  }
+
   /// Summary of all groups of this server, including internal ones.
   ///
   /// @param lagTolerance how long a replica may be behind before it counts as lagging
@@ -190,13 +209,18 @@ public final class HostedKeyspaces implements Keyspaces {
     return GroupHealthSummary.of(groupHealth(), node.now(), lagTolerance);
   }
 
-  /// In the order of their numbers.
+  /// In the order of their numbers. No group depends on a replica that a move has not promoted yet
+  /// or has removed, so those are left out.
   private List<GroupHealth> groupHealth() {
     List<GroupHealth> all = new ArrayList<>();
     all.add(new GroupHealth(CLUSTER_GROUP, Optional.empty(), cluster.status()));
     all.add(new GroupHealth(DECISIONS_GROUP, Optional.empty(), decisions.status()));
-    hosted.forEach((name, each) ->
-        all.add(new GroupHealth(each.entry().group(), Optional.of(name), each.status())));
+    hosted.forEach((name, each) -> {
+      GroupHealth health = new GroupHealth(each.entry().group(), Optional.of(name), each.status());
+      if (isHolder(each.entry()) && (health.votes() || !each.entry().placement().isMoving())) {
+        all.add(health);
+      }
+    });
     all.sort(Comparator.comparingLong(GroupHealth::group));
     return all;
   }
@@ -212,10 +236,14 @@ public final class HostedKeyspaces implements Keyspaces {
             .anyMatch(member -> member.id() == self.value() && member.learner());
     return isLearner
         ? Optional.empty()
-        : GroupHealth.names(groupHealth(), health -> !health.votes())
+        : GroupHealth.names(groupHealth(), this::lacksVote)
             .map(groups ->
                 "this member does not vote yet in %s: stop no other member before it does"
                     .formatted(groups));
+  }
+
+  private boolean lacksVote(GroupHealth health) {
+    return !health.votes() && !state.limitsVotersOf(health.group());
   }
 
   /// The groups of which this server has not received everything since it started, with advice for
@@ -286,14 +314,15 @@ public final class HostedKeyspaces implements Keyspaces {
 
   // ---- following the catalogue
 
-  /// Hosts new keyspaces of the catalogue and drops removed ones. Called periodically on the node's
-  /// thread, but never from a callback of a group.
+  /// Hosts the keyspaces that are placed on this server, and deletes the replicas of all others.
+  /// Called periodically on the node's thread, but never from a callback of a group.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
     Catalogue now = state.catalogue();
-    if (now == seen) {
+    if (now == seen && node.now() < releaseRetryAt) {
       return;
     }
+    releaseRetryAt = Long.MAX_VALUE;
     Map<String, Keyspace> before = hosted;
     Map<String, Keyspace> next = new LinkedHashMap<>();
     next.put(DEFAULT, Objects.requireNonNull(before.get(DEFAULT)));
@@ -301,10 +330,13 @@ public final class HostedKeyspaces implements Keyspaces {
       Keyspace known = before.get(entry.name());
       if (known != null && known.entry().group() == entry.group()) {
         known.update(entry);
-        next.put(entry.name(), known);
-      } else if (!node.hasDropped(entry.group())) {
+        if (!tryRelease(entry)) {
+          next.put(entry.name(), known);
+        }
+      } else if (isHolder(entry) && !node.hasDropped(entry.group())) {
         LOG.info(
-            "created keyspace {} (group {}, {})",
+            "{} keyspace {} (group {}, {})",
+            entry.placement().isMoving() ? "receiving" : "created",
             entry.name(),
             entry.group(),
             entry.engine().word());
@@ -312,12 +344,15 @@ public final class HostedKeyspaces implements Keyspaces {
       }
     }
     hosted = next;
-    groups = groupsOf(next);
+    groups = groupsOf(next, _ -> true);
+    groupsEverywhere = groupsOf(next, Placement::isEverywhere);
     for (Keyspace each : before.values()) {
       KeyspaceEntry entry = each.entry();
       if (each != next.get(entry.name())) {
-        LOG.info("dropped keyspace {} (group {})", entry.name(), entry.group());
-        node.drop(entry.group());
+        if (now.ofGroup(entry.group()).isEmpty()) {
+          LOG.info("dropped keyspace {} (group {})", entry.name(), entry.group());
+          node.drop(entry.group());
+        }
         each.release();
       }
     }
@@ -325,9 +360,30 @@ public final class HostedKeyspaces implements Keyspaces {
       if (now.hasDropped(group)) {
         LOG.info("dropped group {}, whose keyspace was dropped while this server was down", group);
         node.drop(group);
+      } else {
+        now.ofGroup(group).ifPresent(this::tryRelease);
       }
     }
     seen = now; // last, so that a failure repeats on the next call, which stops the server
+  }
+
+  private boolean isHolder(KeyspaceEntry entry) {
+    return entry.placement().isHeldBy(cluster.status().engine().self());
+  }
+
+  /// Deletes the replica of a keyspace that has moved away. Before the registration, the catalogue
+  /// may be that of an old snapshot, and the keyspace may have come back since.
+  private boolean tryRelease(KeyspaceEntry entry) {
+    boolean isReleased =
+        isRegistered
+            && !isHolder(entry)
+            && node.release(entry.group(), entry.placement().settledIndex());
+    if (isReleased) {
+      LOG.info("deleted the replica of keyspace {}, which has moved away", entry.name());
+    } else if (!isHolder(entry)) {
+      releaseRetryAt = node.now() + MOMENT.toNanos();
+    }
+    return isReleased;
   }
 
   /// Ends overdue leases and compacts the history of all keyspaces. To be called regularly, on the
@@ -395,9 +451,11 @@ public final class HostedKeyspaces implements Keyspaces {
   }
 
   /// In the order of their numbers.
-  private List<Group<?, ?>> groupsOf(Map<String, Keyspace> keyspaces) {
+  private List<Group<?, ?>> groupsOf(Map<String, Keyspace> keyspaces, Predicate<Placement> filter) {
     SortedMap<Long, Group<?, ?>> all = new TreeMap<>(Map.of(DECISIONS_GROUP, decisions));
-    keyspaces.values().forEach(each -> all.put(each.entry().group(), each.keys().group()));
+    keyspaces.values().stream()
+        .filter(each -> filter.test(each.entry().placement()))
+        .forEach(each -> all.put(each.entry().group(), each.keys().group()));
     return List.copyOf(all.values());
   }
 

@@ -97,22 +97,31 @@ public final class KeyspaceChanges {
           name.equals(Keyspaces.OF_TREES)
               ? 0
               : replicas.orElse(state.placementSettings().defaultReplicas());
-      Placement placement = Placement.of(count, List.of());
-      Collection<NodeId> founders = placement.isEverywhere() ? founders() : placement.members();
-      if (outcome instanceof Outcome.Done<?> && !founders.isEmpty()) {
-        create(
-            new KeyspaceCommand.Create(
-                name,
-                Configuration.of(founders),
-                engine,
-                quota,
-                KEYSPACES_MAX,
-                canCheck(),
-                limits,
-                placement),
-            reply);
-      } else {
+      Consumer<Collection<NodeId>> found =
+          founders -> {
+            if (founders.isEmpty()) {
+              reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
+              return;
+            }
+            Placement placement = count == 0 ? Placement.EVERYWHERE : Placement.of(count, founders);
+            create(
+                new KeyspaceCommand.Create(
+                    name,
+                    Configuration.of(founders),
+                    engine,
+                    quota,
+                    KEYSPACES_MAX,
+                    count > 0 || canCheck(),
+                    limits,
+                    placement),
+                reply);
+          };
+      if (!(outcome instanceof Outcome.Done<?>)) {
         reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
+      } else if (count == 0) {
+        found.accept(founders());
+      } else {
+        keyspaces.founderChoice().choose(count, found);
       }
     });
   }

@@ -22,6 +22,7 @@ import io.quorate.server.rpc.OpenCall;
 import io.quorate.store.KvGroup;
 import io.quorate.transaction.ReadReservations;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -39,6 +40,8 @@ public final class KeyspaceRequests {
   private final long clusterId;
   private final KeyspaceEntry entry;
   private final KvGroup keys;
+  private final AtomicReference<Optional<NodeId>> chosenLeader =
+      new AtomicReference<>(Optional.empty());
   private final ReadReservations reservations;
   private final KeyspaceHistory history;
   private final PendingWrite.Shared writes;
@@ -283,12 +286,22 @@ public final class KeyspaceRequests {
     return Optional.of(String.valueOf(status.getDescription()));
   }
 
+  /// The target of the last successful [#moveLeader], if there was one since the previous call.
+  public Optional<NodeId> takeChosenLeader() {
+    return chosenLeader.getAndSet(Optional.empty());
+  }
+
   /// Transfers the leadership, then calls `done`, or passes an error to the reply. As in etcd, a
   /// transfer from the leader to itself succeeds immediately.
   public void moveLeader(NodeId target, OpenCall reply, Runnable done) {
+    Runnable moved =
+        () -> {
+          chosenLeader.set(Optional.of(target));
+          done.run();
+        };
     Engine.Status engine = keys.group().status().engine();
     if (engine.leads() && target.equals(engine.self())) {
-      done.run();
+      moved.run();
       return;
     }
     var _ =
@@ -297,6 +310,6 @@ public final class KeyspaceRequests {
             .thenAccept(outcome ->
                 reply.continueChange(
                     outcome,
-                    objection -> objection.map(Errors::of).ifPresentOrElse(reply::fail, done)));
+                    objection -> objection.map(Errors::of).ifPresentOrElse(reply::fail, moved)));
   }
 }

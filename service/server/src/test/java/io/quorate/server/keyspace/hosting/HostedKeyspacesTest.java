@@ -227,6 +227,7 @@ class HostedKeyspacesTest {
             EngineName.RAFT,
             Quota.of(0)),
         new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
-        scheduler);
+        scheduler,
+        (_, reply) -> reply.accept(List.of()));
   }
 }

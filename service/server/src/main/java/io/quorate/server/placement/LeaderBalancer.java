@@ -1,0 +1,194 @@
+package io.quorate.server.placement;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.peer.MemberCalls;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Evens out the numbers of keyspaces that the members lead. Once in an election timeout, a server
+/// transfers one leadership to a voter that leads at least two fewer, so transfers come to rest.
+///
+/// A server sees the leaders of the keyspaces that it hosts. [PlacementRounds] tells it the others.
+/// A leader that an operator has chosen stays, as do those of the cluster's own groups.
+///
+/// Used on the node's thread.
+public final class LeaderBalancer {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
+  private static final String LEADERS_METHOD = "placement.leaders";
+  private static final String KEEP_METHOD = "placement.keep-leader";
+
+  /// A new leadership stays for so many rounds. By then the former leader has said whether an
+  /// operator has chosen it.
+  private static final int ROUNDS_LED_MIN = 3;
+
+  /// @param movableFrom the first round in which the leadership may be transferred
+  private record Leadership(long epoch, long movableFrom) {}
+
+  private final Supplier<List<Keyspace>> hosted;
+  private final MemberCalls calls;
+  private final Duration electionTimeout;
+  private final boolean countsDefault;
+  private final SortedMap<Long, Leadership> leaderships = new TreeMap<>();
+  private Map<Long, NodeId> announcedLeaders = Map.of();
+  private long announcedInRound;
+  private long round;
+
+  /// @param countsDefault whether the leader of the default keyspace should lead one keyspace less
+  public LeaderBalancer(
+      Supplier<List<Keyspace>> hosted,
+      MemberCalls calls,
+      Duration electionTimeout,
+      boolean countsDefault) {
+    this.hosted = hosted;
+    this.calls = calls;
+    this.electionTimeout = electionTimeout;
+    this.countsDefault = countsDefault;
+    serve(
+        LEADERS_METHOD,
+        leaders -> {
+          announcedLeaders = leaders;
+          announcedInRound = round;
+        });
+    serve(KEEP_METHOD, chosen -> keep(chosen.keySet()));
+  }
+
+  /// To be called regularly.
+  ///
+  /// @param uptimeNanos the time of the node
+  /// @param canCallMembers whether the cluster version allows [MemberCalls]
+  public void reconcile(long uptimeNanos, boolean canCallMembers) {
+    long dueRound = uptimeNanos / electionTimeout.toNanos();
+    if (dueRound == round) {
+      return;
+    }
+    round = dueRound;
+    List<Keyspace> keyspaces = hosted.get();
+    List<Keyspace> balanced = keyspaces.stream().filter(LeaderBalancer::isBalanced).toList();
+    for (Keyspace keyspace : balanced) {
+      keyspace
+          .requests()
+          .takeChosenLeader()
+          .filter(_ -> canCallMembers)
+          .ifPresent(leader -> send(leader, KEEP_METHOD, Map.of(keyspace.entry().group(), leader)));
+    }
+    List<Keyspace> movable = updateLeaderships(balanced);
+    boolean knowsAllLeaders =
+        hasRecentAnnouncement()
+            || balanced.stream().allMatch(each -> each.entry().placement().isEverywhere());
+    if (knowsAllLeaders && !movable.isEmpty()) {
+      Map<NodeId, Integer> counts = countLeaderships(keyspaces);
+      for (Keyspace keyspace : movable) {
+        if (keyspace.keys().group().transferToLessBusy(counts)) {
+          return;
+        }
+      }
+    }
+  }
+
+  private static boolean isBalanced(Keyspace keyspace) {
+    String name = keyspace.entry().name();
+    return !name.equals(Keyspaces.DEFAULT) && !name.equals(Keyspaces.OF_TREES);
+  }
+
+  private boolean hasRecentAnnouncement() {
+    return !announcedLeaders.isEmpty() && round - announcedInRound <= ROUNDS_LED_MIN;
+  }
+
+  /// Returns the keyspaces whose leadership this server may give away.
+  private List<Keyspace> updateLeaderships(List<Keyspace> keyspaces) {
+    Map<Long, Leadership> earlier = new HashMap<>(leaderships);
+    leaderships.clear();
+    List<Keyspace> movable = new ArrayList<>();
+    for (Keyspace keyspace : keyspaces) {
+      Engine.Status status = keyspace.status().engine();
+      if (status.leads()) {
+        Leadership leadership = earlier.get(keyspace.entry().group());
+        if (leadership == null || leadership.epoch != status.epoch()) {
+          leadership = new Leadership(status.epoch(), round + ROUNDS_LED_MIN);
+        }
+        leaderships.put(keyspace.entry().group(), leadership);
+        if (round >= leadership.movableFrom && keyspace.entry().placement().leaving().isEmpty()) {
+          movable.add(keyspace);
+        }
+      }
+    }
+    return movable;
+  }
+
+  private Map<NodeId, Integer> countLeaderships(List<Keyspace> keyspaces) {
+    Map<Long, NodeId> leaders =
+        new HashMap<>(hasRecentAnnouncement() ? announcedLeaders : Map.of());
+    for (Keyspace keyspace : keyspaces) {
+      long group = keyspace.entry().group();
+      if (isBalanced(keyspace) || (countsDefault && group == Keyspaces.DEFAULT_GROUP)) {
+        keyspace.status().engine().leader().ifPresent(leader -> leaders.put(group, leader));
+      } else {
+        leaders.remove(group);
+      }
+    }
+    Map<NodeId, Integer> counts = new TreeMap<>();
+    leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));
+    return counts;
+  }
+
+  private void keep(Set<Long> groups) {
+    for (Keyspace keyspace : hosted.get()) {
+      if (groups.contains(keyspace.entry().group())) {
+        leaderships.put(
+            keyspace.entry().group(),
+            new Leadership(keyspace.status().engine().epoch(), Long.MAX_VALUE));
+      }
+    }
+  }
+
+  // ---- calls, whose requests are leaders by group
+
+  /// Tells the members who leads the keyspaces that they do not host.
+  void announce(PlacementReport report, List<NodeId> members) {
+    members.stream()
+        .filter(report::isUp)
+        .forEach(member -> send(member, LEADERS_METHOD, report.leaders()));
+  }
+
+  private void send(NodeId member, String method, Map<Long, NodeId> leaders) {
+    Encoder out = new Encoder().u32(leaders.size());
+    leaders.forEach((group, leader) -> out.u64(group).u64(leader.value()));
+    calls.call(
+        member, method, out.toBytes(), electionTimeout.multipliedBy(ROUNDS_LED_MIN), _ -> {});
+  }
+
+  private void serve(String method, Consumer<Map<Long, NodeId>> receiver) {
+    calls.serve(
+        method,
+        (caller, request, respond) -> {
+          try {
+            Decoder<IOException> in = Decoder.of(request, IOException::new);
+            Map<Long, NodeId> leaders = new HashMap<>();
+            for (int count = in.u32(); count > 0; count--) {
+              leaders.put(in.u64(), new NodeId(in.u64()));
+            }
+            receiver.accept(leaders);
+          } catch (IOException e) {
+            LOG.warn("cannot read the leaders from member {}: {}", caller, e.getMessage());
+          }
+          respond.accept(Bytes.EMPTY);
+        });
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.server.placement;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Outcome;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.peer.MemberCalls;
+import io.quorate.transaction.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks all members about their replicas. Any member can poll, also without a leader. Needs cluster
+/// version 0.5. Thread-safe.
+public final class MemberPoll {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
+  private static final String METHOD = "placement.report";
+
+  /// How long a poll waits if a client waits for the poll.
+  private static final Duration CLIENT_WAIT = Duration.ofSeconds(1);
+
+  /// A poll waits only for this part of its time for a member that has missed the previous one.
+  private static final int SILENT_WAIT_DIVISOR = 4;
+
+  private final ClusterState state;
+  private final MemberCalls calls;
+  private final Scheduler scheduler;
+
+  /// The members whose last call has failed. Owned by the node's thread.
+  private final Set<NodeId> silent = new HashSet<>();
+
+  public MemberPoll(
+      ClusterState state, MemberCalls calls, Scheduler scheduler, ReplicaReporter reporter) {
+    this.state = state;
+    this.calls = calls;
+    this.scheduler = scheduler;
+    calls.serve(
+        METHOD, (_, _, respond) -> respond.accept(reporter.report(scheduler.nanoTime()).encode()));
+  }
+
+  /// Replies within a second, on the node's thread.
+  public void ask(Consumer<PlacementReport> reply) {
+    ask(CLIENT_WAIT, reply);
+  }
+
+  void ask(Duration timeout, Consumer<PlacementReport> reply) {
+    calls.execute(() -> new OpenPoll(reply).begin(timeout));
+  }
+
+  private final class OpenPoll {
+    private final Consumer<PlacementReport> reply;
+    private final SortedSet<NodeId> awaited = new TreeSet<>(state.memberIds());
+    private final Map<NodeId, MemberReport> answers = new TreeMap<>();
+
+    OpenPoll(Consumer<PlacementReport> reply) {
+      this.reply = reply;
+    }
+
+    void begin(Duration timeout) {
+      awaited.add(calls.self());
+      silent.retainAll(awaited);
+      for (NodeId member : List.copyOf(awaited)) {
+        calls.call(member, METHOD, Bytes.EMPTY, timeout, outcome -> receive(member, outcome));
+        if (silent.contains(member)) {
+          scheduler.schedule(timeout.dividedBy(SILENT_WAIT_DIVISOR), () -> stopAwaiting(member));
+        }
+      }
+    }
+
+    private void receive(NodeId member, Outcome<Bytes> outcome) {
+      silent.add(member);
+      if (outcome instanceof Outcome.Done(var answer, _)) {
+        try {
+          answers.put(member, MemberReport.decode(answer));
+          silent.remove(member);
+        } catch (IOException e) {
+          LOG.warn("cannot read the report of member {}: {}", member, e.getMessage());
+        }
+      }
+      stopAwaiting(member);
+    }
+
+    private void stopAwaiting(NodeId member) {
+      if (awaited.remove(member) && awaited.isEmpty()) {
+        reply.accept(new PlacementReport(answers));
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.quorate.server.placement;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import io.quorate.protocol.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A member's answer to a [MemberPoll]. Later releases may append fields.
+///
+/// @param acceptsReplicas whether the member has published its zone, and has room
+record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
+  /// @param voters empty if the replica has not joined its group yet
+  /// @param operationsPerSecond the average of some minutes
+  record Replica(
+      long group,
+      long epoch,
+      boolean leads,
+      long configurationIndex,
+      List<NodeId> voters,
+      long bytes,
+      long operationsPerSecond) {}
+
+  Bytes encode() {
+    Encoder out = new Encoder().flag(acceptsReplicas).u32(replicas.size());
+    for (Replica replica : replicas) {
+      out.u64(replica.group).u64(replica.epoch).flag(replica.leads).u64(replica.configurationIndex);
+      out.u16(replica.voters.size());
+      replica.voters.forEach(voter -> out.u64(voter.value()));
+      out.u64(replica.bytes).u64(replica.operationsPerSecond);
+    }
+    return out.toBytes();
+  }
+
+  static MemberReport decode(Bytes bytes) throws IOException {
+    Decoder<IOException> in = Decoder.of(bytes, IOException::new);
+    boolean acceptsReplicas = in.flag();
+    List<Replica> replicas = new ArrayList<>();
+    for (int count = in.u32(); count > 0; count--) {
+      replicas.add(
+          new Replica(in.u64(), in.u64(), in.flag(), in.u64(), readVoters(in), in.u64(), in.u64()));
+    }
+    return new MemberReport(acceptsReplicas, replicas);
+  }
+
+  private static List<NodeId> readVoters(Decoder<IOException> in) throws IOException {
+    List<NodeId> voters = new ArrayList<>();
+    for (int count = in.u16(); count > 0; count--) {
+      voters.add(new NodeId(in.u64()));
+    }
+    return voters;
+  }
+}

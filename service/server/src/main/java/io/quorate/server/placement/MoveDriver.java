@@ -1,0 +1,113 @@
+package io.quorate.server.placement;
+
+import io.quorate.protocol.Engine;
+import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.MemberDriver;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ClusterAnswer;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.ListedMembers;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.keyspace.Keyspace;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Brings the keyspaces that this server leads to their placements, and ends their moves. A new
+/// leader continues from the catalogue and the group's configuration. Used on the node's thread.
+public final class MoveDriver {
+  private final ClusterState state;
+  private final Group<ClusterState, ClusterAnswer> cluster;
+  private final Supplier<List<Keyspace>> hosted;
+  private Map<Keyspace, PlacedReplica> replicas = Map.of();
+  private Catalogue seen = Catalogue.EMPTY;
+
+  public MoveDriver(
+      ClusterState state,
+      Group<ClusterState, ClusterAnswer> cluster,
+      Supplier<List<Keyspace>> hosted) {
+    this.state = state;
+    this.cluster = cluster;
+    this.hosted = hosted;
+  }
+
+  /// To be called regularly, when the hosted keyspaces have followed the catalogue.
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+  public void reconcile() {
+    if (seen != state.catalogue()) {
+      seen = state.catalogue();
+      Map<Keyspace, PlacedReplica> known = replicas;
+      replicas = new LinkedHashMap<>();
+      for (Keyspace keyspace : hosted.get()) {
+        if (!keyspace.entry().placement().equals(Placement.EVERYWHERE)) {
+          replicas.put(
+              keyspace,
+              Objects.requireNonNullElseGet(
+                  known.get(keyspace), () -> new PlacedReplica(keyspace.keys().group())));
+        }
+      }
+    }
+    replicas.forEach((keyspace, replica) -> replica.advance(keyspace.entry().placement()));
+  }
+
+  private final class PlacedReplica {
+    private final Group<?, ?> group;
+    private final MemberDriver driver;
+    private boolean isSettling;
+
+    PlacedReplica(Group<?, ?> group) {
+      this.group = group;
+      this.driver = new MemberDriver(group);
+    }
+
+    void advance(Placement placement) {
+      Engine.Status status = group.status().engine();
+      boolean isAtRest =
+          !placement.isMoving() && status.configurationIndex() == placement.settledIndex();
+      if (!status.leads() || isAtRest || isSettling) {
+        return;
+      }
+      ListedMembers goal = new ListedMembers(cluster, state, group.number(), placement);
+      driver.advance(goal);
+      if (placement.isMoving() && hasReached(placement, goal)) {
+        settle(placement, goal);
+      }
+    }
+
+    /// Former holders delete their replicas when the move ends. Multi-Paxos needs them until the
+    /// configuration is applied.
+    private boolean hasReached(Placement placement, ListedMembers goal) {
+      ReplicaStatus status = group.status();
+      return status.engine().leads()
+          && !driver.isStepUnderWay()
+          && driver.hasReached(goal)
+          && placement.leaving().stream().noneMatch(status.engine().configuration()::isMember)
+          && status.engine().configurationIndex() <= status.appliedIndex();
+    }
+
+    /// A deposed leader may still have the configuration to which a cancelled move returns. The
+    /// read shows that no other leader has left that configuration.
+    private void settle(Placement placement, ListedMembers goal) {
+      isSettling = true;
+      group.query(
+          Consistency.LINEARIZABLE,
+          _ -> true,
+          read -> {
+            if (read instanceof Outcome.Done<?> && hasReached(placement, goal)) {
+              long index = group.status().engine().configurationIndex();
+              cluster.submit(
+                  new KeyspaceCommand.Settle(group.number(), placement.version(), index).encode(),
+                  _ -> isSettling = false);
+            } else {
+              isSettling = false;
+            }
+          });
+    }
+  }
+}

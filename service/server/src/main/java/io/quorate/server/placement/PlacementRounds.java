@@ -1,0 +1,165 @@
+package io.quorate.server.placement;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Group;
+import io.quorate.runtime.Outcome;
+import io.quorate.runtime.event.EventNames;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.ClusterAnswer;
+import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceAnswer;
+import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.PlacementAnswer;
+import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.PlacementSettings;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the [Planner] while this server leads the group `cluster`, if the cluster uses placement. A
+/// round polls the members and submits at most one move. A new leader counts the silence of members
+/// from its first round, so it replaces no member early. Used on the node's thread.
+public final class PlacementRounds {
+  private static final Logger LOG = LoggerFactory.getLogger(PlacementRounds.class);
+
+  /// Of the cluster's own groups, if there is a default number of replicas.
+  private static final int OWN_VOTERS_MAX = 5;
+
+  /// After so many election timeouts of silence, moves to a member are cancelled.
+  private static final int DOWN_TIMEOUTS = 10;
+
+  private final ClusterState state;
+  private final Group<ClusterState, ClusterAnswer> cluster;
+  private final MemberPoll poll;
+  private final LeaderBalancer leaders;
+  private final Scheduler scheduler;
+  private final Duration electionTimeout;
+  private final EventNames names;
+  private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
+  private Catalogue seenCatalogue = Catalogue.EMPTY;
+  private PlacementSettings seenSettings = PlacementSettings.DEFAULT;
+  private boolean usesPlacement;
+  private boolean isRoundOpen;
+  private long nextRoundNanos;
+
+  public PlacementRounds(
+      ClusterState state,
+      Group<ClusterState, ClusterAnswer> cluster,
+      MemberPoll poll,
+      LeaderBalancer leaders,
+      Scheduler scheduler,
+      Duration electionTimeout,
+      EventNames names) {
+    this.state = state;
+    this.cluster = cluster;
+    this.poll = poll;
+    this.leaders = leaders;
+    this.scheduler = scheduler;
+    this.electionTimeout = electionTimeout;
+    this.names = names;
+  }
+
+  /// Begins a round after each change of the placements, and after each election timeout.
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
+  public void reconcile() {
+    long now = scheduler.nanoTime();
+    if (seenCatalogue != state.catalogue() || seenSettings != state.placementSettings()) {
+      seenCatalogue = state.catalogue();
+      seenSettings = state.placementSettings();
+      usesPlacement = state.usesPlacement();
+      nextRoundNanos = now;
+    }
+    if (!usesPlacement || !cluster.status().engine().leads()) {
+      silentSinceNanos.clear();
+    } else if (!isRoundOpen && now - nextRoundNanos >= 0) {
+      isRoundOpen = true;
+      nextRoundNanos = now + electionTimeout.toNanos();
+      Catalogue basis = seenCatalogue;
+      poll.ask(electionTimeout, report -> plan(basis, report));
+    }
+  }
+
+  /// @param basis the catalogue from before the poll, so that no report is older than the placement
+  ///   that a move expects
+  private void plan(Catalogue basis, PlacementReport report) {
+    leaders.announce(report, state.memberIds());
+    silentSinceNanos.keySet().removeIf(report::isUp);
+    List<MemberState> members = report.members(state, this::livenessOfSilent);
+    List<GroupState> groups = new ArrayList<>(report.keyspaces(basis));
+    groups.addFirst(ownGroups(members.size()));
+    PlacementSettings settings = state.placementSettings();
+    new Planner(members, groups)
+        .next(settings.paused() ? 0 : settings.concurrentMoves())
+        .filter(_ -> cluster.status().engine().leads())
+        .ifPresentOrElse(this::submit, () -> isRoundOpen = false);
+  }
+
+  private MemberState.Liveness livenessOfSilent(NodeId member) {
+    long now = scheduler.nanoTime();
+    Duration silence = Duration.ofNanos(now - silentSinceNanos.computeIfAbsent(member, _ -> now));
+    if (silence.compareTo(state.placementSettings().replaceAfter()) >= 0) {
+      return MemberState.Liveness.LOST;
+    }
+    return silence.compareTo(electionTimeout.multipliedBy(DOWN_TIMEOUTS)) >= 0
+        ? MemberState.Liveness.DOWN
+        : MemberState.Liveness.SILENT;
+  }
+
+  /// The voters of the cluster's own groups are planned like the replicas of one keyspace.
+  private GroupState ownGroups(int votingMembers) {
+    PlacementSettings settings = state.placementSettings();
+    boolean isLimited = settings.defaultReplicas() > 0 && votingMembers >= OWN_VOTERS_MAX;
+    List<NodeId> voters = cluster.status().engine().configuration().voters();
+    SortedSet<NodeId> chosen = settings.voters();
+    boolean isMoving = !chosen.isEmpty() && !chosen.equals(new TreeSet<>(voters));
+    Placement placement =
+        new Placement(isLimited ? OWN_VOTERS_MAX : 0, chosen, new TreeSet<>(), isMoving, 0, 0);
+    return new GroupState(cluster.number(), placement, voters, 0);
+  }
+
+  private void submit(Planner.Move move) {
+    long group = move.group().number();
+    boolean isOwn = group == cluster.number();
+    ClusterCommand command =
+        isOwn
+            ? new PlacementCommand.SetVoters(move.targets())
+            : new KeyspaceCommand.Move(group, move.group().placement().version(), move.targets());
+    cluster.submit(
+        command.encode(),
+        outcome -> {
+          isRoundOpen = false;
+          if (outcome instanceof Outcome.Done(var answer, _)
+              && (answer instanceof KeyspaceAnswer.Changed
+                  || answer instanceof PlacementAnswer.Changed)) {
+            LOG.info(
+                "moving {} from {} to {}: {}",
+                isOwn
+                    ? "the votes of the cluster's own groups"
+                    : names.group(group).orElse("group " + group),
+                describe(move.group().members()),
+                describe(move.targets()),
+                move.reason().text);
+          }
+        });
+  }
+
+  private String describe(Set<NodeId> members) {
+    return members.isEmpty()
+        ? "all members"
+        : members.stream()
+            .map(id -> names.node(id).orElse(id.toString()))
+            .sorted()
+            .collect(Collectors.joining(", "));
+  }
+}

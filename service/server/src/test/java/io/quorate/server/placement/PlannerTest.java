@@ -1,0 +1,261 @@
+package io.quorate.server.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.placement.MemberState.Liveness;
+import io.quorate.server.placement.Planner.Move;
+import io.quorate.server.placement.Planner.Reason;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class PlannerTest {
+  private final SortedMap<NodeId, MemberState> members = new TreeMap<>();
+  private final SortedMap<Long, GroupState> groups = new TreeMap<>();
+
+  @Test
+  void new_members_get_their_share_with_the_fewest_moves() {
+    addMembers("", "", "");
+    for (int i = 0; i < 18; i++) {
+      addGroup(3, 1, ids(1, 2, 3));
+    }
+    addMembers("", "", "", "", "", "");
+    assertThat(moveUntilRest()).isEqualTo(36);
+    assertThat(members.keySet()).allMatch(id -> replicasOn(id) == 6);
+  }
+
+  @Test
+  void founders_are_running_members_of_different_zones_with_little_load() {
+    addMembers("a", "a", "a", "b", "c", "c");
+    addGroup(2, 1, ids(1, 4));
+    set(5, Liveness.SILENT, false);
+    assertThat(planner().founders(3)).isEqualTo(ids(2, 4, 6));
+  }
+
+  @Test
+  void a_heavy_keyspace_gets_a_member_to_itself() {
+    addMembers("", "");
+    addGroup(1, 5, ids(1));
+    for (int i = 0; i < 4; i++) {
+      addGroup(1, 1, ids(1 + i % 2));
+    }
+    moveUntilRest();
+    assertThat(replicasOn(new NodeId(1))).isOne();
+  }
+
+  @Test
+  void a_member_is_replaced_only_when_it_is_lost() {
+    addMembers("", "", "", "");
+    addGroup(3, 1, ids(1, 2, 3));
+    addGroup(3, 1, ids(1, 2, 3));
+    set(3, Liveness.DOWN, false);
+    assertThat(nextTargets(1)).isEmpty();
+    set(3, Liveness.LOST, false);
+    assertThat(nextTargets(1)).contains(ids(1, 2, 4));
+  }
+
+  @Test
+  void without_a_replacement_only_a_removal_takes_a_replica_away() {
+    addMembers("", "", "");
+    addGroup(3, 1, ids(1, 2, 3));
+    set(3, Liveness.LOST, false);
+    assertThat(nextTargets(1)).isEmpty();
+    set(3, Liveness.LOST, true);
+    assertThat(nextTargets(1)).contains(ids(1, 2));
+  }
+
+  @Test
+  void a_draining_member_waits_for_a_replacement_in_its_zone() {
+    addMembers("a", "b", "c", "a", "c");
+    addGroup(3, 1, ids(1, 2, 3));
+    set(3, Liveness.UP, true);
+    set(5, Liveness.DOWN, false);
+    assertThat(nextTargets(1)).isEmpty();
+    set(5, Liveness.LOST, false);
+    assertThat(nextTargets(1)).contains(ids(1, 2, 4));
+  }
+
+  @Test
+  void a_move_to_a_dead_member_is_cancelled_even_during_a_pause() {
+    addMembers("", "");
+    addGroup(2, 1, ids(1));
+    addGroup(2, 1, ids(1));
+    assertThat(nextTargets(0)).isEmpty();
+    begin(planner().next(1).orElseThrow());
+    assertThat(nextTargets(1)).isEmpty();
+    assertThat(nextTargets(2)).isPresent();
+    set(2, Liveness.SILENT, false);
+    assertThat(nextTargets(0)).isEmpty();
+    set(2, Liveness.DOWN, false);
+    assertThat(nextTargets(0)).contains(ids(1));
+  }
+
+  @Test
+  void a_member_without_room_gets_no_replica() {
+    addMembers("");
+    members.put(new NodeId(2), new MemberState(new NodeId(2), "", Liveness.UP, false, false));
+    addGroup(2, 1, ids(1));
+    assertThat(nextTargets(1)).isEmpty();
+  }
+
+  @Test
+  void weights_that_vary_a_little_move_nothing() {
+    addMembers("", "", "", "", "");
+    for (int i = 0; i < 11; i++) {
+      addGroup(3, 1, planner().founders(3));
+    }
+    Random random = new Random(1);
+    for (int round = 0; round < 100; round++) {
+      groups.replaceAll((number, group) ->
+          new GroupState(number, group.placement(), group.voters(), random.nextDouble(1, 1.05)));
+      assertThat(nextTargets(1)).isEmpty();
+    }
+  }
+
+  @Test
+  void random_clusters_come_to_rest_with_all_replicas_in_different_zones() {
+    for (int seed = 0; seed < 150; seed++) {
+      Random random = new Random(seed);
+      members.clear();
+      groups.clear();
+      addMembers("0", "0", "1");
+      for (int step = 0; step < 80; step++) {
+        disturb(random);
+        planner().next(2).ifPresent(this::begin);
+      }
+      for (MemberState member : List.copyOf(members.values())) {
+        set(member.id().value(), Liveness.UP, member.isDraining());
+      }
+      addMembers("1", "2");
+      moveUntilRest();
+      List<NodeId> usable =
+          members.keySet().stream().filter(id -> member(id).canReceive()).toList();
+      for (GroupState group : groups.values()) {
+        int count = Math.min(group.placement().replicas(), usable.size());
+        assertThat(group.members()).as("seed %d", seed).hasSize(count).isSubsetOf(usable);
+        assertThat(zones(group.members()))
+            .as("seed %d", seed)
+            .isEqualTo(Math.min(count, zones(usable)));
+      }
+    }
+  }
+
+  private void disturb(Random random) {
+    long member = 1 + random.nextInt(members.size());
+    int replicas = random.nextInt(6);
+    switch (random.nextInt(12)) {
+      case 0 -> addMembers(String.valueOf(random.nextInt(4)));
+      case 1, 2 -> set(member, Liveness.values()[random.nextInt(4)], false);
+      case 3 -> set(member, Liveness.UP, random.nextBoolean());
+      case 4, 5, 6 -> addGroup(replicas, random.nextDouble(1, 4), planner().founders(replicas));
+      case 7 ->
+          groups.computeIfPresent(
+              random.nextLong(groups.size() + 1),
+              (number, group) ->
+                  new GroupState(
+                      number,
+                      group.placement().withReplicas(replicas),
+                      group.voters(),
+                      group.weight()));
+      default -> finishMoves();
+    }
+  }
+
+  /// Returns the number of moves.
+  private int moveUntilRest() {
+    for (int moves = 0; moves < 500; moves++) {
+      finishMoves();
+      Optional<Move> move = planner().next(2);
+      if (move.isEmpty()) {
+        return moves;
+      }
+      begin(move.get());
+    }
+    throw new AssertionError("the moves do not end");
+  }
+
+  private void begin(Move move) {
+    GroupState group = move.group();
+    assertThat(move.targets())
+        .allMatch(id -> group.voters().contains(id) || member(id).canReceive());
+    if (move.reason() == Reason.BALANCE || move.reason() == Reason.ZONES) {
+      assertThat(move.targets()).hasSameSizeAs(group.members()).allMatch(id -> member(id).isUp());
+      assertThat(zones(move.targets())).isGreaterThanOrEqualTo(zones(group.members()));
+    }
+    Placement moving = group.placement().movedTo(move.targets(), members.keySet());
+    groups.put(
+        group.number(), new GroupState(group.number(), moving, group.voters(), group.weight()));
+  }
+
+  private void finishMoves() {
+    for (GroupState group : List.copyOf(groups.values())) {
+      if (group.members().stream()
+          .allMatch(id -> group.voters().contains(id) || member(id).isUp())) {
+        putAtRest(group.number(), group.placement().settledAt(0), group.weight());
+      }
+    }
+  }
+
+  private void addGroup(int replicas, double weight, Set<NodeId> holders) {
+    putAtRest(groups.size(), Placement.of(replicas, holders), weight);
+  }
+
+  private void putAtRest(long number, Placement placement, double weight) {
+    groups.put(
+        number,
+        new GroupState(
+            number,
+            placement,
+            members.keySet().stream().filter(placement::isHeldBy).toList(),
+            weight));
+  }
+
+  private void addMembers(String... zones) {
+    for (String zone : zones) {
+      NodeId id = new NodeId(members.size() + 1L);
+      members.put(id, new MemberState(id, zone, Liveness.UP, false, true));
+    }
+  }
+
+  private void set(long number, Liveness liveness, boolean isDraining) {
+    NodeId id = new NodeId(number);
+    members.put(id, new MemberState(id, member(id).zone(), liveness, isDraining, true));
+  }
+
+  private Planner planner() {
+    return new Planner(List.copyOf(members.values()), List.copyOf(groups.values()));
+  }
+
+  private Optional<Set<NodeId>> nextTargets(int movesMax) {
+    return planner().next(movesMax).map(Move::targets);
+  }
+
+  private MemberState member(NodeId id) {
+    return Objects.requireNonNull(members.get(id));
+  }
+
+  private long zones(Collection<NodeId> holders) {
+    return holders.stream()
+        .map(id -> member(id).zone().isEmpty() ? "of " + id : member(id).zone())
+        .distinct()
+        .count();
+  }
+
+  private long replicasOn(NodeId id) {
+    return groups.values().stream().filter(group -> group.members().contains(id)).count();
+  }
+
+  private static Set<NodeId> ids(long... ids) {
+    return new TreeSet<>(LongStream.of(ids).mapToObj(NodeId::new).toList());
+  }
+}
