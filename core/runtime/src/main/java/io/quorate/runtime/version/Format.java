@@ -27,6 +27,7 @@ public enum Format {
   HANDSHAKE(since("0.4", 2)),
   PEER_MESSAGES(
       since("0.1", 0), since("0.2", 7), since("0.3", 11), since("0.4", 13), since("0.5", 14)),
+  MEMBER_CALLS(since("0.5", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
   KV_COMMANDS(since("0.4", 4)),
   KV_RESULTS(since("0.4", 1)),

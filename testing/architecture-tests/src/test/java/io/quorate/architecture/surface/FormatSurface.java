@@ -30,6 +30,8 @@ final class FormatSurface {
           new Entry(Format.STATE_FILE, "state file", 1, "wal.snapshot.Seal", "VERSION"),
           new Entry(Format.HANDSHAKE, "handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
           new Entry(
+              Format.MEMBER_CALLS, "calls between members", 1, "server.peer.Packet", "VERSION"),
+          new Entry(
               Format.PEER_MESSAGES,
               "messages between peers",
               1,

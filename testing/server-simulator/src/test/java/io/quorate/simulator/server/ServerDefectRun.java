@@ -17,6 +17,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The value of the setting `servers` for [RandomLeases]. Other values name a workload.
   private static final String LEASES = "leases";
 
+  /// The same for [RandomForwarding].
+  private static final String FORWARDING = "forwarding";
+
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
 
@@ -43,6 +46,9 @@ public final class ServerDefectRun implements DefectSimulation {
     String name = defect.settings().servers().split(ON, 2)[0];
     if (name.equals(LEASES)) {
       return seed -> RandomLeases.brokenRule(seed, engine);
+    }
+    if (name.equals(FORWARDING)) {
+      return seed -> RandomForwarding.brokenRule(seed, engine);
     }
     Workload.Kind workload = Workload.Kind.valueOf(name.toUpperCase(Locale.ROOT));
     return seed ->

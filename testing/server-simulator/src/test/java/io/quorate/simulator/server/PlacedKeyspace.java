@@ -1,0 +1,108 @@
+package io.quorate.simulator.server;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.KeyRange;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchOptions;
+import io.quorate.client.WatchResult;
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Group;
+import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.KeyspaceLimits;
+import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.Quota;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/// Five simulated servers, and a keyspace that begins on members 3, 4 and 5. The planner is paused,
+/// so the keyspace moves only when a test says so.
+final class PlacedKeyspace implements AutoCloseable {
+  static final String NAME = "placed";
+  static final int MEMBERS = 5;
+  static final Duration LONG = Duration.ofSeconds(60);
+
+  final SimulatedCluster cluster;
+  final World world;
+
+  PlacedKeyspace(long seed, EngineName engine) {
+    cluster =
+        new SimulatedCluster(seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false);
+    world = cluster.world;
+    cluster.found();
+    submit(
+        new PlacementCommand.Configure(
+            Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty()));
+    List<NodeId> ids = ids(3, 4, 5);
+    submit(
+        new KeyspaceCommand.Create(
+            NAME,
+            Configuration.of(ids),
+            engine,
+            Quota.DEFAULT,
+            10,
+            true,
+            KeyspaceLimits.NONE,
+            Placement.of(3, ids)));
+    var _ = cluster.await(at(1, client -> client.leases()));
+  }
+
+  private static List<NodeId> ids(long... members) {
+    return LongStream.of(members).mapToObj(NodeId::new).toList();
+  }
+
+  private Group<?, ?> clusterGroup() {
+    return cluster.server(1).core().groups().getLast();
+  }
+
+  private void submit(ClusterCommand command) {
+    var _ = cluster.await(clusterGroup().submit(command.encode())).orElseThrow();
+  }
+
+  /// Runs requests for the keyspace at one member, in a new thread.
+  <A> CompletableFuture<A> at(long member, Function<EtcdClient, A> requests) {
+    return cluster.begin(cluster.server(member), client -> requests.apply(client.inKeyspace(NAME)));
+  }
+
+  /// Watches the keys with a prefix at one member, from the first revision on.
+  ///
+  /// @return grows with each event
+  List<Bytes> watch(long member, String prefix) {
+    List<Bytes> seen = new ArrayList<>();
+    Watch watch =
+        cluster.await(
+            cluster
+                .client(ClientRoute.DIRECT, new NodeId(member))
+                .inKeyspace(NAME)
+                .watchAsync(
+                    KeyRange.prefix(Bytes.utf8(prefix)), WatchOptions.DEFAULT.fromRevision(1)));
+    follow(watch, seen);
+    return seen;
+  }
+
+  private static void follow(Watch watch, List<Bytes> seen) {
+    var _ =
+        watch
+            .nextAsync()
+            .thenAccept(result -> {
+              ((WatchResult.Changed) result).events().forEach(event -> seen.add(event.key()));
+              follow(watch, seen);
+            });
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
