@@ -2,16 +2,24 @@ package io.quorate.simulator.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Lock;
 import io.quorate.client.Outcome;
+import io.quorate.client.ReadLevel;
 import io.quorate.client.Written;
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
 import io.quorate.simulator.world.World;
 import io.quorate.testsupport.Seeds;
 import io.quorate.testsupport.SlowTest;
 import io.quorate.workloads.testbed.Wiretap;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -53,6 +61,65 @@ class ForwardedCallsTest {
   @EnumSource
   void outcomes_sessions_and_watches_are_right_under_faults(EngineName engine) {
     var _ = Seeds.of(1, 3, 10).forEach(seed -> RandomForwarding.simulate(seed, engine));
+  }
+
+  @Test
+  void watches_leases_locks_and_reads_go_on_while_the_keyspace_leaves_and_returns() {
+    List<List<Bytes>> watches = List.of(keyspace.watch(1, "k"), keyspace.watch(3, "k"));
+    Bytes name = Bytes.utf8("lock");
+    EtcdClient holder =
+        cluster.client(ClientRoute.DIRECT, new NodeId(4)).inKeyspace(PlacedKeyspace.NAME);
+    Lock held = cluster.await(holder.lockAsync(name, Duration.ofSeconds(5)));
+    long lease = cluster.await(holder.leaseAsync(Duration.ofSeconds(5))).id();
+    LockRequest request =
+        LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).setLease(lease).build();
+    // As etcd's clients do, this one sends its request once.
+    var waiting =
+        cluster
+            .clientProcess()
+            .via(ClientRoute.DIRECT)
+            .client(List.of(cluster.endpoint(world.machine(3))), Duration.ofHours(1))
+            .inKeyspace(PlacedKeyspace.NAME)
+            .callAsync(LockGrpc.getLockMethod(), request);
+    var _ = put(ClientRoute.DIRECT).orElseThrow();
+
+    for (long[] members : new long[][] {{1, 4, 5}, {1, 2, 5}, {1, 2, 3}, {3, 4, 5}}) {
+      keyspace.beginMove(members);
+      for (int step = 0; step < 100 || keyspace.entry().placement().isMoving(); step++) {
+        assertThat(step).as("steps of the move").isLessThan(2000);
+        var read =
+            keyspace.at(
+                1 + step % PlacedKeyspace.MEMBERS,
+                client -> client.get(KEY, ReadLevel.SERIALIZABLE));
+        assertThat(cluster.await(read).keyValues()).hasSize(1);
+        world.advance(Duration.ofMillis(30));
+      }
+      var _ = put(ClientRoute.DIRECT).orElseThrow();
+    }
+
+    world.await(
+        "all events",
+        PlacedKeyspace.LONG,
+        () -> watches.stream().allMatch(seen -> seen.size() == 5));
+    assertThat(held.isHeld()).isTrue();
+    assertThat(waiting).isNotDone();
+    cluster.await(held.closeAsync());
+    assertThat(cluster.await(waiting).getKey().toStringUtf8()).startsWith("lock/");
+  }
+
+  @Test
+  void a_new_replica_serves_nothing_before_it_has_caught_up() {
+    var _ = put(ClientRoute.DIRECT).orElseThrow();
+    IntStream.of(3, 4).forEach(replica -> world.machine(replica).kill());
+    world.advance(Duration.ofSeconds(10));
+    keyspace.beginMove(1, 4, 5);
+    world.advance(Duration.ofSeconds(1));
+    assertThat(
+            cluster
+                .await(keyspace.at(1, client -> client.get(KEY, ReadLevel.SERIALIZABLE)))
+                .keyValues())
+        .hasSize(1);
+    assertRefused(REQUIRING_LEADER, "etcdserver: no leader");
   }
 
   @Test

@@ -9,9 +9,12 @@ import io.quorate.client.WatchResult;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.server.cluster.ClusterCommand;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceCommand;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -68,6 +72,24 @@ final class PlacedKeyspace implements AutoCloseable {
 
   private void submit(ClusterCommand command) {
     var _ = cluster.await(clusterGroup().submit(command.encode())).orElseThrow();
+  }
+
+  /// The keyspace in the catalogue of member 1.
+  KeyspaceEntry entry() {
+    return cluster
+        .await(
+            clusterGroup()
+                .query(
+                    Consistency.SERIALIZABLE,
+                    state -> ((ClusterState) state).catalogue().byName().get(NAME)))
+        .orElseThrow();
+  }
+
+  void beginMove(long... members) {
+    KeyspaceEntry entry = entry();
+    submit(
+        new KeyspaceCommand.Move(
+            entry.group(), entry.placement().version(), new TreeSet<>(ids(members))));
   }
 
   /// Runs requests for the keyspace at one member, in a new thread.

@@ -352,8 +352,10 @@ public final class HostedKeyspaces implements Keyspaces {
         if (now.ofGroup(entry.group()).isEmpty()) {
           LOG.info("dropped keyspace {} (group {})", entry.name(), entry.group());
           node.drop(entry.group());
+          each.release();
+        } else {
+          each.releaseMoved();
         }
-        each.release();
       }
     }
     for (long group : node.unhosted()) {
