@@ -16,9 +16,9 @@ public final class MarkingTrigger {
   private static final String PROPERTY = "quorate.startsMarking";
 
   /// A marking has a fixed cost, for classes and compiled code.
-  static final long GROWTH_BYTES_MIN = 10 << 20;
+  static final long GROWTH_BYTES_MIN = 6 << 20;
 
-  private static final int LIVE_BYTES_PER_GROWTH = 5;
+  private static final int LIVE_BYTES_PER_GROWTH = 6;
 
   /// A weak reference that is promoted at once misses the young collections.
   private static final long WAIT_MILLIS_MAX = 500;
