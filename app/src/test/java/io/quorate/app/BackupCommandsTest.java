@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
+import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Keyspace;
@@ -244,5 +245,51 @@ class BackupCommandsTest {
     assertThat(run("restore", etcd, "--data-dir", data)).isOne();
     assertThat(err.toString()).contains("member/wal", "the last changes are there").hasLineCount(1);
     assertThat(data).doesNotExist();
+  }
+
+  @Test
+  void bound_users_keep_their_keyspaces_in_a_restore() throws Exception {
+    Endpoint ann = endpoint.withCredentials(new Credentials("ann", "a"));
+    Path file = folder.resolve("cluster.db");
+    try (EtcdServer _ = LoneServer.start(folder.resolve("old"), port)) {
+      for (String line :
+          List.of(
+              "keyspace create a",
+              "keyspace create b",
+              "user add root:r",
+              "user grant-role root root",
+              "user add ann:a",
+              "user add bob:b",
+              "user bind ann a",
+              "user bind bob b",
+              "keyspace drop b",
+              "keyspace create b",
+              "auth enable")) {
+        assertThat(outputOf(line)).isNotEmpty();
+      }
+      try (EtcdClient client = EtcdClient.of(ann, Duration.ofSeconds(20))) {
+        var _ = client.put(KEY, Bytes.utf8("green"));
+      }
+      assertThat(run("backup", file, "--user=root:r", "--endpoints", endpoint))
+          .as(err::toString)
+          .isZero();
+    }
+    assertThat(run("restore", file, "--data-dir", folder.resolve("new")))
+        .as(err::toString)
+        .isZero();
+    try (EtcdServer _ = LoneServer.start(folder.resolve("new"), port)) {
+      assertThat(outputOf("user bindings --user root:r").lines())
+          .containsExactly("ann, a", "bob, b (dropped)");
+      try (EtcdClient client = EtcdClient.of(ann, Duration.ofSeconds(20))) {
+        assertThat(client.get(KEY, ReadLevel.LINEARIZABLE).keyValues()).hasSize(1);
+      }
+      assertThat(outputOf("user unbind bob --user root:r")).contains("is not bound");
+    }
+  }
+
+  private String outputOf(String line) {
+    Object[] words = (line + " --command-timeout=30s --endpoints=" + endpoint).split(" ", -1);
+    assertThat(run(words)).as(() -> line + ": " + err).isZero();
+    return out.toString();
   }
 }

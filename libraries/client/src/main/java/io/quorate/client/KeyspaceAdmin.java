@@ -2,15 +2,17 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
 import java.util.List;
 import org.apiguardian.api.API;
 
-/// Manages the limits and replicas of keyspaces; see [EtcdClient#keyspaceAdmin]. Each method throws
-/// an [EtcdException] if the node does not answer, or with an error. Thread-safe.
+/// Manages the limits, replicas and users of keyspaces; see [EtcdClient#keyspaceAdmin]. Each method
+/// throws an [EtcdException] if the node does not answer, or with an error. Thread-safe.
 @API(status = STABLE)
 public final class KeyspaceAdmin {
   private final UnaryCalls calls;
@@ -59,6 +61,35 @@ public final class KeyspaceAdmin {
             KeyspacesGrpc.getListMethod(),
             ListKeyspacesRequest.getDefaultInstance(),
             response -> response.getKeyspacesList().stream().map(KeyspaceDetails::of).toList()));
+  }
+
+  /// Confines an existing user to an existing keyspace. Its calls then use that keyspace, where it
+  /// needs no role.
+  public void bindUser(String user, String keyspace) {
+    submitBinding(BindUserRequest.newBuilder().setUser(user).setKeyspace(keyspace).build());
+  }
+
+  /// Removes a user's binding, so that its roles apply again.
+  public void unbindUser(String user) {
+    submitBinding(BindUserRequest.newBuilder().setUser(user).build());
+  }
+
+  private void submitBinding(BindUserRequest request) {
+    var unused =
+        calls.await(calls.change(KeyspacesGrpc.getBindUserMethod(), request, response -> response));
+  }
+
+  /// All bound users, by name.
+  public List<UserBinding> bindings() {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getListBindingsMethod(),
+            ListBindingsRequest.getDefaultInstance(),
+            response ->
+                response.getBindingsList().stream()
+                    .map(each ->
+                        new UserBinding(each.getUser(), each.getKeyspace(), each.getDropped()))
+                    .toList()));
   }
 
   /// The replicas of all keyspaces. Needs no leader.

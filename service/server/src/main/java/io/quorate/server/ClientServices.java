@@ -9,6 +9,7 @@ import io.quorate.server.etcd.WatchService;
 import io.quorate.server.forward.ForwardedService;
 import io.quorate.server.forward.Forwarder;
 import io.quorate.server.forward.ForwardingParts;
+import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.OpenStreams;
@@ -19,8 +20,12 @@ import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.server.tenant.Bindings;
+import io.quorate.server.tenant.Boundary;
+import io.quorate.server.tenant.KeyspaceProbe;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// All gRPC services of the server: those of etcd, and Quorate's own. They are independent of the
 /// transport: both gRPC and the JSON gateway use them. gRPC answers calls to unknown services with
@@ -31,6 +36,8 @@ final class ClientServices {
   private final WatchService watches;
   private final OpenStreams streams;
   private final Forwarder forwarder;
+  private final Bindings bindings;
+  private final KeyspaceProbe probe;
   private final ForwardedService forwarded;
   private final int requestBytesMax;
   private final WorkerThreads workers;
@@ -39,6 +46,7 @@ final class ClientServices {
   ClientServices(
       List<ApiMethod> methods,
       MethodGuard guard,
+      Alarms alarms,
       OpenStreams streams,
       KeyspaceSelector selector,
       ForwardingParts forwarding,
@@ -48,11 +56,17 @@ final class ClientServices {
       WorkerThreads workers) {
     this.streams = streams;
     List<ApiMethod> local = methods.stream().map(this::closeable).map(guard::guard).toList();
-    this.forwarded = new ForwardedService(forwarding, local);
+    var localProbe = KeyspaceProbe.method(selector, alarms);
+    this.forwarded =
+        new ForwardedService(
+            forwarding, Stream.concat(local.stream(), Stream.of(localProbe)).toList());
     this.forwarder = new Forwarder(forwarding);
+    this.probe = new KeyspaceProbe(forwarder.routeUnary(localProbe));
+    this.bindings = new Bindings(forwarding.users(), forwarding.logins());
     this.methods =
         local.stream()
             .map(method -> selector.needsReplica(method) ? forwarder.route(method) : method)
+            .map(method -> Boundary.around(method, bindings))
             .toList();
     this.events = events;
     this.watches = watches;
@@ -70,6 +84,14 @@ final class ClientServices {
   /// etcd's `Watch` service.
   WatchService watches() {
     return watches;
+  }
+
+  Bindings bindings() {
+    return bindings;
+  }
+
+  KeyspaceProbe probe() {
+    return probe;
   }
 
   /// The open calls with streams.

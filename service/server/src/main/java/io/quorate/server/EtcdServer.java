@@ -47,6 +47,7 @@ import io.quorate.server.port.ServerTls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.server.tenant.TenantPages;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.LegacyCoordinatorLog;
 import io.quorate.transaction.NodeScheduler;
@@ -245,17 +246,26 @@ public final class EtcdServer implements AutoCloseable {
     List<Page> pages = new ArrayList<>(monitoring);
     pages.add(Page.constant("/version", EtcdVersion.PAGE));
     pages.add(new DebugPage(core.keyspace()::status).page());
+    TenantPages tenants =
+        new TenantPages(
+            services.bindings(), services.probe(), core::hasKeyspace, core.membership()::isLearner);
+    monitoring.replaceAll(tenants::confine);
+    pages.replaceAll(tenants::confine);
     if (options.limits().json()) {
       pages.addAll(
           new JsonGateway(
                   services.methods(),
                   workers,
                   ClientPort.messageBytesMax(options),
-                  core::requiresUsers)
+                  core::requiresUsers,
+                  services.bindings()::context)
               .pages());
     }
     ports.openForClients(
-        calls, services.overGrpc(bounds.bytes(Share.RESPONSES)), core.interceptors(), pages);
+        calls,
+        services.overGrpc(bounds.bytes(Share.RESPONSES)),
+        core.interceptors(services.bindings()),
+        pages);
     ports.openForMonitoring(monitoring);
   }
 
@@ -413,6 +423,13 @@ public final class EtcdServer implements AutoCloseable {
     return workers;
   }
 
+  /// All methods of the client port, also those that only gRPC has.
+  List<MethodDescriptor<?, ?>> grpcMethods() {
+    return services.overGrpc(Long.MAX_VALUE).stream()
+        .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
+        .toList();
+  }
+
   List<ApiMethod> methods() {
     return services.methods();
   }
@@ -451,7 +468,7 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private List<String> shortages() {
-    List<String> shortages = new ArrayList<>(core.shortages());
+    List<String> shortages = new ArrayList<>();
     if (node.handle().logIsFull()) {
       shortages.add(
           "the disk with %s is full; delete keys and compact, or free other space on it"

@@ -29,6 +29,7 @@ import io.quorate.server.cluster.Membership;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.ZonePublisher;
 import io.quorate.server.etcd.EtcdServices;
+import io.quorate.server.etcd.KeyspaceUrls;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
@@ -64,6 +65,7 @@ import io.quorate.server.placement.MoveDriver;
 import io.quorate.server.placement.PlacementRounds;
 import io.quorate.server.placement.ReplicaReporter;
 import io.quorate.server.process.ServerLimits;
+import io.quorate.server.quorate.BindingService;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.quorate.PlacementService;
@@ -74,6 +76,7 @@ import io.quorate.server.quorate.TransactionService;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
+import io.quorate.server.tenant.Bindings;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.Coordinator;
 import io.quorate.transaction.Inspection;
@@ -285,7 +288,8 @@ public final class ServerCore {
   /// @param readers executes reads that may take long
   public List<ServerServiceDefinition> services(Executor readers) {
     NodeEvents events = new NodeEvents(InstantSource.system(), 1, 1);
-    return services(
+    ClientServices services =
+        services(
             Integer.MAX_VALUE,
             new Account(Integer.MAX_VALUE),
             ServerLimits.STALL_TIMEOUT,
@@ -293,10 +297,9 @@ public final class ServerCore {
             alarms(List::of),
             () -> 0,
             new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
-            WorkerThreads.of(readers))
-        .overGrpc(Integer.MAX_VALUE)
-        .stream()
-        .map(service -> ServerInterceptors.intercept(service, interceptors()))
+            WorkerThreads.of(readers));
+    return services.overGrpc(Integer.MAX_VALUE).stream()
+        .map(service -> ServerInterceptors.intercept(service, interceptors(services.bindings())))
         .toList();
   }
 
@@ -368,6 +371,7 @@ public final class ServerCore {
             keyspaces,
             selector,
             membership,
+            new KeyspaceUrls(options.addresses(), memberCalls),
             limits,
             electionTimeout,
             alarms,
@@ -378,6 +382,7 @@ public final class ServerCore {
     methods.add(new BackupService(selector, backup, stallTimeout).method());
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
+    methods.addAll(new BindingService(keyspaces, state, users).methods());
     methods.addAll(new KeyspaceService(keyspaces, state, poll, options.engine()).methods());
     methods.addAll(new PlacementService(keyspaces, state, poll).methods());
     methods.addAll(
@@ -385,6 +390,7 @@ public final class ServerCore {
     return new ClientServices(
         methods,
         new MethodGuard(membership, access, alarms),
+        alarms,
         streams,
         selector,
         new ForwardingParts(
@@ -416,7 +422,7 @@ public final class ServerCore {
   }
 
   /// The interceptors that process each call before the services. The last one does so first.
-  List<ServerInterceptor> interceptors() {
+  List<ServerInterceptor> interceptors(Bindings bindings) {
     return List.of(
         new ReplicaHint(routes, keyspace.header().getClusterId()),
         // The replica checks a forwarded call.
@@ -425,6 +431,7 @@ public final class ServerCore {
             name -> !hasBeenWithoutLeader(name)),
         new ReadMetadata(),
         new KeyspaceMetadata(),
+        bindings,
         new CredentialsMetadata());
   }
 
@@ -459,14 +466,14 @@ public final class ServerCore {
     return keyspaces.summary(options.timing().electionTimeout());
   }
 
-  List<String> shortages() {
-    return keyspaces.shortages();
+  /// Whether a keyspace exists, as far as this server knows.
+  boolean hasKeyspace(String name) {
+    return name.equals(Keyspaces.DEFAULT) || state.catalogue().byName().containsKey(name);
   }
 
-  /// @param shortages why this server refuses writes for lack of space; empty if it does not
+  /// @param shortages why this server's disk refuses writes; empty if it does not
   Alarms alarms(Supplier<List<String>> shortages) {
-    return new Alarms(
-        state, cluster, keyspaces.userSupport(), shortages, keyspaces::damages, this::summary);
+    return new Alarms(state, cluster, keyspaces, shortages, this::summary);
   }
 
   List<MetricSource> metrics() {

@@ -22,7 +22,11 @@ import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.keyspace.BindUserRequest;
+import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
@@ -36,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -162,7 +167,7 @@ class CredentialsTest {
     return content + "." + base64.encodeToString(mac.doFinal(content.getBytes(UTF_8)));
   }
 
-  private static HttpResponse<String> post(X509Bundle client, String token) throws Exception {
+  private static HttpClient http(X509Bundle client) throws Exception {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(client.toKeyStore(new char[0]), new char[0]);
     TrustManagerFactory trusted =
@@ -170,7 +175,11 @@ class CredentialsTest {
     trusted.init(authority.toKeyStore(new char[0]));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
-    try (HttpClient http = HttpClient.newBuilder().sslContext(context).build()) {
+    return HttpClient.newBuilder().sslContext(context).build();
+  }
+
+  private static HttpResponse<String> post(X509Bundle client, String token) throws Exception {
+    try (HttpClient http = http(client)) {
       return http.send(
           HttpRequest.newBuilder(URI.create("https://" + address + "/v3/kv/range"))
               .header("Authorization", token)
@@ -234,5 +243,46 @@ class CredentialsTest {
     HttpResponse<String> response = post(issue("CN=root", builder -> builder), token(""));
     assertThat(response.statusCode()).isEqualTo(400);
     assertThat(response.body()).startsWith("CommonName of client");
+  }
+
+  @Test
+  void the_certificate_of_a_bound_user_leads_to_its_keyspace_alone() throws Exception {
+    var keyspaces = KeyspacesGrpc.newBlockingStub(root);
+    keyspaces.create(CreateKeyspaceRequest.newBuilder().setName("shop").build());
+    AuthGrpc.newBlockingStub(root)
+        .userAdd(
+            AuthUserAddRequest.newBuilder()
+                .setName("tea")
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
+                .build());
+    keyspaces.bindUser(BindUserRequest.newBuilder().setUser("tea").setKeyspace("shop").build());
+    X509Bundle certificate = issue("CN=tea", builder -> builder);
+    ManagedChannel tea = channel(certificate);
+    try (HttpClient http = http(certificate)) {
+      KVGrpc.newBlockingStub(tea).put(PutRequest.newBuilder().setKey(bytes("k")).build());
+      assertThat(KVGrpc.newBlockingStub(tea).range(RANGE).getCount()).isOne();
+      assertThat(KVGrpc.newBlockingStub(root).range(RANGE).getCount()).isZero();
+      for (var page :
+          Map.of(
+                  "/health",
+                  200,
+                  "/readyz",
+                  200,
+                  "/version",
+                  200,
+                  "/metrics",
+                  403,
+                  "/debug/vars",
+                  403)
+              .entrySet()) {
+        HttpRequest get =
+            HttpRequest.newBuilder(URI.create("https://" + address + page.getKey())).build();
+        assertThat(http.send(get, BodyHandlers.ofString()).statusCode())
+            .as(page.getKey())
+            .isEqualTo(page.getValue());
+      }
+    } finally {
+      tea.shutdownNow();
+    }
   }
 }

@@ -110,14 +110,20 @@ class KeyspaceAddressTest {
   }
 
   @Test
-  void a_call_can_name_another_keyspace() {
+  void a_call_cannot_name_another_keyspace() {
     createAndPut();
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "default");
     var kv =
         KVGrpc.newBlockingStub(events)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-    assertThat(kv.range(GET).getCount()).isZero();
+    assertThatThrownBy(() -> kv.range(GET))
+        .hasMessageStartingWith(
+            "PERMISSION_DENIED: quorate: this address serves only keyspace 'events'");
+    assertThatThrownBy(() ->
+            KeyspacesGrpc.newBlockingStub(events)
+                .create(CreateKeyspaceRequest.newBuilder().setName("other").build()))
+        .hasMessageContaining("concerns more than keyspace");
   }
 
   @Test
@@ -135,7 +141,7 @@ class KeyspaceAddressTest {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), "other");
     var kv =
-        KVGrpc.newBlockingStub(events)
+        KVGrpc.newBlockingStub(server.channel())
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     assertThatThrownBy(() -> kv.put(PUT))
         .hasMessage("NOT_FOUND: quorate: keyspace 'other' does not exist");

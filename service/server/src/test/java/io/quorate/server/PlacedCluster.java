@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /// Servers in this JVM whose keyspaces are where the test puts them.
 final class PlacedCluster implements AutoCloseable {
@@ -35,6 +37,10 @@ final class PlacedCluster implements AutoCloseable {
   private final Set<TestServer> killed = new HashSet<>();
 
   PlacedCluster(int size, Path folder) {
+    this(size, folder, _ -> List.of());
+  }
+
+  PlacedCluster(int size, Path folder, IntFunction<List<String>> flagsOfMember) {
     List<Integer> ports = FreePorts.find(size);
     for (int i = 0; i < size; i++) {
       servers.add(
@@ -42,9 +48,11 @@ final class PlacedCluster implements AutoCloseable {
               i,
               ports,
               folder.resolve("m" + i),
-              "--heartbeat-interval=50",
-              "--election-timeout=1000",
-              "--bcrypt-cost=4"));
+              Stream.concat(
+                      Stream.of(
+                          "--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4"),
+                      flagsOfMember.apply(i).stream())
+                  .toArray(String[]::new)));
     }
     servers.forEach(each -> each.await("the registration", each.server().ready()::isDone));
     submit(

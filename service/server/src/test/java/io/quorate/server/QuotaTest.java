@@ -233,7 +233,7 @@ class QuotaTest {
 
   @Test
   void an_alarm_is_active_while_a_keyspace_is_full() throws Exception {
-    MaintenanceGrpc.MaintenanceBlockingStub maintenance = MaintenanceGrpc.newBlockingStub(channel);
+    var maintenance = in("orders", MaintenanceGrpc.newBlockingStub(channel));
     assertThat(maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList()).isEmpty();
     assertThat(server.get("/health").statusCode()).isEqualTo(200);
 
@@ -251,8 +251,13 @@ class QuotaTest {
                 assertThat(reason)
                     .startsWith("quorate: no space: keyspace orders takes ")
                     .endsWith(" of its quota of 10,000; delete keys, then compact"));
-    assertThat(server.get("/health").body()).contains("ALARM NOSPACE");
-    assertThat(server.get("/health?exclude=NOSPACE").statusCode()).isEqualTo(200);
+    var ofDefault = MaintenanceGrpc.newBlockingStub(channel);
+    assertThat(ofDefault.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList()).isEmpty();
+    assertThat(ofDefault.status(StatusRequest.getDefaultInstance()).getErrorsList())
+        .singleElement()
+        .asString()
+        .contains("keyspace orders");
+    assertThat(server.get("/health").statusCode()).isEqualTo(200);
 
     long revision = kv("orders").deleteRange(delete("a")).getHeader().getRevision();
     kv("orders")

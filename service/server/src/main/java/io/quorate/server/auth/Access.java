@@ -10,6 +10,8 @@ public sealed interface Access {
     /// Also clients that have not logged in.
     ANYBODY,
     ANY_USER,
+    /// A user who is bound to the selected keyspace, or `root`.
+    TENANT,
     ROOT,
     /// Nobody may do this.
     NOBODY

@@ -22,6 +22,12 @@ public sealed interface AuthAnswer extends ClusterAnswer {
     /// The user `root` lacks the role `root`.
     NO_ROOT_ROLE,
     /// While users are enabled, `root` cannot lose its rights.
-    ROOT_IS_NEEDED
+    ROOT_IS_NEEDED,
+    /// A user cannot have both a binding and the role `root`.
+    ROOT_AND_BOUND,
+    /// Without logins, the calls of bound users would go to the default keyspace.
+    USERS_ARE_BOUND,
+    /// The keyspace of a new binding was dropped.
+    KEYSPACE_GONE
   }
 }

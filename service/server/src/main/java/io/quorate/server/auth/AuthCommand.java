@@ -40,6 +40,9 @@ public sealed interface AuthCommand extends ClusterCommand {
 
   record RevokeRole(String user, String role) implements AuthCommand {}
 
+  /// Replaces or removes a user's binding. May be submitted only at cluster version 0.5.
+  record BindUser(String name, Optional<KeyspaceBinding> binding) implements AuthCommand {}
+
   record AddRole(String name) implements AuthCommand {}
 
   record DeleteRole(String name) implements AuthCommand {}
@@ -65,6 +68,8 @@ public sealed interface AuthCommand extends ClusterCommand {
       case ChangePassword(var name, var hash) -> command(Kind.CHANGE_PASSWORD, _ -> {}, name, hash);
       case GrantRole(var user, var role) -> command(Kind.GRANT_ROLE, _ -> {}, user, role);
       case RevokeRole(var user, var role) -> command(Kind.REVOKE_ROLE, _ -> {}, user, role);
+      case BindUser(var name, var binding) ->
+          command(Kind.BIND_USER, out -> KeyspaceBinding.write(binding, out), name);
       case AddRole(var name) -> command(Kind.ADD_ROLE, _ -> {}, name);
       case DeleteRole(var name) -> command(Kind.DELETE_ROLE, _ -> {}, name);
       case GrantPermission(var role, var permission, var range) ->
@@ -98,6 +103,7 @@ public sealed interface AuthCommand extends ClusterCommand {
           new ChangePassword(AuthFormat.readText(in), AuthFormat.readText(in));
       case Kind.GRANT_ROLE -> new GrantRole(AuthFormat.readText(in), AuthFormat.readText(in));
       case Kind.REVOKE_ROLE -> new RevokeRole(AuthFormat.readText(in), AuthFormat.readText(in));
+      case Kind.BIND_USER -> new BindUser(AuthFormat.readText(in), KeyspaceBinding.read(in));
       case Kind.ADD_ROLE -> new AddRole(AuthFormat.readText(in));
       case Kind.DELETE_ROLE -> new DeleteRole(AuthFormat.readText(in));
       case Kind.GRANT_PERMISSION ->
@@ -122,6 +128,7 @@ public sealed interface AuthCommand extends ClusterCommand {
     private static final int DELETE_ROLE = 8;
     private static final int GRANT_PERMISSION = 9;
     private static final int REVOKE_PERMISSION = 10;
+    private static final int BIND_USER = 11;
 
     private Kind() {}
   }

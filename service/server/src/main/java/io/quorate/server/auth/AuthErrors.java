@@ -27,6 +27,15 @@ public final class AuthErrors {
           Errors.etcd(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist");
       case NO_ROOT_ROLE ->
           Errors.etcd(Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role");
+      case ROOT_AND_BOUND ->
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: a user cannot both have the role root and be bound to a keyspace; use two users");
+      case USERS_ARE_BOUND ->
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: authentication keeps the users of keyspaces apart; first unbind or delete those that 'quorate user bindings' lists");
+      case KEYSPACE_GONE ->
+          Status.NOT_FOUND.withDescription(
+              "quorate: the keyspace was dropped meanwhile; create it, and bind the user again");
       case ROOT_IS_NEEDED -> Errors.INVALID_AUTH_MANAGEMENT;
     };
   }

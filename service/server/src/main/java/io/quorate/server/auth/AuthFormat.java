@@ -41,6 +41,21 @@ public final class AuthFormat {
         });
   }
 
+  /// Writes the bindings of all users, which a later format than that of [#write] adds.
+  public static void writeBindings(AuthState state, Encoder out) {
+    state.users().values().forEach(user -> KeyspaceBinding.write(user.binding(), out));
+  }
+
+  /// Adds the bindings to the result of [#read].
+  public static AuthState readBindings(AuthState state, Decoder<IOException> in)
+      throws IOException {
+    SortedMap<String, User> users = new TreeMap<>();
+    for (var user : state.users().entrySet()) {
+      users.put(user.getKey(), user.getValue().withBinding(KeyspaceBinding.read(in)));
+    }
+    return new AuthState(state.enabled(), state.revision(), users, state.roles(), state.secret());
+  }
+
   /// The length of what [#write] writes.
   public static long size(AuthState state) {
     Encoder out = new Encoder();
@@ -55,7 +70,7 @@ public final class AuthFormat {
     Bytes secret = readBytes(in);
     SortedMap<String, User> users = new TreeMap<>();
     for (int count = in.u32(); count > 0; count--) {
-      users.put(readText(in), new User(readHash(in), in.u64(), readNames(in)));
+      users.put(readText(in), new User(readHash(in), in.u64(), readNames(in), Optional.empty()));
     }
     SortedMap<String, Role> roles = new TreeMap<>();
     for (int count = in.u32(); count > 0; count--) {

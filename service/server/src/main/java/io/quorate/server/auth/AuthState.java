@@ -52,6 +52,22 @@ public record AuthState(
     return Optional.ofNullable(roles.get(name));
   }
 
+  public Optional<KeyspaceBinding> binding(String user) {
+    return user(user).flatMap(User::binding);
+  }
+
+  /// Whether any user is bound. Takes time in proportion to the number of users.
+  public boolean hasBindings() {
+    return users.values().stream().anyMatch(user -> user.binding().isPresent());
+  }
+
+  /// The state with each binding replaced; this instance if none changes.
+  public AuthState withBindings(UnaryOperator<KeyspaceBinding> change) {
+    SortedMap<String, User> changed = new TreeMap<>(users);
+    changed.replaceAll((_, user) -> user.withBinding(user.binding().map(change)));
+    return changed.equals(users) ? this : with(changed, roles);
+  }
+
   /// The reason to refuse this command, or empty if it is allowed.
   public Optional<Refusal> refusal(AuthCommand command) {
     return switch (command) {
@@ -60,7 +76,11 @@ public record AuthState(
           user(ROOT)
               .map(root -> unless(root.isRoot(), Refusal.NO_ROOT_ROLE))
               .orElse(Optional.of(Refusal.NO_ROOT_USER));
-      case AuthCommand.Disable _ -> Optional.empty();
+      case AuthCommand.Disable _ -> unless(!enabled || !hasBindings(), Refusal.USERS_ARE_BOUND);
+      case AuthCommand.BindUser(var name, var binding) ->
+          user(name)
+              .map(user -> unless(binding.isEmpty() || !user.isRoot(), Refusal.ROOT_AND_BOUND))
+              .orElse(Optional.of(Refusal.USER_NOT_FOUND));
       case AuthCommand.AddUser(var name, _) ->
           unless(!users.containsKey(name), Refusal.USER_EXISTS);
       case AuthCommand.DeleteUser(var name) ->
@@ -68,7 +88,10 @@ public record AuthState(
       case AuthCommand.ChangePassword(var name, _) -> unlessUserIsMissing(name);
       case AuthCommand.GrantRole(var name, var role) ->
           unlessUserIsMissing(name)
-              .or(() -> role.equals(ROOT) ? Optional.empty() : unlessRoleIsMissing(role));
+              .or(() ->
+                  role.equals(ROOT)
+                      ? unless(binding(name).isEmpty(), Refusal.ROOT_AND_BOUND)
+                      : unlessRoleIsMissing(role));
       case AuthCommand.RevokeRole(var name, var role) ->
           isNeeded(name) && role.equals(ROOT)
               ? Optional.of(Refusal.ROOT_IS_NEEDED)
@@ -111,6 +134,7 @@ public record AuthState(
   public boolean isRestrictedBy(AuthCommand command) {
     return switch (command) {
       case AuthCommand.Enable _ -> true; // perhaps repeated, while some members do not know it yet
+      case AuthCommand.BindUser _ -> true;
       case AuthCommand.DeleteUser _,
           AuthCommand.ChangePassword _,
           AuthCommand.RevokeRole _,
@@ -139,7 +163,10 @@ public record AuthState(
       case AuthCommand.Disable() ->
           enabled ? new AuthState(false, revision + 1, users, roles, Bytes.EMPTY) : this;
       case AuthCommand.AddUser(var name, var hash) ->
-          withUser(name, new User(hash, revision + 1, Collections.emptySortedSet()));
+          withUser(
+              name, new User(hash, revision + 1, Collections.emptySortedSet(), Optional.empty()));
+      case AuthCommand.BindUser(var name, var binding) ->
+          changed(name, user -> user.withBinding(binding));
       case AuthCommand.DeleteUser(var name) -> {
         SortedMap<String, User> fewer = new TreeMap<>(users);
         fewer.remove(name);

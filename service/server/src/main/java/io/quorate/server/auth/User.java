@@ -11,7 +11,12 @@ import java.util.TreeSet;
 /// @param passwordRevision the [AuthState#revision] in which the password was set. Tokens of
 ///   earlier passwords, and of a deleted user with the same name, have another one
 /// @param roles names of the user's roles
-public record User(Optional<String> passwordHash, long passwordRevision, SortedSet<String> roles) {
+/// @param binding if present, it replaces the permissions of the roles
+public record User(
+    Optional<String> passwordHash,
+    long passwordRevision,
+    SortedSet<String> roles,
+    Optional<KeyspaceBinding> binding) {
   public User {
     roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
   }
@@ -22,19 +27,23 @@ public record User(Optional<String> passwordHash, long passwordRevision, SortedS
   }
 
   User withPassword(Optional<String> hash, long revision) {
-    return new User(hash, revision, roles);
+    return new User(hash, revision, roles, binding);
+  }
+
+  User withBinding(Optional<KeyspaceBinding> changed) {
+    return new User(passwordHash, passwordRevision, roles, changed);
   }
 
   User withRole(String role) {
     SortedSet<String> more = new TreeSet<>(roles);
     more.add(role);
-    return new User(passwordHash, passwordRevision, more);
+    return new User(passwordHash, passwordRevision, more, binding);
   }
 
   User withoutRole(String role) {
     SortedSet<String> fewer = new TreeSet<>(roles);
     fewer.remove(role);
-    return new User(passwordHash, passwordRevision, fewer);
+    return new User(passwordHash, passwordRevision, fewer, binding);
   }
 
   /// Without the hash, which must not be logged.

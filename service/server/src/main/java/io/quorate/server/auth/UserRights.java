@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What one user may do with which keys, according to all of its roles.
+/// What one user may do with which keys, according to its binding or its roles.
 public final class UserRights {
   static final UserRights NONE = new UserRights(false, Map.of(), Map.of());
 
@@ -35,6 +35,12 @@ public final class UserRights {
   }
 
   private static Map<String, KeySet> keys(User user, AuthState state, Permission needed) {
+    if (user.binding().isPresent()) {
+      KeyspaceBinding binding = user.binding().get();
+      return binding.isDropped()
+          ? Map.of()
+          : Map.of(binding.keyspace(), KeySet.of(List.of(KeyRange.all(binding.keyspace()))));
+    }
     Map<String, List<KeyRange>> ranges = new HashMap<>();
     for (String name : user.roles()) {
       state
@@ -55,6 +61,11 @@ public final class UserRights {
   /// Whether the user may do everything.
   public boolean isRoot() {
     return isRoot;
+  }
+
+  /// Whether the user may read or write any key of this keyspace.
+  public boolean hasPermissionIn(String keyspace) {
+    return isRoot || readable.containsKey(keyspace) || writable.containsKey(keyspace);
   }
 
   public boolean mayRead(KeyRange range) {

@@ -11,6 +11,7 @@ import io.quorate.kv.LostValueException;
 import io.quorate.kv.UnavailableValueException;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.ReadEndedException;
 import io.quorate.server.rpc.StreamMethod.Answers;
@@ -45,6 +46,7 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
   private final KeyspaceBackup backup;
   private final Answers<SnapshotResponse> client;
   private final Duration stallTimeout;
+  private final CallScope scope;
   private boolean hasBegun;
 
   /// The client does not want more.
@@ -60,12 +62,19 @@ final class BackupCall implements Requests<SnapshotRequest>, KeyspaceBackup.Clie
       Keyspace keyspace,
       KeyspaceBackup backup,
       Answers<SnapshotResponse> client,
-      Duration stallTimeout) {
+      Duration stallTimeout,
+      CallScope scope) {
     this.name = name;
     this.keyspace = keyspace;
     this.backup = backup;
     this.client = client;
     this.stallTimeout = stallTimeout;
+    this.scope = scope;
+  }
+
+  @Override
+  public boolean isTenant() {
+    return scope.binding().isPresent();
   }
 
   /// There is only one request.

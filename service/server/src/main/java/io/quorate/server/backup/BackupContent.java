@@ -37,4 +37,8 @@ record BackupContent(KvSnapshot keys, AuthState users, boolean mayBeBehind) {
       before = after;
     }
   }
+
+  BackupContent withoutUsers() {
+    return new BackupContent(keys, AuthState.INITIAL, mayBeBehind);
+  }
 }

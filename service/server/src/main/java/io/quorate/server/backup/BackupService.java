@@ -4,6 +4,7 @@ import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
@@ -36,8 +37,9 @@ public final class BackupService {
 
   private Requests<SnapshotRequest> begin(Answers<SnapshotResponse> client) {
     String name = KeyspaceSelector.selected();
+    CallScope scope = CallScope.current();
     Function<Keyspace, Requests<SnapshotRequest>> call =
-        keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout);
+        keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout, scope);
     return name.equals(KeyspaceBackup.ALL)
         ? call.apply(selector.defaultKeyspace())
         : selector.stream(client, call);

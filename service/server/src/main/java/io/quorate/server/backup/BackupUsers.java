@@ -1,14 +1,20 @@
 package io.quorate.server.backup;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.quorate.api.auth.UserAddOptions;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.KeyRange;
+import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.auth.Role;
 import io.quorate.server.auth.User;
+import io.quorate.server.cluster.Catalogue;
+import io.quorate.server.cluster.KeyspaceEntry;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +23,9 @@ import java.util.TreeSet;
 /// Converts users and roles between the cluster's state and backups. In a backup, permissions
 /// belong to no keyspace. So it has those for its own keyspace only.
 final class BackupUsers {
+  /// The field of a user's message that has its binding. etcd skips fields that it does not know.
+  private static final int BINDING_FIELD = 1000;
+
   private BackupUsers() {}
 
   /// @param keyspace the one in the backup
@@ -37,6 +46,7 @@ final class BackupUsers {
         .setName(ByteString.copyFromUtf8(name))
         .setPassword(ByteString.copyFromUtf8(user.passwordHash().orElse("")))
         .addAllRoles(user.roles())
+        .setUnknownFields(bindingField(user))
         .setOptions(UserAddOptions.newBuilder().setNoPassword(user.passwordHash().isEmpty()))
         .build();
   }
@@ -82,7 +92,8 @@ final class BackupUsers {
                   ? Optional.empty()
                   : Optional.of(hash),
               revision,
-              new TreeSet<>(user.getRolesList())));
+              new TreeSet<>(user.getRolesList()),
+              binding(user)));
     }
     SortedMap<String, Role> roles = new TreeMap<>();
     for (io.quorate.api.auth.Role role : backup.roles()) {
@@ -101,6 +112,35 @@ final class BackupUsers {
       return new Role(permissions);
     });
     return new AuthState(users.enabled(), users.revision(), users.users(), roles, users.secret());
+  }
+
+  /// Moves the bindings to the groups of a restored cluster. A keyspace that was not restored
+  /// counts as dropped.
+  static AuthState boundTo(Catalogue restored, AuthState users) {
+    return users.withBindings(binding -> {
+      KeyspaceEntry entry = restored.byName().get(binding.keyspace());
+      return entry == null || binding.isDropped()
+          ? binding.dropped()
+          : new KeyspaceBinding(entry.name(), entry.group());
+    });
+  }
+
+  private static UnknownFieldSet bindingField(User user) {
+    if (user.binding().isEmpty()) {
+      return UnknownFieldSet.getDefaultInstance();
+    }
+    Encoder out = new Encoder();
+    KeyspaceBinding.write(user.binding(), out);
+    return UnknownFieldSet.newBuilder()
+        .mergeLengthDelimitedField(BINDING_FIELD, ByteString.copyFrom(out.toBytes().toArray()))
+        .build();
+  }
+
+  private static Optional<KeyspaceBinding> binding(io.quorate.api.auth.User user) {
+    return user.getUnknownFields().getField(BINDING_FIELD).getLengthDelimitedList().stream()
+        .findFirst()
+        .flatMap(
+            field -> KeyspaceBinding.read(Decoder.of(bytes(field), IllegalArgumentException::new)));
   }
 
   private static Role restore(io.quorate.api.auth.Role role, String keyspace) {

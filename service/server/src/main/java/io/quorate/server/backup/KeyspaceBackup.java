@@ -64,6 +64,11 @@ public final class KeyspaceBackup {
   public interface Client {
     /// @throws io.grpc.StatusRuntimeException if the backup is not wanted any more
     void requireWanted();
+
+    /// Whether the client is bound to the keyspace, and so gets no users and roles.
+    default boolean isTenant() {
+      return false;
+    }
   }
 
   /// @param folder need not exist
@@ -121,7 +126,8 @@ public final class KeyspaceBackup {
           writeCluster(file, client);
         } else {
           try (BackupRead read = new BackupRead(client)) {
-            write(file, source.read(name, keyspace, read), name, check(read));
+            BackupContent content = source.read(name, keyspace, read);
+            write(file, client.isTenant() ? content.withoutUsers() : content, name, check(read));
           }
           warnOfOthers(name);
         }

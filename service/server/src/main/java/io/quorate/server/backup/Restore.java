@@ -271,7 +271,7 @@ public final class Restore {
     node.addGroup(
         Keyspaces.CLUSTER_GROUP,
         ClusterState.FIRST_INDEX,
-        new ClusterState(founders, users, keyspaces));
+        new ClusterState(founders, BackupUsers.boundTo(keyspaces, users), keyspaces));
     node.addGroup(Keyspaces.DECISIONS_GROUP);
     observer.loaded();
     return new Result(

@@ -36,7 +36,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots with users and alarms.
   private static final int VERSION_WITH_USERS = 5;
 
-  /// The format of snapshots that also have placements and limits.
+  /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
   /// Where the log of a restored cluster begins.
@@ -151,7 +151,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     try {
       return switch (ClusterCommand.decode(command)) {
         case MemberCommand about -> apply(index, about);
-        case KeyspaceCommand about -> apply(about);
+        case KeyspaceCommand about -> apply(index, about);
         case AuthCommand about -> apply(index, about);
         case AlarmCommand about -> apply(about);
         case PlacementCommand about -> apply(about);
@@ -200,7 +200,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return new MemberAnswer.Members(memberList.members());
   }
 
-  private KeyspaceAnswer apply(KeyspaceCommand command) {
+  private KeyspaceAnswer apply(long index, KeyspaceCommand command) {
     KeyspaceAnswer answer = catalogue.answer(command, memberIds());
     if (answer instanceof KeyspaceAnswer.Changed(var entry)) {
       if (addsDrainingMember(entry)) {
@@ -210,6 +210,12 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
           command instanceof KeyspaceCommand.Drop
               ? catalogue.without(entry)
               : catalogue.with(entry);
+      if (command instanceof KeyspaceCommand.Drop && auth.hasBindings()) {
+        auth =
+            auth.withBindings(
+                binding -> binding.group() == entry.group() ? binding.dropped() : binding);
+        usersChangedAt = index;
+      }
     }
     return answer;
   }
@@ -227,6 +233,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     Optional<AuthAnswer.Refusal> refusal = before.refusal(command);
     if (refusal.isPresent()) {
       return refusal.get();
+    }
+    if (command instanceof AuthCommand.BindUser(_, var binding)
+        && binding.isPresent()
+        && catalogue.ofGroup(binding.get().group()).isEmpty()) {
+      return AuthAnswer.Refusal.KEYSPACE_GONE;
     }
     auth = before.after(command);
     usersChangedAt = index;
@@ -249,6 +260,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
 
   private int snapshotFormat() {
     if (!placementSettings.equals(PlacementSettings.DEFAULT)
+        || auth.hasBindings()
         || catalogue.byName().values().stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement)) {
       return VERSION_WITH_PLACEMENT;
     }
@@ -287,6 +299,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       }
       if (format >= VERSION_WITH_PLACEMENT) {
         settings.writeTo(out);
+        AuthFormat.writeBindings(users, out);
       }
       out.writeTo(stream);
     };
@@ -313,9 +326,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     Catalogue loadedCatalogue = readCatalogue(in, hasPlacement);
     boolean hasUsers = format >= VERSION_WITH_USERS;
     AlarmList loadedAlarms = hasUsers ? AlarmList.read(in) : AlarmList.EMPTY;
-    AuthState loadedAuth = hasUsers ? AuthFormat.read(in) : AuthState.INITIAL;
+    AuthState unbound = hasUsers ? AuthFormat.read(in) : AuthState.INITIAL;
     PlacementSettings loadedSettings =
         hasPlacement ? PlacementSettings.read(in) : PlacementSettings.DEFAULT;
+    AuthState loadedAuth = hasPlacement ? AuthFormat.readBindings(unbound, in) : unbound;
     return () -> {
       memberList = loadedMembers;
       catalogue = loadedCatalogue;

@@ -11,6 +11,7 @@ import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Reply;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,10 @@ final class AlarmRequests {
   private static final Status UPGRADE_UNFINISHED =
       Status.UNAVAILABLE.withDescription(
           "quorate: alarms can be activated when all members run this release");
+
+  private static final Status ONLY_IN_DEFAULT =
+      Status.FAILED_PRECONDITION.withDescription(
+          "quorate: only keyspace default has alarms that clients activate; to refuse puts in another one, lower its quota");
 
   /// Stands for the whole cluster.
   private static final long NO_MEMBER = 0;
@@ -41,7 +46,9 @@ final class AlarmRequests {
       case GET ->
           reply.answer(
               response(
-                  alarms.active().stream().filter(alarm -> isAskedFor(request, alarm)).toList()));
+                  alarms.of(keyspace).stream()
+                      .filter(alarm -> isAskedFor(request, alarm))
+                      .toList()));
       case ACTIVATE -> change(request, true, reply);
       case DEACTIVATE -> change(request, false, reply);
       case UNRECOGNIZED -> reply.fail(UNKNOWN_ACTION);
@@ -54,6 +61,14 @@ final class AlarmRequests {
   }
 
   private void change(AlarmRequest request, boolean active, Reply<AlarmResponse> reply) {
+    if (keyspace.entry().group() != Keyspaces.DEFAULT_GROUP) {
+      if (active) {
+        reply.fail(ONLY_IN_DEFAULT);
+      } else {
+        reply.answer(response(List.of())); // these alarms end with their cause
+      }
+      return;
+    }
     long member = request.getMemberID();
     if (active && member != NO_MEMBER && !alarms.isMember(member)) {
       reply.fail(MemberErrors.of(MemberAnswer.Refusal.NOT_FOUND));

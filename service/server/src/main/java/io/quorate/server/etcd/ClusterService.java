@@ -19,6 +19,7 @@ import io.quorate.server.cluster.Membership;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -34,10 +35,12 @@ final class ClusterService {
 
   private final Keyspace keyspace;
   private final Membership membership;
+  private final KeyspaceUrls keyspaceUrls;
 
-  ClusterService(Keyspace keyspace, Membership membership) {
+  ClusterService(Keyspace keyspace, Membership membership, KeyspaceUrls keyspaceUrls) {
     this.keyspace = keyspace;
     this.membership = membership;
+    this.keyspaceUrls = keyspaceUrls;
   }
 
   List<UnaryMethod<?, ?>> methods() {
@@ -52,17 +55,36 @@ final class ClusterService {
   private void list(MemberListRequest request, Reply<MemberListResponse> reply) {
     Consistency consistency =
         request.getLinearizable() ? Consistency.LINEARIZABLE : Consistency.SERIALIZABLE;
+    Optional<String> address = CallScope.current().address();
     membership.list(
         consistency,
         outcome ->
             reply.continueRead(
                 outcome,
                 members ->
-                    reply.answer(
-                        MemberListResponse.newBuilder()
-                            .setHeader(keyspace.header())
-                            .addAllMembers(messages(members))
-                            .build())));
+                    address.ifPresentOrElse(
+                        name -> listAtAddress(name, members, reply),
+                        () -> reply.answer(listOf(members).build()))));
+  }
+
+  private MemberListResponse.Builder listOf(List<Member> members) {
+    return MemberListResponse.newBuilder()
+        .setHeader(keyspace.header())
+        .addAllMembers(messages(members));
+  }
+
+  /// Clients replace their endpoints by the listed URLs, so these must lead to the same keyspace.
+  private void listAtAddress(String name, List<Member> members, Reply<MemberListResponse> reply) {
+    keyspaceUrls.refresh(
+        name,
+        members,
+        () -> {
+          MemberListResponse.Builder list = listOf(members);
+          list.getMembersBuilderList()
+              .forEach(member ->
+                  member.clearClientURLs().addAllClientURLs(keyspaceUrls.of(member.getID(), name)));
+          reply.answer(list.build());
+        });
   }
 
   private void add(MemberAddRequest request, Reply<MemberAddResponse> reply) {

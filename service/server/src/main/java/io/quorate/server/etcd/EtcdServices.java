@@ -27,6 +27,7 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
       HostedKeyspaces keyspaces,
       KeyspaceSelector selector,
       Membership membership,
+      KeyspaceUrls keyspaceUrls,
       RequestLimits limits,
       Duration electionTimeout,
       Alarms alarms,
@@ -58,7 +59,7 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
                 new LeaseService(
                         selector, keyspaces.leaseSupport(), keyspaces.scheduler(), electionTimeout)
                     .methods(),
-                new ClusterService(keyspace, membership).methods(),
+                new ClusterService(keyspace, membership, keyspaceUrls).methods(),
                 auth.methods(),
                 new MaintenanceService(keyspace, selector, membership, alarms, workers).methods(),
                 LockService.methods(selector, queues),

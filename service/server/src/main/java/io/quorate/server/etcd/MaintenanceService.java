@@ -25,6 +25,7 @@ import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
@@ -35,7 +36,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /// etcd's `Maintenance` service: status, alarms, hashes for comparing replicas, transfer of
-/// leadership, and downgrades. Status, hashes and leadership are those of the selected keyspace.
+/// leadership, and downgrades. All but downgrades concern the selected keyspace.
 final class MaintenanceService {
   private final Keyspace defaultKeyspace;
   private final KeyspaceSelector selector;
@@ -58,8 +59,10 @@ final class MaintenanceService {
 
   List<UnaryMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(
-            MaintenanceGrpc.getAlarmMethod(), new AlarmRequests(defaultKeyspace, alarms)::answer),
+        selector.method(
+            MaintenanceGrpc.getAlarmMethod(),
+            keyspace -> new AlarmRequests(keyspace, alarms),
+            AlarmRequests::answer),
         new UnaryMethod<>(MaintenanceGrpc.getDefragmentMethod(), MaintenanceService::defragment),
         selector.method(MaintenanceGrpc.getStatusMethod(), Function.identity(), this::status),
         selector.method(MaintenanceGrpc.getHashMethod(), Function.identity(), this::hash),
@@ -74,6 +77,7 @@ final class MaintenanceService {
   }
 
   private void status(Keyspace keyspace, StatusRequest request, Reply<StatusResponse> reply) {
+    CallScope scope = CallScope.current();
     keyspace
         .requests()
         .read(
@@ -82,7 +86,7 @@ final class MaintenanceService {
             reply,
             revision ->
                 reply.answerBy(
-                    workers.monitoring(), () -> reply.answer(status(keyspace, revision))));
+                    workers.monitoring(), () -> reply.answer(status(keyspace, revision, scope))));
   }
 
   /// Nothing in the store is unused, so both sizes are the same. Scripts defragment a member whose
@@ -90,7 +94,7 @@ final class MaintenanceService {
   ///
   /// A joining server may become a voter in the keyspace's group before it has received the member
   /// list. It reports itself as a learner as long as it handles requests as one.
-  private StatusResponse status(Keyspace keyspace, long revision) {
+  private StatusResponse status(Keyspace keyspace, long revision, CallScope scope) {
     ReplicaStatus status = keyspace.status();
     StatusResponse.Builder builder =
         StatusResponse.newBuilder()
@@ -110,13 +114,11 @@ final class MaintenanceService {
     if (status.engine().leader().isEmpty()) {
       builder.addErrors("etcdserver: no leader");
     }
-    for (Alarm alarm : alarms.active()) {
+    for (Alarm alarm : alarms.of(keyspace)) {
       builder.addErrors(
           "memberID:%s alarm:%s ".formatted(Long.toUnsignedString(alarm.member()), alarm.type()));
     }
-    alarms.shortages().forEach(reason -> builder.addErrors("quorate: no space: " + reason));
-    alarms.damages().forEach(what -> builder.addErrors("quorate: damaged: " + what));
-    return builder.build();
+    return builder.addAllErrors(alarms.problems(keyspace, scope)).build();
   }
 
   /// Does nothing: the store needs no defragmentation.

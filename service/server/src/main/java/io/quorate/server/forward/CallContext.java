@@ -5,9 +5,11 @@ import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.kv.session.SessionLevel;
 import io.quorate.server.auth.Credentials;
+import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.keyspace.request.SessionOptions;
 import io.quorate.server.keyspace.request.SessionToken;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.RequireLeader;
@@ -23,6 +25,7 @@ import java.util.function.Predicate;
 ///   expires when a member has not seen it for a while, and only that member sees all its uses
 record CallContext(
     String keyspace,
+    CallScope scope,
     Credentials credentials,
     boolean isAuthenticated,
     boolean requiresLeader,
@@ -36,6 +39,7 @@ record CallContext(
     Credentials credentials = CredentialsMetadata.current();
     return new CallContext(
         KeyspaceSelector.selected(),
+        CallScope.current(),
         credentials,
         isAuthenticated.test(credentials),
         RequireLeader.isRequired(),
@@ -50,7 +54,7 @@ record CallContext(
       Context context =
           read.context(KeyspaceSelector.context(keyspace)).withValue(StreamGroup.KEY, stream);
       return RequireLeader.context(
-          CredentialsMetadata.context(context, credentials), requiresLeader);
+          CredentialsMetadata.context(scope.context(context), credentials), requiresLeader);
     } finally {
       Context.ROOT.detach(outer);
     }
@@ -58,6 +62,8 @@ record CallContext(
 
   void writeTo(Encoder out) {
     Wire.writeText(keyspace, out);
+    Wire.writeText(scope.address().orElse(""), out);
+    KeyspaceBinding.write(scope.binding(), out);
     switch (credentials) {
       case Credentials.None() -> out.u8(NO_CREDENTIALS);
       case Credentials.Token(String text) -> Wire.writeText(text, out.u8(TOKEN));
@@ -80,6 +86,9 @@ record CallContext(
   static CallContext read(Decoder<IllegalArgumentException> in, ResponseMetadata results) {
     return new CallContext(
         Wire.readText(in),
+        new CallScope(
+            Optional.of(Wire.readText(in)).filter(name -> !name.isEmpty()),
+            KeyspaceBinding.read(in)),
         switch (in.u8()) {
           case NO_CREDENTIALS -> new Credentials.None();
           case TOKEN -> new Credentials.Token(Wire.readText(in));

@@ -53,7 +53,8 @@ public final class Forwarder {
     };
   }
 
-  private <Q, A> UnaryMethod<Q, A> routeUnary(UnaryMethod<Q, A> local) {
+  /// As [#route], for a unary method.
+  public <Q, A> UnaryMethod<Q, A> routeUnary(UnaryMethod<Q, A> local) {
     return new UnaryMethod<>(
         local.method(),
         (request, reply) -> {

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import java.util.List;
 
@@ -22,7 +23,10 @@ public record ReplicaHint(KeyspaceRoutes routes, long clusterId) implements Serv
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String name = headers.get(KEYSPACE);
-    if (name == null || routes.isLocal(name)) {
+    if (name == null
+        || routes.isLocal(name)
+        || CallScope.current().address().isPresent()
+        || CallScope.current().refusal(name).isPresent()) {
       return next.startCall(call, headers);
     }
     return next.startCall(

@@ -32,12 +32,14 @@ import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Caller;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.KeyRange;
+import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.NumberCipher;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.auth.UserRights;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
@@ -53,6 +55,11 @@ import java.util.stream.StreamSupport;
 /// Checks whether a client may make a request. Only a request that is refused, or the first one in
 /// a while, waits for another member; see [AuthStore].
 public final class AccessGuard {
+  /// The call was routed by an old binding. The member now knows the new one.
+  public static final Status BINDING_CHANGED =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: the keyspace of this user has changed; try again");
+
   private final AuthStore users;
   private final Logins logins;
   private final Keyspaces keyspaces;
@@ -116,6 +123,8 @@ public final class AccessGuard {
     private final Runnable execution;
     private final Context call = Context.current();
     private final Credentials credentials = CredentialsMetadata.current();
+    private final Optional<KeyspaceBinding> binding = CallScope.current().binding();
+    private final String selected = KeyspaceSelector.selected();
     private final Access needed;
 
     /// Whether the users were read linearizably for this request, so that it can be refused.
@@ -126,7 +135,7 @@ public final class AccessGuard {
       this.stream = stream;
       this.reply = reply;
       this.execution = execution;
-      this.needed = RequiredAccess.of(request, KeyspaceSelector.selected());
+      this.needed = RequiredAccess.of(request, selected);
     }
 
     void begin() {
@@ -212,6 +221,11 @@ public final class AccessGuard {
     /// leases are checked first.
     private Optional<Status> tryWith(Authorization authorization) {
       AuthState state = authorization.state();
+      if (!state.enabled()
+          && credentials instanceof Credentials.CommonName(String name)
+          && !binding.equals(state.binding(name))) {
+        return Optional.of(Errors.withoutEffect(BINDING_CHANGED));
+      }
       if (!state.enabled() || needed == Access.General.ANYBODY || isRenewalByAnybody()) {
         stream.setCaller(Caller.NOBODY);
         execution.run();
@@ -233,7 +247,7 @@ public final class AccessGuard {
         stream.setCaller(caller.get());
         UserRights rights = authorization.rights(caller.get().user());
         List<AttachedKeys> attached = attachedKeys();
-        if (attached.isEmpty() || rights.isRoot()) {
+        if (attached.isEmpty() || rights.isRoot() || binding.isPresent()) {
           execution.run();
         } else {
           checkAttached(attached.iterator(), rights);
@@ -263,11 +277,20 @@ public final class AccessGuard {
     }
 
     private Optional<Status> refusal(Caller caller, Authorization authorization) {
+      if (!binding.equals(authorization.state().binding(caller.user()))) {
+        return Optional.of(Errors.withoutEffect(BINDING_CHANGED));
+      }
       UserRights rights = authorization.rights(caller.user());
+      if (RequiredAccess.needsAnyPermission(request, selected)
+          && !rights.hasPermissionIn(selected)) {
+        return Optional.of(Errors.PERMISSION_DENIED);
+      }
       return switch (needed) {
         case Access.General general ->
             switch (general) {
               case ANYBODY, ANY_USER -> Optional.empty();
+              case TENANT ->
+                  binding.isPresent() ? Optional.empty() : unlessRoot(caller, authorization);
               case ROOT -> unlessRoot(caller, authorization);
               case NOBODY -> Optional.of(Errors.PERMISSION_DENIED);
             };

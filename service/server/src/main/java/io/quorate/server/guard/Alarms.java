@@ -8,13 +8,17 @@ import io.quorate.server.cluster.AlarmList;
 import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -22,36 +26,33 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The alarms that this server reports:
 ///
 /// - Those in the log. They concern all members, and refuse writes to the default keyspace
 ///   ([AlarmGuard]) until they are deactivated.
-/// - Present problems of this server's disk, and of all keyspaces. These end by themselves.
+/// - Present problems, which end by themselves. A full quota is an alarm of its keyspace alone; a
+///   full disk or memory is one of each keyspace on this server.
 public final class Alarms implements MetricSource {
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
-  private final FeatureSupport support;
+  private final HostedKeyspaces keyspaces;
   private final Supplier<List<String>> shortages;
-  private final Supplier<List<String>> damages;
+
   private final Supplier<GroupHealthSummary> groups;
 
-  /// @param support whether all members know alarms in the log
-  /// @param shortages why this server refuses writes for lack of space, each with a remedy; empty
-  ///   if it does not
-  /// @param damages the keyspaces with damaged files, each with a remedy
+  /// @param shortages why this server's disk refuses writes, with a remedy; empty if it does not
   public Alarms(
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
-      FeatureSupport support,
+      HostedKeyspaces keyspaces,
       Supplier<List<String>> shortages,
-      Supplier<List<String>> damages,
       Supplier<GroupHealthSummary> groups) {
     this.state = state;
     this.cluster = cluster;
-    this.support = support;
+    this.keyspaces = keyspaces;
     this.shortages = shortages;
-    this.damages = damages;
     this.groups = groups;
   }
 
@@ -60,9 +61,34 @@ public final class Alarms implements MetricSource {
     return active().stream().map(alarm -> alarm.type().name()).collect(Collectors.toSet());
   }
 
-  public SortedSet<Alarm> active() {
+  /// The active alarms of a keyspace.
+  public SortedSet<Alarm> of(Keyspace keyspace) {
+    if (isDefault(keyspace)) {
+      return active();
+    }
+    SortedSet<Alarm> active = new TreeSet<>();
+    if (lacksSpace(keyspace)) {
+      active.add(new Alarm(self(), AlarmList.Type.NOSPACE));
+    }
+    keyspace.status().divergence().stream()
+        .flatMap(seen -> seen.nodes().stream())
+        .forEach(node -> active.add(new Alarm(node.value(), AlarmList.Type.CORRUPT)));
+    return active;
+  }
+
+  private static boolean isDefault(Keyspace keyspace) {
+    return keyspace.entry().group() == Keyspaces.DEFAULT_GROUP;
+  }
+
+  private boolean lacksSpace(Keyspace keyspace) {
+    return keyspace.size().isNearLimit() || !shortages.get().isEmpty();
+  }
+
+  /// The alarms of the default keyspace, which operators monitor. Wrong data in any group are a
+  /// fault of a member, so they are included.
+  private SortedSet<Alarm> active() {
     SortedSet<Alarm> active = new TreeSet<>(inLog().alarms());
-    if (!shortages.get().isEmpty()) {
+    if (lacksSpace(keyspaces.find(Keyspaces.DEFAULT).orElseThrow())) {
       active.add(new Alarm(self(), AlarmList.Type.NOSPACE));
     }
     groups.get().problems().stream()
@@ -75,18 +101,20 @@ public final class Alarms implements MetricSource {
     return cluster.status().engine().self().value();
   }
 
-  /// The reasons for the alarm `NOSPACE`, for operators.
-  public List<String> shortages() {
-    List<String> all = new ArrayList<>(shortages.get());
-    if (all.isEmpty() && inLog().has(AlarmList.Type.NOSPACE)) {
-      all.add("keyspace default refuses puts until 'etcdctl alarm disarm'");
+  /// Shortages of space and damaged files, each with a remedy, for the status of a keyspace. Unless
+  /// the call is confined, the status of the default keyspace has those of all.
+  public List<String> problems(Keyspace keyspace, CallScope scope) {
+    Collection<Keyspace> shown =
+        isDefault(keyspace) && !scope.isConfined() ? keyspaces.all() : List.of(keyspace);
+    List<String> reasons = new ArrayList<>(keyspaces.shortages(shown));
+    reasons.addAll(shortages.get());
+    if (isDefault(keyspace) && !lacksSpace(keyspace) && inLog().has(AlarmList.Type.NOSPACE)) {
+      reasons.add("keyspace default refuses puts until 'etcdctl alarm disarm'");
     }
-    return all;
-  }
-
-  /// What is damaged on this server's disk, for operators.
-  public List<String> damages() {
-    return damages.get();
+    return Stream.concat(
+            reasons.stream().map(reason -> "quorate: no space: " + reason),
+            keyspaces.damages(shown).stream().map(damage -> "quorate: damaged: " + damage))
+        .toList();
   }
 
   // ---- alarms in the log
@@ -114,7 +142,7 @@ public final class Alarms implements MetricSource {
 
   /// Whether alarms can be in the log. If a member of an earlier release runs, they cannot.
   public void awaitSupport(Consumer<Boolean> reply) {
-    support.await(reply);
+    keyspaces.userSupport().await(reply);
   }
 
   /// Activates or deactivates an alarm in the log.

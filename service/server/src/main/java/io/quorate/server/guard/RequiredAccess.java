@@ -51,9 +51,11 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
@@ -115,9 +117,7 @@ public final class RequiredAccess {
       // The leases there are the sessions of ZooKeeper's clients.
       case LeaseGrantRequest _, LeaseKeepAliveRequest _, LeaseRevokeRequest _
           when keyspace.equals(Keyspaces.OF_TREES) ->
-          keys(
-              keyspace,
-              needed -> needed.written.add(new KeyRange(keyspace, LOWEST_KEY, LOWEST_KEY)));
+          keys(keyspace, RequiredAccess::writeAll);
       case LeaseKeepAliveRequest renewal -> renewal(keyspace, renewal.getID());
       case LeaseRevokeRequest revoke ->
           keys(keyspace, needed -> needed.writeAttachedTo(revoke.getID()));
@@ -153,6 +153,10 @@ public final class RequiredAccess {
           PlacementRequest _,
           DescribeRequest _ ->
           General.ANY_USER;
+      case CompactionRequest _ when !keyspace.equals(Keyspaces.DEFAULT) ->
+          keys(keyspace, RequiredAccess::writeAll);
+      case AlarmRequest _, DefragmentRequest _, HashRequest _, HashKVRequest _, SnapshotRequest _ ->
+          General.TENANT;
       case AuthEnableRequest _,
           AuthDisableRequest _,
           AuthUserAddRequest _,
@@ -171,13 +175,10 @@ public final class RequiredAccess {
           MemberUpdateRequest _,
           MemberPromoteRequest _,
           CompactionRequest _,
-          AlarmRequest _,
-          DefragmentRequest _,
           DowngradeRequest _,
-          HashRequest _,
-          HashKVRequest _,
           MoveLeaderRequest _,
-          SnapshotRequest _,
+          BindUserRequest _,
+          ListBindingsRequest _,
           CreateKeyspaceRequest _,
           UpdateKeyspaceRequest _,
           DropKeyspaceRequest _,
@@ -188,6 +189,24 @@ public final class RequiredAccess {
           General.ROOT;
       default -> General.NOBODY;
     };
+  }
+
+  /// Whether the user also needs a permission for some key of the keyspace. These requests may name
+  /// no key, but use the keyspace's leases, sessions or log. The default keyspace has etcd's rules.
+  static boolean needsAnyPermission(Object request, String keyspace) {
+    return !keyspace.equals(Keyspaces.DEFAULT)
+        && switch (request) {
+          case LeaseGrantRequest _,
+              LeaseRevokeRequest _,
+              LeaseKeepAliveRequest _,
+              LeaseTimeToLiveRequest _,
+              LeaseLeasesRequest _,
+              OpenRequest _,
+              ExecuteRequest _,
+              TxnRequest _ ->
+              true;
+          default -> false;
+        };
   }
 
   /// Whether the server may decide with the users that it knows, although they may be outdated. It
@@ -237,6 +256,10 @@ public final class RequiredAccess {
 
   private void write(ByteString key, ByteString end) {
     written.add(range(key, end));
+  }
+
+  private void writeAll() {
+    written.add(new KeyRange(keyspace, LOWEST_KEY, LOWEST_KEY));
   }
 
   private void readAttachedTo(OptionalLong lease) {

@@ -316,7 +316,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               request
                   .headers()
                   .get(TOKEN, request.headers().get(HttpHeaderNames.AUTHORIZATION, "")),
-              ClientCertificate.commonName(context.channel()).isPresent(),
+              ClientCertificate.commonName(context.channel()),
+              Optional.empty(),
               content),
           new Exchange(context, number, body.reservation()));
     } catch (IllegalArgumentException e) {

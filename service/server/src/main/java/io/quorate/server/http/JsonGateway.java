@@ -13,6 +13,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
@@ -34,6 +35,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -77,16 +79,19 @@ public final class JsonGateway {
   private final Map<String, ApiMethod> methods;
   private final JsonTasks tasks;
   private final BooleanSupplier requiresUsers;
+  private final Supplier<Context> withBinding;
 
   /// @param methods the methods to provide
   /// @param workers convert JSON
   /// @param messageBytesMax the length of the longest request
   /// @param requiresUsers whether clients must log in
+  /// @param withBinding adds the binding of the caller to the current context
   public JsonGateway(
       List<ApiMethod> methods,
       WorkerThreads workers,
       int messageBytesMax,
-      BooleanSupplier requiresUsers) {
+      BooleanSupplier requiresUsers,
+      Supplier<Context> withBinding) {
     this.methods =
         methods.stream()
             .collect(
@@ -94,6 +99,7 @@ public final class JsonGateway {
                     method -> method.method().getFullMethodName(), Function.identity()));
     this.tasks = new JsonTasks(workers, (long) ANSWER_FACTOR * messageBytesMax);
     this.requiresUsers = requiresUsers;
+    this.withBinding = withBinding;
   }
 
   /// Creates a page for each of etcd's paths.
@@ -116,7 +122,7 @@ public final class JsonGateway {
   private RequestHandler handler(ApiMethod method) {
     Message prototype = prototype(method);
     return (request, reply) -> {
-      if (request.isNamed() && requiresUsers.getAsBoolean()) {
+      if (request.certificate().isPresent() && requiresUsers.getAsBoolean()) {
         reply.accept(NAMED_BY_CERTIFICATE);
         return;
       }
@@ -167,14 +173,25 @@ public final class JsonGateway {
     context(request).run(() -> method.handler().accept(message, replyTo(reply)));
   }
 
-  private static Context context(Request request) {
+  private Context context(Request request) {
     Context context =
         request.keyspace().isEmpty()
             ? Context.current()
             : KeyspaceSelector.context(request.keyspace());
-    return request.authorization().isEmpty()
-        ? context
-        : CredentialsMetadata.context(context, request.authorization());
+    if (request.address().isPresent()) {
+      context = CallScope.ofAddress(request.address().get()).context(context);
+    }
+    if (!request.authorization().isEmpty()) {
+      context = CredentialsMetadata.context(context, request.authorization());
+    } else if (request.certificate().isPresent()) {
+      context = CredentialsMetadata.context(context, request.certificate().get());
+    }
+    Context outer = context.attach();
+    try {
+      return withBinding.get();
+    } finally {
+      context.detach(outer);
+    }
   }
 
   /// Executes all requests in the body, one after the other, and streams the answers. The client

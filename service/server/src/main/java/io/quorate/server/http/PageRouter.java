@@ -23,7 +23,7 @@ public final class PageRouter implements RequestHandler {
     this(pages, "");
   }
 
-  /// @param keyspace that of requests which name none; the empty text for the default
+  /// @param keyspace the only one that this address serves; the empty text for all
   public PageRouter(List<Page> pages, String keyspace) {
     this.keyspace = keyspace;
     this.pages = pages.stream().collect(Collectors.toMap(Page::path, Function.identity()));
@@ -38,7 +38,7 @@ public final class PageRouter implements RequestHandler {
     } else if (page == null) {
       reply.accept(refusal(request.path(), HttpResponseStatus.NOT_FOUND));
     } else if (isCheck || page.method().equals(request.method())) {
-      page.handler().handle(request.orInKeyspace(keyspace), reply);
+      page.handler().handle(keyspace.isEmpty() ? request : request.atAddressOf(keyspace), reply);
     } else {
       reply.accept(
           refusal(request.path(), HttpResponseStatus.METHOD_NOT_ALLOWED).allowing(page.method()));

@@ -2,8 +2,10 @@ package io.quorate.server.http;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.quorate.bytes.Bytes;
+import io.quorate.server.auth.Credentials;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// An HTTP request.
 ///
@@ -11,20 +13,21 @@ import java.util.Map;
 /// @param parameters decoded query parameters; the empty text if a parameter has no value
 /// @param keyspace name of the selected keyspace, or the empty text
 /// @param authorization the header with the client's token, or the empty text
-/// @param isNamed whether the client's certificate could name its user
+/// @param certificate the name in the client's certificate, if it could name a user
+/// @param address the keyspace whose address has received the request
 public record Request(
     HttpMethod method,
     String path,
     Map<String, List<String>> parameters,
     String keyspace,
     String authorization,
-    boolean isNamed,
+    Optional<Credentials.CommonName> certificate,
+    Optional<String> address,
     Bytes body) {
-  /// This request with a keyspace, unless it names one.
-  Request orInKeyspace(String name) {
-    return keyspace.isEmpty()
-        ? new Request(method, path, parameters, name, authorization, isNamed, body)
-        : this;
+  /// This request at the address of a keyspace.
+  Request atAddressOf(String name) {
+    return new Request(
+        method, path, parameters, keyspace, authorization, certificate, Optional.of(name), body);
   }
 
   /// The first value of a parameter, or the empty text.

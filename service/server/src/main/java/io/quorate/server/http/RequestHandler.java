@@ -3,7 +3,7 @@ package io.quorate.server.http;
 /// Handles HTTP requests. Must not block, and must send exactly one response, possibly later and
 /// from any thread.
 @FunctionalInterface
-interface RequestHandler {
+public interface RequestHandler {
   void handle(Request request, Responder reply);
 
   /// Whether requests for a path may be handled before they are complete. Their body is a stream of

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// Receives the single response to a request. From then on, the response counts as memory of its
 /// connection. Thread-safe.
 @FunctionalInterface
-interface Responder extends Consumer<Response> {
+public interface Responder extends Consumer<Response> {
   /// Begins a successful response in JSON whose parts follow.
   ///
   /// @param onReady called when the client is ready for more after it was not

@@ -10,7 +10,7 @@ import java.util.Optional;
 ///
 /// @param body the body in several parts
 /// @param allow the supported method, if the request used another one
-record Response(
+public record Response(
     HttpResponseStatus status, String contentType, List<Bytes> body, Optional<HttpMethod> allow) {
   private static final String TEXT = "text/plain; charset=utf-8";
   static final String JSON = "application/json";
@@ -19,7 +19,7 @@ record Response(
     return new Response(status, contentType, List.of(Bytes.utf8(body)), Optional.empty());
   }
 
-  static Response text(HttpResponseStatus status, String text) {
+  public static Response text(HttpResponseStatus status, String text) {
     return of(status, TEXT, text);
   }
 

@@ -29,7 +29,7 @@ import java.util.function.ToLongFunction;
 
 /// Finds the keyspace of a call. etcd's messages have no field for its name, so the name is passed
 /// in gRPC metadata ([KeyspaceMetadata]) or in a header of the JSON gateway. Calls without a name
-/// use the default keyspace.
+/// use that of their [CallScope].
 public final class KeyspaceSelector {
   /// Name of the metadata entry and of the HTTP header.
   public static final String NAME = "quorate-keyspace";
@@ -37,7 +37,7 @@ public final class KeyspaceSelector {
   /// Means that the request does not name a group. No group has this number.
   private static final long ANY_GROUP = 0;
 
-  private static final Context.Key<String> KEY = Context.keyWithDefault(NAME, Keyspaces.DEFAULT);
+  private static final Context.Key<String> KEY = Context.key(NAME);
 
   /// Executes a request with the service of one keyspace.
   public interface Handler<S, Q, A> {
@@ -61,7 +61,8 @@ public final class KeyspaceSelector {
 
   /// The name of the keyspace that the current call has selected.
   public static String selected() {
-    return KEY.get();
+    String named = KEY.get();
+    return named == null ? CallScope.current().keyspace() : named;
   }
 
   /// The keyspace of calls without a name, which every server hosts.
@@ -89,10 +90,14 @@ public final class KeyspaceSelector {
     return new UnaryMethod<>(
         method,
         (request, reply) -> {
-          long wanted = group.applyAsLong(request);
+          long named = group.applyAsLong(request);
+          long wanted = CallScope.current().group(named);
           ReadOptions options = ReadOptions.current();
-          Keyspace found = keyspaces.find(KEY.get()).orElse(null);
-          if (found != null && wanted == ANY_GROUP && options.needsNoHistory()) {
+          Keyspace found = keyspaces.find(selected()).orElse(null);
+          if (found != null
+              && named == ANY_GROUP
+              && (wanted == ANY_GROUP || wanted == found.entry().group())
+              && options.needsNoHistory()) {
             options.group().accept(found.entry().group());
             handler.handle(service.apply(found), request, reply);
           } else {
@@ -115,7 +120,7 @@ public final class KeyspaceSelector {
   /// Finds the keyspace of a call that may have to wait for the catalogue or for the keyspace's
   /// history, and executes the call there.
   private final class Search {
-    private final String name = KEY.get();
+    private final String name = selected();
     private final long group;
     private final ReadOptions options = ReadOptions.current();
     private final Context context = Context.current();
@@ -191,7 +196,7 @@ public final class KeyspaceSelector {
   /// read the catalogue serves what it has. When it can again, the calls of dropped keyspaces end.
   public <Q, A> Requests<Q> currentStream(Answers<A> client, Function<Keyspace, Requests<Q>> call) {
     StreamGroup group = StreamGroup.KEY.get();
-    boolean isCertain = KEY.get().equals(Keyspaces.DEFAULT) || group.known() != ANY_GROUP;
+    boolean isCertain = selected().equals(Keyspaces.DEFAULT) || group.known() != ANY_GROUP;
     return stream(
         client,
         group.known(),
@@ -216,8 +221,9 @@ public final class KeyspaceSelector {
   /// @param isCertain whether to use a keyspace that this member hosts without a look at the
   ///   catalogue
   private <Q, A> Requests<Q> stream(
-      Answers<A> client, long group, boolean isCertain, Function<Keyspace, Requests<Q>> call) {
-    String name = KEY.get();
+      Answers<A> client, long named, boolean isCertain, Function<Keyspace, Requests<Q>> call) {
+    long group = CallScope.current().group(named);
+    String name = selected();
     Optional<Keyspace> keyspace = find(name, group);
     if (isCertain && keyspace.isPresent()) {
       return call.apply(keyspace.get());

@@ -25,6 +25,7 @@ import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.hosting.KeyspaceChanges;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.rpc.OpenCall;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Quorate's `Keyspaces` service, which creates, updates, lists and drops keyspaces.
 public final class KeyspaceService {
@@ -201,15 +203,18 @@ public final class KeyspaceService {
   }
 
   private void list(ListKeyspacesRequest message, Reply<ListKeyspacesResponse> reply) {
+    CallScope scope = CallScope.current();
     keyspaces
         .changes()
         .list(outcome ->
             reply.continueChange(
                 outcome,
                 entries -> {
-                  ListKeyspacesResponse.Builder answer =
-                      ListKeyspacesResponse.newBuilder().addKeyspaces(infoOfDefault());
-                  entries.forEach(entry -> answer.addKeyspaces(info(entry)));
+                  ListKeyspacesResponse.Builder answer = ListKeyspacesResponse.newBuilder();
+                  Stream.concat(Stream.of(infoOfDefault()), entries.stream().map(this::info))
+                      .filter(
+                          info -> !scope.isConfined() || info.getName().equals(scope.keyspace()))
+                      .forEach(answer::addKeyspaces);
                   addRemoteSizes(answer, reply);
                 }));
   }

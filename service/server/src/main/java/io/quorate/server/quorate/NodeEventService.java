@@ -10,6 +10,7 @@ import io.quorate.runtime.event.EventDelivery;
 import io.quorate.runtime.event.NodeEvents;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.StreamAccess;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.rpc.OpenCall;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,12 @@ public final class NodeEventService extends ObservationsGrpc.ObservationsImplBas
   public void watch(
       WatchObservationsRequest request, StreamObserver<WatchObservationsResponse> observer) {
     Stream stream = new Stream((ServerCallStreamObserver<WatchObservationsResponse>) observer);
-    guard.check(request, stream.access, stream, () -> begin(stream));
+    CallScope scope = CallScope.current();
+    if (scope.isConfined()) {
+      stream.fail(scope.beyondKeyspace("the stream of events"));
+    } else {
+      guard.check(request, stream.access, stream, () -> begin(stream));
+    }
   }
 
   private void begin(Stream stream) {

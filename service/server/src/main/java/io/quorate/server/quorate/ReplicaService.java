@@ -14,7 +14,9 @@ import io.quorate.runtime.Staleness;
 import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -22,6 +24,7 @@ import io.quorate.store.FileHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -62,15 +65,26 @@ public final class ReplicaService {
   }
 
   private void describe(DescribeRequest request, Reply<DescribeResponse> reply) {
+    Supplier<GroupHealthSummary> shown = CallScope.current().isConfined() ? this::ownGroup : groups;
     keyspace
         .requests()
         .readStaleness(
             reply,
             (revision, staleness) ->
-                reply.answerBy(threads, () -> reply.answer(description(revision, staleness))));
+                reply.answerBy(
+                    threads, () -> reply.answer(description(revision, staleness, shown.get()))));
   }
 
-  private DescribeResponse description(long revision, Staleness staleness) {
+  private GroupHealthSummary ownGroup() {
+    GroupHealth health =
+        new GroupHealth(
+            keyspace.entry().group(), Optional.of(keyspace.entry().name()), keyspace.status());
+    return GroupHealthSummary.of(
+        List.of(health), settings.now().getAsLong(), settings.electionTimeout());
+  }
+
+  private DescribeResponse description(
+      long revision, Staleness staleness, GroupHealthSummary shown) {
     ReplicaStatus status = keyspace.status();
     long now = settings.now().getAsLong();
     DescribeResponse.Builder builder =
@@ -93,7 +107,7 @@ public final class ReplicaService {
             .setHostedMs(Duration.ofNanos(now - status.hostedAt()).toMillis())
             .setLeaseDriftPercent(settings.leaseDriftPercent())
             .setLeaderPriority(settings.leaderPriority())
-            .setGroups(message(groups.get()))
+            .setGroups(message(shown))
             .setFileCheck(message(keyspace.fileHealth()))
             .setRelease(ClusterVersion.LATEST.toString())
             .setClusterVersion(settings.clusterVersion().get().toString());

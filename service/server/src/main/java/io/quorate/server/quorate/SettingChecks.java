@@ -14,7 +14,7 @@ import java.util.Optional;
 final class SettingChecks {
   static final Status UNSUPPORTED =
       Status.FAILED_PRECONDITION.withDescription(
-          "quorate: placement, limits and updates of keyspaces need cluster version 0.5; upgrade all members and remove --cluster-version (see quorate status)");
+          "quorate: bound users, placement, limits and updates of keyspaces need cluster version 0.5; upgrade all members and remove --cluster-version (see quorate status)");
 
   /// Durations are computed in nanoseconds, so they must be far below 292 years.
   private static final long MILLIS_MAX = Duration.ofDays(36_500).toMillis();

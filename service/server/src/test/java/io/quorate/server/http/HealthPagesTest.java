@@ -36,7 +36,15 @@ class HealthPagesTest {
   private Response ask(HttpMethod method, String path) {
     CompletableFuture<Response> response = new CompletableFuture<>();
     pages.handle(
-        new Request(method, path, Map.<String, List<String>>of(), "", "", false, Bytes.EMPTY),
+        new Request(
+            method,
+            path,
+            Map.<String, List<String>>of(),
+            "",
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Bytes.EMPTY),
         response::complete);
     return response.join();
   }

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.etcd.KVGrpc;
@@ -9,6 +10,7 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
+import io.quorate.server.auth.Credentials;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
@@ -16,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -40,7 +43,8 @@ class JsonGatewayTest {
                           KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply))),
                   WorkerThreads.of(later, account),
                   1,
-                  () -> requiresUsers)
+                  () -> requiresUsers,
+                  Context::current)
               .pages());
 
   private void post(String body) {
@@ -49,12 +53,23 @@ class JsonGatewayTest {
 
   private void post(String body, Responder responder) {
     pages.handle(
-        new Request(HttpMethod.POST, "/v3/kv/put", Map.of(), "", "", false, Bytes.utf8(body)),
+        new Request(
+            HttpMethod.POST,
+            "/v3/kv/put",
+            Map.of(),
+            "",
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Bytes.utf8(body)),
         responder);
   }
 
   private void ask(HttpMethod method, String path) {
-    pages.handle(new Request(method, path, Map.of(), "", "", false, Bytes.EMPTY), responses::add);
+    pages.handle(
+        new Request(
+            method, path, Map.of(), "", "", Optional.empty(), Optional.empty(), Bytes.EMPTY),
+        responses::add);
   }
 
   private Response answer() {
@@ -98,7 +113,15 @@ class JsonGatewayTest {
   @Test
   void a_certificate_with_a_name_is_refused_while_clients_must_log_in() {
     Request request =
-        new Request(HttpMethod.POST, "/v3/kv/put", Map.of(), "", "token", true, Bytes.utf8("{}"));
+        new Request(
+            HttpMethod.POST,
+            "/v3/kv/put",
+            Map.of(),
+            "",
+            "token",
+            Optional.of(new Credentials.CommonName("ann")),
+            Optional.empty(),
+            Bytes.utf8("{}"));
     pages.handle(request, responses::add);
     assertThat(answer().status().code()).isEqualTo(200);
     requiresUsers = true;

@@ -1,5 +1,6 @@
 package io.quorate.architecture.surface;
 
+import io.grpc.Context;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
@@ -36,7 +37,9 @@ final class HttpSurface {
                     (_, _) -> {}))
             .pages());
     pages.addAll(
-        new JsonGateway(List.of(), WorkerThreads.of(Runnable::run), 1, () -> false).pages());
+        new JsonGateway(
+                List.of(), WorkerThreads.of(Runnable::run), 1, () -> false, Context::current)
+            .pages());
     Listing listing = new Listing();
     pages.forEach(page -> listing.add(page.method() + " " + page.path()));
     return listing;

@@ -11,6 +11,9 @@ import io.quorate.api.etcd.AuthUserGetResponse;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthUserListRequest;
 import io.quorate.api.etcd.AuthUserRevokeRoleRequest;
+import io.quorate.api.keyspace.BindUserRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.cli.CommandGroup;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +34,10 @@ import picocli.CommandLine.Parameters;
       UserCommand.Delete.class,
       UserCommand.Password.class,
       UserCommand.GrantRole.class,
-      UserCommand.RevokeRole.class
+      UserCommand.RevokeRole.class,
+      UserCommand.Bind.class,
+      UserCommand.Unbind.class,
+      UserCommand.ListBindings.class
     },
     footer = {"", "Examples:", "  quorate user add ann", "  quorate user grant-role ann shop"})
 public final class UserCommand extends CommandGroup {
@@ -190,6 +196,64 @@ public final class UserCommand extends CommandGroup {
           AuthGrpc.getUserRevokeRoleMethod(),
           AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(role).build(),
           "Role %s is revoked from user %s".formatted(role, name));
+    }
+  }
+
+  @Command(
+      name = "bind",
+      header = "Confines a user to a keyspace.",
+      description = {
+        "",
+        "The user's calls then use this keyspace. It needs no role there, and can do nothing elsewhere.",
+        ""
+      })
+  static final class Bind extends OneUser {
+    @Parameters(index = "1", paramLabel = "KEYSPACE", description = "The name of the keyspace.")
+    String target = "";
+
+    @Override
+    public Integer call() {
+      String bound = "User %s is bound to keyspace %s".formatted(name, target);
+      return send(
+          KeyspacesGrpc.getBindUserMethod(),
+          BindUserRequest.newBuilder().setUser(name).setKeyspace(target).build(),
+          done ->
+              Answer.of(
+                  done,
+                  done.getAuthEnabled()
+                      ? bound
+                      : bound + ", but keyspaces are open to all until 'quorate auth enable'"));
+    }
+  }
+
+  @Command(name = "unbind", header = "Frees a user from its keyspace; its roles apply again.")
+  static final class Unbind extends OneUser {
+    @Override
+    public Integer call() {
+      return send(
+          KeyspacesGrpc.getBindUserMethod(),
+          BindUserRequest.newBuilder().setUser(name).build(),
+          "User %s is not bound to a keyspace".formatted(name));
+    }
+  }
+
+  @Command(name = "bindings", header = "Lists the bound users with their keyspaces.")
+  static final class ListBindings extends RequestCommand {
+    @Override
+    public Integer call() {
+      return send(
+          KeyspacesGrpc.getListBindingsMethod(),
+          ListBindingsRequest.getDefaultInstance(),
+          all ->
+              Answer.of(
+                  all,
+                  all.getBindingsList().stream()
+                      .map(each ->
+                          each.getUser()
+                              + ", "
+                              + each.getKeyspace()
+                              + (each.getDropped() ? " (dropped)" : ""))
+                      .toList()));
     }
   }
 }

@@ -33,6 +33,7 @@ import io.quorate.transaction.Participants;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -284,7 +285,7 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// The keyspaces that have reached their quota, and whether all together have reached the memory
   /// limit, each with a remedy; for operators.
-  public List<String> shortages() {
+  public List<String> shortages(Collection<Keyspace> shown) {
     List<String> shortages = new ArrayList<>();
     Account resident = memory.resident();
     if (KeyspaceSize.isNearlyFull(resident)) {
@@ -292,13 +293,13 @@ public final class HostedKeyspaces implements Keyspaces {
           "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
               .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()));
     }
-    hosted.values().forEach(each -> each.size().shortage().ifPresent(shortages::add));
+    shown.forEach(each -> each.size().shortage().ifPresent(shortages::add));
     return shortages;
   }
 
   /// The keyspaces with damaged files, each with a remedy; for operators.
-  public List<String> damages() {
-    return hosted.values().stream()
+  public List<String> damages(Collection<Keyspace> shown) {
+    return shown.stream()
         .flatMap(each ->
             FileDamage.describe(each.entry().name(), each.fileHealth(), this::nameOf).stream())
         .toList();

@@ -1,0 +1,88 @@
+package io.quorate.server.quorate;
+
+import io.grpc.Status;
+import io.quorate.api.keyspace.BindUserRequest;
+import io.quorate.api.keyspace.BindUserResponse;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListBindingsRequest;
+import io.quorate.api.keyspace.ListBindingsResponse;
+import io.quorate.server.auth.AuthAnswer;
+import io.quorate.server.auth.AuthCommand;
+import io.quorate.server.auth.AuthErrors;
+import io.quorate.server.auth.AuthState;
+import io.quorate.server.auth.AuthStore;
+import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.UnaryMethod;
+import java.util.List;
+import java.util.Optional;
+
+/// The calls of Quorate's `Keyspaces` service that bind users to keyspaces.
+public record BindingService(HostedKeyspaces keyspaces, ClusterState state, AuthStore users) {
+  public List<UnaryMethod<?, ?>> methods() {
+    return List.of(
+        new UnaryMethod<>(KeyspacesGrpc.getBindUserMethod(), this::bind),
+        new UnaryMethod<>(KeyspacesGrpc.getListBindingsMethod(), this::list));
+  }
+
+  private void bind(BindUserRequest request, Reply<BindUserResponse> reply) {
+    String name = request.getKeyspace();
+    if (name.equals(Keyspaces.DEFAULT) || name.equals(Keyspaces.OF_TREES)) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: keyspace '%s' belongs to the cluster, and no user can be bound to it; create another one, or grant a role"
+                  .formatted(name)));
+    } else {
+      new SettingChecks(keyspaces, state).ifAllowed(reply, () -> submit(request, reply));
+    }
+  }
+
+  private void submit(BindUserRequest request, Reply<BindUserResponse> reply) {
+    String name = request.getKeyspace();
+    Optional<KeyspaceBinding> binding =
+        Optional.ofNullable(state.catalogue().byName().get(name))
+            .map(entry -> new KeyspaceBinding(name, entry.group()));
+    if (binding.isEmpty() && request.hasKeyspace()) {
+      reply.fail(KeyspaceSelector.unknown(name));
+      return;
+    }
+    users.submit(
+        new AuthCommand.BindUser(request.getUser(), binding),
+        outcome ->
+            reply.continueChange(
+                outcome,
+                answer -> {
+                  switch (answer) {
+                    case AuthAnswer.Changed _ ->
+                        reply.answer(
+                            BindUserResponse.newBuilder()
+                                .setAuthEnabled(state.auth().enabled())
+                                .build());
+                    case AuthAnswer.Refusal refusal -> reply.fail(AuthErrors.of(refusal));
+                  }
+                }));
+  }
+
+  private void list(ListBindingsRequest request, Reply<ListBindingsResponse> reply) {
+    users.refresh(
+        outcome -> reply.continueRead(outcome, latest -> reply.answer(bindings(latest.state()))));
+  }
+
+  private static ListBindingsResponse bindings(AuthState auth) {
+    ListBindingsResponse.Builder response = ListBindingsResponse.newBuilder();
+    for (String user : auth.users().keySet()) {
+      auth.binding(user)
+          .ifPresent(binding ->
+              response
+                  .addBindingsBuilder()
+                  .setUser(user)
+                  .setKeyspace(binding.keyspace())
+                  .setDropped(binding.isDropped()));
+    }
+    return response.build();
+  }
+}

@@ -1,0 +1,85 @@
+package io.quorate.server.tenant;
+
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.runtime.Consistency;
+import io.quorate.server.http.HealthPages;
+import io.quorate.server.http.HealthSource;
+import io.quorate.server.http.Page;
+import io.quorate.server.http.PageRouter;
+import io.quorate.server.http.Request;
+import io.quorate.server.http.Responder;
+import io.quorate.server.http.Response;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.metadata.CallScope;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/// The HTTP pages for the address of a keyspace, and for the certificate of a bound user. `/health`
+/// and `/readyz` report on that keyspace. A page that is not named here is refused, since it may
+/// show other keyspaces.
+///
+/// @param exists whether this member knows a keyspace with this name
+/// @param isLearner whether this member refuses most requests
+public record TenantPages(
+    Bindings bindings, KeyspaceProbe probe, Predicate<String> exists, BooleanSupplier isLearner) {
+  /// The same page, with these rules for confined requests.
+  public Page confine(Page page) {
+    if (page.path().equals("/version") || page.path().startsWith("/livez")) {
+      return page;
+    }
+    boolean isHealth = page.path().equals("/health") || page.path().startsWith("/readyz");
+    return new Page(
+        page.path(),
+        page.method(),
+        page.takesStreams(),
+        (request, reply) -> {
+          CallScope scope =
+              new CallScope(request.address(), request.certificate().flatMap(bindings::of));
+          if (!scope.isConfined()) {
+            page.handler().handle(request, reply);
+          } else if (isHealth) {
+            scope
+                .refusal(scope.keyspace())
+                .ifPresentOrElse(
+                    error -> forbid(error, reply), () -> health(scope.keyspace(), request, reply));
+          } else {
+            forbid(scope.beyondKeyspace(page.path()), reply);
+          }
+        });
+  }
+
+  private static void forbid(Status error, Responder reply) {
+    reply.accept(Response.text(HttpResponseStatus.FORBIDDEN, error.getDescription() + "\n"));
+  }
+
+  /// A probe must not create the keyspace of an address. Until that exists, reads of the default
+  /// keyspace show whether the cluster works.
+  private void health(String keyspace, Request request, Responder reply) {
+    if (!exists.test(keyspace)) {
+      pages(Set.of(), readOf(Keyspaces.DEFAULT)).handle(request, reply);
+      return;
+    }
+    probe.run(
+        keyspace,
+        Consistency.SERIALIZABLE,
+        (alarms, failure) ->
+            pages(alarms, failure.isEmpty() ? readOf(keyspace) : (_, done) -> done.accept(failure))
+                .handle(request, reply));
+  }
+
+  private HealthSource.TestRead readOf(String keyspace) {
+    return (consistency, done) ->
+        probe.run(keyspace, consistency, (_, failure) -> done.accept(failure));
+  }
+
+  /// The linearizable read finds out whether there is a leader.
+  private PageRouter pages(Set<String> alarms, HealthSource.TestRead read) {
+    HealthSource source =
+        new HealthSource(
+            () -> true, isLearner, Optional::empty, Optional::empty, () -> alarms, read);
+    return new PageRouter(new HealthPages(source).pages());
+  }
+}

@@ -1,0 +1,370 @@
+package io.quorate.server;
+
+import static io.quorate.server.PlacedCluster.TIMEOUT;
+import static io.quorate.server.PlacedCluster.key;
+import static io.quorate.server.TestServer.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.api.etcd.AlarmRequest;
+import io.quorate.api.etcd.AuthDisableRequest;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.AuthenticateRequest;
+import io.quorate.api.etcd.CompactionRequest;
+import io.quorate.api.etcd.DefragmentRequest;
+import io.quorate.api.etcd.HashKVRequest;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.SnapshotRequest;
+import io.quorate.api.etcd.StatusRequest;
+import io.quorate.api.etcd.WatchCreateRequest;
+import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspaceInfo;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListKeyspacesRequest;
+import io.quorate.api.keyspace.UpdateKeyspaceRequest;
+import io.quorate.api.observation.ObservationsGrpc;
+import io.quorate.api.replica.DescribeRequest;
+import io.quorate.api.replica.ReplicaGrpc;
+import io.quorate.api.transaction.CommitRequest;
+import io.quorate.api.transaction.Part;
+import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.EtcdUsers;
+import io.quorate.client.Credentials;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.UserBinding;
+import io.quorate.server.guard.AccessGuard;
+import io.quorate.server.metadata.CredentialsMetadata;
+import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.tenant.MethodReach;
+import io.quorate.testsupport.FreePorts;
+import io.quorate.testsupport.SlowTest;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Bound users call member 0, while member 1 has the replicas of their keyspaces. Each user has the
+/// name of its keyspace.
+@SlowTest
+@Timeout(120)
+class TenantsTest {
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(bytes("k")).build();
+  private static final RangeRequest GET = RangeRequest.newBuilder().setKey(bytes("k")).build();
+  private static final List<String> ADDRESSES =
+      FreePorts.find(2).stream().map(port -> "http://127.0.0.1:" + port).toList();
+
+  private static PlacedCluster cluster;
+  private static EtcdClient root;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    cluster =
+        new PlacedCluster(
+            2, folder, member -> List.of("--listen-keyspace-urls=full=" + ADDRESSES.get(member)));
+    var auth = AuthGrpc.newBlockingStub(cluster.server(0).channel());
+    auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("root").build());
+    auth.userGrantRole(
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+    auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    root =
+        EtcdClient.of(
+            cluster.endpoint(0).withCredentials(new Credentials("root", "root")), TIMEOUT);
+    addTenant("a");
+    addTenant("b");
+  }
+
+  @AfterAll
+  static void stop() {
+    root.close();
+    cluster.close();
+  }
+
+  private static void addUser(String name) {
+    AuthGrpc.newBlockingStub(as("root"))
+        .userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
+  }
+
+  private static void addTenant(String name) {
+    cluster.create(name, 1);
+    addUser(name);
+    root.keyspaceAdmin().bindUser(name, name);
+  }
+
+  private static String token(String user) {
+    return AuthGrpc.newBlockingStub(cluster.server(0).channel())
+        .authenticate(AuthenticateRequest.newBuilder().setName(user).setPassword(user).build())
+        .getToken();
+  }
+
+  private static Channel as(String user) {
+    return as(user, cluster.server(0).channel());
+  }
+
+  private static Channel as(String user, Channel channel) {
+    Metadata headers = new Metadata();
+    headers.put(key("token"), token(user));
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(request.build(), BodyHandlers.ofString());
+    }
+  }
+
+  private static HttpRequest.Builder json(String url, String user, String body) {
+    return HttpRequest.newBuilder(URI.create(url))
+        .header("Authorization", token(user))
+        .POST(BodyPublishers.ofString(body));
+  }
+
+  /// Sends an empty request.
+  private static <Q, A> void assertDenied(
+      Channel channel, MethodDescriptor<Q, A> method, String reason) {
+    Q request = ((PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype();
+    assertThatThrownBy(
+            () ->
+                ClientCalls.blockingServerStreamingCall(
+                        channel, method, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), request)
+                    .next(),
+            method.getFullMethodName())
+        .hasMessageStartingWith("PERMISSION_DENIED")
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void each_method_is_classified() {
+    assertThat(cluster.server(0).server().grpcMethods())
+        .hasSizeGreaterThan(60)
+        .allSatisfy(method ->
+            assertThat(MethodReach.of(method))
+                .as("MethodReach of %s", method.getFullMethodName())
+                .isPresent());
+  }
+
+  @Test
+  void no_method_leads_to_another_keyspace_or_to_the_cluster() {
+    Channel own = as("b");
+    for (ApiMethod each : cluster.server(0).server().methods()) {
+      MethodDescriptor<?, ?> method = each.method();
+      if (MethodReach.of(method).orElseThrow() != MethodReach.KEYSPACE) {
+        assertDenied(own, method, "concerns more than keyspace 'b'");
+      } else if (!method.equals(AuthGrpc.getAuthenticateMethod())) {
+        for (String other : List.of("a", "default", "*", "missing")) {
+          assertDenied(as("b", cluster.channel(0, other)), method, "is bound to keyspace 'b'");
+        }
+      }
+    }
+    assertDenied(own, ObservationsGrpc.getWatchMethod(), "concerns more than keyspace 'b'");
+    CommitRequest commit =
+        CommitRequest.newBuilder().addParts(Part.newBuilder().setKeyspace("a")).build();
+    assertThatThrownBy(() -> TransactionsGrpc.newBlockingStub(own).commit(commit))
+        .hasMessageContaining("is bound to keyspace 'b'");
+    assertThat(
+            KeyspacesGrpc.newBlockingStub(own)
+                .list(ListKeyspacesRequest.getDefaultInstance())
+                .getKeyspacesList())
+        .extracting(KeyspaceInfo::getName)
+        .containsExactly("b");
+    assertThat(
+            ReplicaGrpc.newBlockingStub(own)
+                .describe(DescribeRequest.getDefaultInstance())
+                .getGroups()
+                .getHosted())
+        .isOne();
+  }
+
+  @Test
+  void a_tenant_uses_and_maintains_its_keyspace_without_naming_it(@TempDir Path folder)
+      throws Exception {
+    Channel own = as("a");
+    var kv = KVGrpc.newBlockingStub(own);
+    long lease =
+        LeaseGrpc.newBlockingStub(own)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+            .getID();
+    long revision = kv.put(PUT.toBuilder().setLease(lease).build()).getHeader().getRevision();
+    kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    assertThat(KVGrpc.newBlockingStub(as("root", cluster.channel(0, "a"))).range(GET).getCount())
+        .isOne();
+    assertThat(KVGrpc.newBlockingStub(as("b")).range(GET).getCount()).isZero();
+    assertThat(
+            send(json("http://" + cluster.endpoint(0) + "/v3/kv/range", "a", "{\"key\":\"aw==\"}"))
+                .body())
+        .contains("\"count\":\"1\"");
+
+    var watch = WatchGrpc.newBlockingV2Stub(own).withDeadlineAfter(TIMEOUT).watch();
+    watch.write(
+        WatchRequest.newBuilder()
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder().setKey(bytes("k")).setStartRevision(revision))
+            .build());
+    assertThat(watch.read().getCanceled()).isFalse();
+    assertThat(watch.read().getEventsCount()).isOne();
+
+    var maintenance = MaintenanceGrpc.newBlockingStub(own);
+    maintenance.defragment(DefragmentRequest.getDefaultInstance());
+    assertThat(maintenance.hashKV(HashKVRequest.getDefaultInstance()).getCompactRevision())
+        .isEqualTo(revision);
+    ByteArrayOutputStream saved = new ByteArrayOutputStream();
+    maintenance
+        .snapshot(SnapshotRequest.getDefaultInstance())
+        .forEachRemaining(part -> saved.writeBytes(part.getBlob().toByteArray()));
+    try (EtcdBackup backup =
+        EtcdBackup.open(Files.write(folder.resolve("a.db"), saved.toByteArray()))) {
+      assertThat(backup.revision()).isEqualTo(revision);
+      assertThat(backup.users()).isEqualTo(EtcdUsers.NONE);
+    }
+  }
+
+  @Test
+  void a_new_keyspace_with_the_same_name_needs_a_new_binding() {
+    addTenant("again");
+    KeyspacesGrpc.newBlockingStub(as("root", cluster.server(1).channel()))
+        .drop(DropKeyspaceRequest.newBuilder().setName("again").build());
+    cluster.create("again", 1);
+    assertDenied(as("again"), KVGrpc.getRangeMethod(), "keyspace 'again' of this user was dropped");
+    assertThat(root.keyspaceAdmin().bindings()).contains(new UserBinding("again", "again", true));
+
+    root.keyspaceAdmin().bindUser("again", "again");
+    KVGrpc.newBlockingStub(as("again")).put(PUT);
+    root.keyspaceAdmin().unbindUser("again");
+    assertDenied(as("again", cluster.channel(0, "again")), KVGrpc.getRangeMethod(), "etcdserver");
+  }
+
+  /// As if a member that is behind had decided the scope.
+  @Test
+  void a_call_without_its_binding_is_retried_instead_of_executed() {
+    CompletableFuture<Status> result = new CompletableFuture<>();
+    @SuppressWarnings("unchecked") // the descriptor determines the types
+    var grant =
+        (UnaryMethod<LeaseGrantRequest, Object>)
+            cluster.server(0).server().methods().stream()
+                .filter(each -> each.method().equals(LeaseGrpc.getLeaseGrantMethod()))
+                .findFirst()
+                .orElseThrow();
+    Reply<Object> reply =
+        new Reply<>() {
+          @Override
+          public void answer(Object answer) {
+            result.complete(Status.OK);
+          }
+
+          @Override
+          public void fail(Status status) {
+            result.complete(status);
+          }
+        };
+    CredentialsMetadata.context(Context.ROOT, token("a"))
+        .run(
+            () -> grant.handler().accept(LeaseGrantRequest.newBuilder().setTTL(60).build(), reply));
+    assertThat(result.join().getDescription())
+        .isEqualTo(AccessGuard.BINDING_CHANGED.getDescription());
+  }
+
+  @Test
+  void a_user_without_permissions_in_a_keyspace_cannot_use_its_leases() {
+    addUser("stranger");
+    Channel stranger = as("stranger", cluster.channel(0, "a"));
+    assertDenied(stranger, LeaseGrpc.getLeaseGrantMethod(), "etcdserver");
+    assertDenied(stranger, LeaseGrpc.getLeaseRevokeMethod(), "etcdserver");
+    assertDenied(stranger, KVGrpc.getCompactMethod(), "etcdserver");
+    assertDenied(stranger, MaintenanceGrpc.getSnapshotMethod(), "etcdserver");
+  }
+
+  @Test
+  void changes_that_would_undo_the_boundary_are_refused() {
+    var admin = root.keyspaceAdmin();
+    var auth = AuthGrpc.newBlockingStub(as("root"));
+    assertThatThrownBy(() -> admin.bindUser("root", "a")).hasMessageContaining("use two users");
+    assertThatThrownBy(() -> admin.bindUser("nobody", "a"))
+        .hasMessageContaining("user name not found");
+    assertThatThrownBy(() -> admin.bindUser("a", "")).hasMessageContaining("does not exist");
+    assertThatThrownBy(() -> admin.bindUser("a", "default"))
+        .hasMessageContaining("belongs to the cluster");
+    assertThatThrownBy(() ->
+            auth.userGrantRole(
+                AuthUserGrantRoleRequest.newBuilder().setUser("a").setRole("root").build()))
+        .hasMessageContaining("use two users");
+    assertThatThrownBy(() -> auth.authDisable(AuthDisableRequest.getDefaultInstance()))
+        .hasMessageContaining("first unbind");
+  }
+
+  @Test
+  void an_address_has_the_health_and_the_members_of_its_keyspace() throws Exception {
+    String address = ADDRESSES.getFirst();
+    HttpRequest.Builder health = HttpRequest.newBuilder(URI.create(address + "/health"));
+    assertThat(send(health).statusCode()).isEqualTo(200);
+    assertThat(cluster.server(0).server().core().hasKeyspace("full")).isFalse();
+    addTenant("full");
+    assertThat(send(health).statusCode()).isEqualTo(200);
+
+    KVGrpc.newBlockingStub(as("full")).put(PUT);
+    KeyspacesGrpc.newBlockingStub(as("root"))
+        .update(UpdateKeyspaceRequest.newBuilder().setName("full").setQuotaBytes(10).build());
+    var maintenance = MaintenanceGrpc.newBlockingStub(as("full"));
+    cluster
+        .server(0)
+        .await(
+            "the alarm",
+            () -> maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsCount() == 1);
+    assertThat(send(health).body()).contains("ALARM NOSPACE");
+    assertThat(cluster.server(1).get("/health").statusCode()).isEqualTo(200);
+    assertThat(
+            MaintenanceGrpc.newBlockingStub(as("b"))
+                .status(StatusRequest.getDefaultInstance())
+                .getErrorsList())
+        .isEmpty();
+
+    assertThat(send(HttpRequest.newBuilder(URI.create(address + "/metrics"))).statusCode())
+        .isEqualTo(403);
+    assertThat(send(json(address + "/v3/kv/range", "a", "{}")).body())
+        .contains("is bound to keyspace 'a'");
+    assertThat(
+            send(json(address + "/v3/kv/range", "root", "{}").header("quorate-keyspace", "a"))
+                .body())
+        .contains("serves only keyspace 'full'");
+    String members = "";
+    while (!ADDRESSES.stream()
+        .allMatch(members::contains)) { // a slow member is listed without URLs
+      members = send(json(address + "/v3/cluster/member/list", "full", "{}")).body();
+      assertThat(members).contains("peerURLs").doesNotContain(cluster.endpoint(0) + "\"");
+    }
+  }
+}
