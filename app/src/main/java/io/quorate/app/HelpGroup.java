@@ -19,6 +19,7 @@ enum HelpGroup {
       "member",
       "endpoint",
       "keyspace",
+      "placement",
       "events",
       "alarm",
       "compact",

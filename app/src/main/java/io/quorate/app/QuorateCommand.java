@@ -18,6 +18,7 @@ import io.quorate.cli.keys.DeleteCommand;
 import io.quorate.cli.keys.GetCommand;
 import io.quorate.cli.keys.PutCommand;
 import io.quorate.cli.keyspace.KeyspaceCommand;
+import io.quorate.cli.keyspace.PlacementCommand;
 import io.quorate.cli.operate.AlarmCommand;
 import io.quorate.cli.operate.AuthCommand;
 import io.quorate.cli.operate.DefragCommand;
@@ -102,6 +103,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RoleCommand.class,
       AuthCommand.class,
       KeyspaceCommand.class,
+      PlacementCommand.class,
       MigrateCommand.class,
       BackupCommand.class,
       SnapshotCommand.class,

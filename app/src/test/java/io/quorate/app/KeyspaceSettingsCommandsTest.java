@@ -80,9 +80,34 @@ class KeyspaceSettingsCommandsTest {
   }
 
   @Test
+  void new_keyspaces_follow_the_policy_and_status_shows_their_placement() {
+    try (EtcdServer _ = LoneServer.start(folder, port, "--zone=east")) {
+      assertThat(await(0, "status")).doesNotContain("WANTED");
+      await(0, "placement set --default-replicas 1 --replace-after 30m");
+      assertThat(expect(0, "placement pause")).contains("replicas 1, replace after 30m", "paused");
+      expect(0, "keyspace create a");
+      expect(0, "keyspace create b --replicas all");
+      expect(0, "keyspace create zookeeper");
+      String status =
+          LocalCluster.await(
+              "the zone and all leaders",
+              () -> attempt(0, "status").filter(text -> text.contains("east up 4 4")));
+      assertThat(status).contains("a 1 L ok", "b all L ok", "zookeeper all L ok", "paused");
+      assertThat(expect(0, "placement resume")).doesNotContain("paused");
+      assertThat(expect(0, "placement show --keyspace a --json"))
+          .contains("STAYING")
+          .doesNotContain("zookeeper");
+      assertThat(expect(1, "placement show --keyspace c")).contains("does not exist");
+      assertThat(expect(1, "placement set --concurrent-moves 101")).contains("at most 100");
+    }
+  }
+
+  @Test
   void a_cluster_that_may_step_back_stores_nothing_new() {
-    try (EtcdServer _ = LoneServer.start(folder, port, "--cluster-version=0.4", "--zone=east")) {
+    try (EtcdServer _ = LoneServer.start(folder, port, "--cluster-version=0.4")) {
       expect(0, "keyspace create a --quota-bytes 1000");
+      assertThat(expect(1, "placement pause")).contains("need cluster version 0.5");
+      await(0, "status");
       assertThat(expect(1, "keyspace create b --replicas 1")).contains("need cluster version 0.5");
       assertThat(expect(1, "keyspace update a --quota-bytes 9"))
           .contains("need cluster version 0.5");

@@ -9,6 +9,7 @@ import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /// Manages the limits, replicas and users of keyspaces; see [EtcdClient#keyspaceAdmin]. Each method
@@ -104,6 +105,19 @@ public final class KeyspaceAdmin {
             KeyspacesGrpc.getPlacementMethod(),
             PlacementRequest.newBuilder().setKeyspace(keyspace).build(),
             ClusterPlacement::of));
+  }
+
+  /// As [#placement()], but empty if neither a keyspace nor the cluster has a number of replicas.
+  /// The node then answers without waiting for other members.
+  public Optional<ClusterPlacement> placementIfUsed() {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getPlacementMethod(),
+            PlacementRequest.newBuilder().setOnlyIfUsed(true).build(),
+            response ->
+                response.hasPolicy()
+                    ? Optional.of(ClusterPlacement.of(response))
+                    : Optional.empty()));
   }
 
   /// Changes the cluster's rules for placing replicas, and returns all of them.

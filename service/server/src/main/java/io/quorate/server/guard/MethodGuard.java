@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.StatusRequest;
+import io.quorate.api.keyspace.PlacementRequest;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.keyspace.request.ReadOptions;
@@ -66,6 +67,7 @@ public final class MethodGuard {
   private static boolean isForLearners(Object request) {
     return request instanceof StatusRequest
         || request instanceof DescribeRequest
+        || request instanceof PlacementRequest
         || (request instanceof RangeRequest range
             && ReadOptions.current().isLocal(range.getSerializable()));
   }

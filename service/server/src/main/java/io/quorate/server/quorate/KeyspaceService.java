@@ -28,6 +28,7 @@ import io.quorate.server.keyspace.hosting.KeyspaceChanges;
 import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.placement.MemberPoll;
+import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -123,8 +124,13 @@ public final class KeyspaceService {
               name,
               reply,
               entry ->
-                  reply.answer(
-                      UpdateKeyspaceResponse.newBuilder().setKeyspace(info(entry)).build()));
+                  addRemoteSizes(
+                      List.of(info(entry)),
+                      infos ->
+                          reply.answer(
+                              UpdateKeyspaceResponse.newBuilder()
+                                  .setKeyspace(infos.getFirst())
+                                  .build())));
       checks.ifAllowed(reply, () -> keyspaces.changes().update(name, settings, answered));
     }
   }
@@ -210,32 +216,31 @@ public final class KeyspaceService {
             reply.continueChange(
                 outcome,
                 entries -> {
-                  ListKeyspacesResponse.Builder answer = ListKeyspacesResponse.newBuilder();
-                  Stream.concat(Stream.of(infoOfDefault()), entries.stream().map(this::info))
-                      .filter(
-                          info -> !scope.isConfined() || info.getName().equals(scope.keyspace()))
-                      .forEach(answer::addKeyspaces);
-                  addRemoteSizes(answer, reply);
+                  List<KeyspaceInfo> listed =
+                      Stream.concat(Stream.of(infoOfDefault()), entries.stream().map(this::info))
+                          .filter(info ->
+                              !scope.isConfined() || info.getName().equals(scope.keyspace()))
+                          .toList();
+                  addRemoteSizes(
+                      listed,
+                      infos ->
+                          reply.answer(
+                              ListKeyspacesResponse.newBuilder().addAllKeyspaces(infos).build()));
                 }));
   }
 
-  /// Answers with the sizes of the keyspaces that only other members hold.
-  private void addRemoteSizes(
-      ListKeyspacesResponse.Builder answer, Reply<ListKeyspacesResponse> reply) {
-    List<KeyspaceInfo> listed = List.copyOf(answer.getKeyspacesList());
-    if (listed.stream().allMatch(info -> info.getBytesInUse() >= 0)) {
-      reply.answer(answer.build());
-      return;
+  /// Asks other members for the sizes that this one does not know.
+  private void addRemoteSizes(List<KeyspaceInfo> infos, Consumer<List<KeyspaceInfo>> done) {
+    if (infos.stream().allMatch(info -> info.getBytesInUse() >= 0)) {
+      done.accept(infos);
+    } else {
+      poll.ask(report -> done.accept(infos.stream().map(info -> withSize(info, report)).toList()));
     }
-    poll.ask(report -> {
-      answer.clearKeyspaces();
-      for (KeyspaceInfo info : listed) {
-        answer.addKeyspaces(
-            info.toBuilder()
-                .setBytesInUse(report.bytesInUse(info.getGroup()).orElse(info.getBytesInUse())));
-      }
-      reply.answer(answer.build());
-    });
+  }
+
+  private static KeyspaceInfo withSize(KeyspaceInfo info, PlacementReport report) {
+    long bytes = report.bytesInUse(info.getGroup()).orElse(info.getBytesInUse());
+    return info.toBuilder().setBytesInUse(bytes).build();
   }
 
   private static Consumer<Outcome<KeyspaceAnswer>> changed(
@@ -294,8 +299,13 @@ public final class KeyspaceService {
     return info.build();
   }
 
+  /// -1 without a replica, and during a move, when the replica here may be incomplete.
   private long bytesInUse(KeyspaceEntry entry) {
-    return keyspaces.find(entry.name()).map(found -> found.size().bytesInUse()).orElse(-1L);
+    return keyspaces
+        .find(entry.name())
+        .filter(_ -> !entry.placement().isMoving())
+        .map(found -> found.size().bytesInUse())
+        .orElse(-1L);
   }
 
   private static Retention.Builder retentionMessage(AutoCompaction retention) {

@@ -51,6 +51,10 @@ public final class PlacementService {
   }
 
   private void show(PlacementRequest request, Reply<PlacementResponse> reply) {
+    if (request.getOnlyIfUsed() && !state.usesPlacement()) {
+      reply.answer(PlacementResponse.getDefaultInstance());
+      return;
+    }
     if (!state.usesPlacement() && !keyspaces.changes().placementSupport().isGiven()) {
       reply.fail(SettingChecks.UNSUPPORTED);
       return;

@@ -2,6 +2,7 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.Concurrently;
 import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.keyspace.PlacementGrid;
 import io.quorate.cli.status.ClusterProblems.Problem;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.Endpoint;
@@ -29,7 +30,11 @@ public final class ClusterMonitor implements AutoCloseable {
   private static final long UNUSED_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// @param problems of all keyspaces, as the members that answer see them
-  record Report(List<WatchedMember.State> members, List<Problem> problems) {}
+  /// @param placement null if the cluster does not use placement
+  record Report(
+      List<WatchedMember.State> members,
+      List<Problem> problems,
+      @Nullable PlacementGrid placement) {}
 
   private final Endpoint first;
   private final EtcdClient cluster;
@@ -56,15 +61,21 @@ public final class ClusterMonitor implements AutoCloseable {
   /// The replicas of a keyspace, as their members answer now.
   private List<MemberReport> replicas(String keyspace) {
     return Concurrently.map(
-        members, member -> MemberReport.ask(member.endpoint(), member.client(), keyspace));
+            members, member -> MemberReport.ask(member.endpoint(), member.client(), keyspace))
+        .stream()
+        .filter(report -> !report.lacksReplica())
+        .map(report -> report.withPlacement(null))
+        .toList();
   }
 
   private Report report() {
     usedNanos = System.nanoTime();
     List<WatchedMember.State> states = members.stream().map(WatchedMember::state).toList();
+    List<MemberReport> reports = members.stream().map(WatchedMember::report).toList();
     return new Report(
         states,
-        ClusterProblems.of(states.stream().map(WatchedMember.State::report).toList()).all());
+        ClusterProblems.of(reports).all(),
+        MemberReport.withBestPlacement(reports).map(MemberReport::placement).orElse(null));
   }
 
   private void watch(Endpoint endpoint, @Nullable String name) {

@@ -1,11 +1,13 @@
 package io.quorate.cli.status;
 
+import io.quorate.cli.keyspace.PlacementText;
 import io.quorate.cli.status.MemberReport.GroupProblem;
 import io.quorate.cli.status.MemberReport.Groups;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The problems of all groups, in all keyspaces: one for each cause, with the members that report
 /// it.
@@ -52,7 +54,13 @@ final class ClusterProblems {
         troubles.add(report.endpoint(), member);
       }
     }
+    MemberReport.withBestPlacement(reports).ifPresent(troubles::addPlacement);
     return troubles;
+  }
+
+  private void addPlacement(MemberReport report) {
+    PlacementText.problems(Objects.requireNonNull(report.placement()))
+        .forEach((kind, text) -> tells(report.endpoint(), kind, text));
   }
 
   private void add(String endpoint, MemberReport.Member member) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.status;
 
+import io.quorate.cli.keyspace.PlacementGrid;
 import io.quorate.client.ClusterVersions;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -12,6 +13,7 @@ import io.quorate.client.NodeStatus;
 import io.quorate.client.ReplicaDescription;
 import io.quorate.server.keyspace.status.GroupNames;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// null.
 ///
 /// @param problem why the member did not answer
-/// @param member null if it did not answer
+/// @param member null if it did not answer, or has no replica of the keyspace
 /// @param version the member's release
 /// @param clusterVersion null also if the member runs 0.4 or an earlier release
 /// @param memberVersions what the member knows about the releases of all members
 /// @param memory the accounts of its heap
+/// @param placement of all keyspaces; null if the cluster does not use placement
 record MemberReport(
     String endpoint,
     @Nullable String problem,
@@ -35,12 +38,13 @@ record MemberReport(
     @Nullable String version,
     @Nullable String clusterVersion,
     List<Versions.OfMember> memberVersions,
-    List<MemoryAccount> memory) {
+    List<MemoryAccount> memory,
+    @Nullable PlacementGrid placement) {
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
   /// Without versions.
   MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
-    this(endpoint, problem, member, null, null, List.of(), List.of());
+    this(endpoint, problem, member, null, null, List.of(), List.of(), null);
   }
 
   /// The answer of a member.
@@ -150,17 +154,57 @@ record MemberReport(
   static MemberReport ask(Endpoint endpoint, EtcdClient client, String keyspace) {
     EtcdClient ofKeyspace = client.inKeyspace(keyspace);
     try {
+      NodeStatus status = client.status();
+      PlacementGrid placement = askPlacement(client);
+      if (placement != null && placement.excludes(Long.toHexString(status.memberId()), keyspace)) {
+        return new MemberReport(endpoint.toString(), null, null).withPlacement(placement);
+      }
       return of(
               endpoint.toString(),
               ofKeyspace.describe(),
               ofKeyspace.fileCheck(),
-              client.status(),
+              status,
               MemberNames.of(client))
           .with(ofKeyspace.versions())
-          .with(ofKeyspace.memory());
+          .with(ofKeyspace.memory())
+          .withPlacement(placement);
     } catch (EtcdException e) {
       return unreachable(endpoint.toString(), problem(e.failure()));
     }
+  }
+
+  private static @Nullable PlacementGrid askPlacement(EtcdClient client) {
+    try {
+      return client.keyspaceAdmin().placementIfUsed().map(PlacementGrid::of).orElse(null);
+    } catch (EtcdException e) {
+      if (NO_ANSWER.contains(e.failure().code())) {
+        throw e;
+      }
+      return null; // a server of release 0.4, or an address or a user of one keyspace
+    }
+  }
+
+  /// The report with the most reliable placement: a member that is cut off sees fewer members up.
+  static Optional<MemberReport> withBestPlacement(List<MemberReport> reports) {
+    return reports.stream()
+        .filter(report -> report.placement != null)
+        .max(Comparator.comparingLong(MemberReport::membersUp));
+  }
+
+  private long membersUp() {
+    return placement == null
+        ? 0
+        : placement.members().stream().filter(PlacementGrid.Column::up).count();
+  }
+
+  /// Whether the member has answered that it does not hold the keyspace.
+  boolean lacksReplica() {
+    return member == null && placement != null;
+  }
+
+  MemberReport withPlacement(@Nullable PlacementGrid grid) {
+    return new MemberReport(
+        endpoint, problem, member, version, clusterVersion, memberVersions, memory, grid);
   }
 
   /// With the versions that the member names.
@@ -173,17 +217,18 @@ record MemberReport(
         said.release().orElse(null),
         said.cluster().orElse(null),
         all,
-        memory);
+        memory,
+        placement);
   }
 
   MemberReport with(List<MemoryAccount> accounts) {
     return new MemberReport(
-        endpoint, problem, member, version, clusterVersion, memberVersions, accounts);
+        endpoint, problem, member, version, clusterVersion, memberVersions, accounts, placement);
   }
 
   MemberReport withVersion(@Nullable String release) {
     return new MemberReport(
-        endpoint, problem, member, release, clusterVersion, memberVersions, memory);
+        endpoint, problem, member, release, clusterVersion, memberVersions, memory, placement);
   }
 
   /// If the member does not answer at all, the text says it without the code.

@@ -25,6 +25,9 @@ import picocli.CommandLine.Option;
           + " one group. The group 'cluster state' stores the members and the list of keyspaces,"
           + " and 'decision log' the outcomes of transactions.",
       "",
+      "If keyspaces are on only some members, two more tables show the members and the first 20"
+          + " keyspaces of 'quorate placement show', and under-replicated keyspaces are problems.",
+      "",
       "  LAG                committed entries that the member knows and has not applied",
       "  SNAPSHOT           last entry in the latest snapshot, and its size",
       "  DISK               size of the log and the snapshots",
@@ -87,6 +90,7 @@ public final class StatusCommand extends ClusterCommand {
   private static boolean isHealthy(List<MemberReport> reports) {
     List<Optional<String>> leaders =
         reports.stream()
+            .filter(report -> !report.lacksReplica())
             .map(report ->
                 Optional.ofNullable(report.member())
                     .flatMap(member -> Optional.ofNullable(member.leader())))

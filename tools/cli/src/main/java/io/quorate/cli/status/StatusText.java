@@ -2,6 +2,7 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.Advice;
 import io.quorate.cli.Table;
+import io.quorate.cli.keyspace.PlacementText;
 import io.quorate.cli.status.MemberReport.FileCheck;
 import io.quorate.cli.status.MemberReport.Member;
 import io.quorate.client.MemoryAccount;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The output of `quorate status` for people: a table of replicas, a table of leadership and its
-/// timing, and the problems.
+/// timing, the placement, and the problems.
 final class StatusText {
   private static final String[] REPLICAS = {
     "ENDPOINT",
@@ -44,6 +45,9 @@ final class StatusText {
     "VERSION"
   };
 
+  /// Keeps the problems on the screen when there are hundreds of keyspaces.
+  private static final int KEYSPACES_MAX = 20;
+
   private StatusText() {}
 
   static void print(List<MemberReport> reports, PrintWriter out) {
@@ -54,7 +58,7 @@ final class StatusText {
       if (member == null) {
         List<String> unknown = new ArrayList<>(Collections.nCopies(REPLICAS.length, "-"));
         unknown.set(0, report.endpoint());
-        unknown.set(2, "no answer");
+        unknown.set(2, report.lacksReplica() ? "no replica" : "no answer");
         replicas.row(unknown.toArray(String[]::new));
       } else {
         replicas.row(replica(report.endpoint(), member));
@@ -66,6 +70,9 @@ final class StatusText {
       leading.print(out);
     }
     printMemory(reports, out);
+    MemberReport.withBestPlacement(reports)
+        .map(MemberReport::placement)
+        .ifPresent(grid -> PlacementText.print(grid, KEYSPACES_MAX, out));
     out.println();
     reports.stream()
         .filter(report -> report.problem() != null)
@@ -82,6 +89,10 @@ final class StatusText {
     ClusterProblems.of(reports).lines().forEach(out::println);
     List<Member> answering =
         reports.stream().map(MemberReport::member).filter(Objects::nonNull).toList();
+    if (reports.stream().allMatch(MemberReport::lacksReplica)) {
+      out.println(
+          "No endpoint holds this keyspace: 'quorate placement show --keyspace NAME' names its members.");
+    }
     if (!answering.isEmpty() && answering.stream().allMatch(member -> member.leader() == null)) {
       out.println(
           "Start all members. If a majority is lost, or keeps logging 'older copy', stop all and run 'quorate recover-quorum --data-dir DIR --compare OTHERS'.");

@@ -1,6 +1,7 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.MetricsPage;
+import io.quorate.cli.keyspace.PlacementGrid;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EventListener;
@@ -31,6 +32,7 @@ final class WatchedMember implements AutoCloseable {
   private int requests;
 
   private volatile @Nullable Long watchStreams; // null if the metrics were not available
+  private volatile @Nullable PlacementGrid placement; // null unless the last answer had one
   private volatile @Nullable Answer last; // null before the first answer
   private volatile @Nullable String problem; // null if the last request was answered
 
@@ -55,6 +57,7 @@ final class WatchedMember implements AutoCloseable {
     MemberReport report = MemberReport.ask(endpoint, client, "default");
     MemberReport.Member member = report.member();
     problem = report.problem();
+    placement = report.placement();
     if (member != null) {
       if (requests++ % REQUESTS_PER_METRICS == 0) {
         watchStreams = countWatchStreams();
@@ -82,6 +85,13 @@ final class WatchedMember implements AutoCloseable {
     return last != null && problem == null;
   }
 
+  /// What is true now.
+  MemberReport report() {
+    State now = state();
+    return new MemberReport(now.endpoint, now.problem, now.problem == null ? now.member : null)
+        .withPlacement(placement);
+  }
+
   /// What the page shows of the member.
   State state() {
     Answer answer = last;
@@ -107,12 +117,7 @@ final class WatchedMember implements AutoCloseable {
       @Nullable Long answeredMs,
       @Nullable String problem,
       MemberReport.@Nullable Member member,
-      @Nullable Long watchStreams) {
-    /// What is true now.
-    MemberReport report() {
-      return new MemberReport(endpoint, problem, problem == null ? member : null);
-    }
-  }
+      @Nullable Long watchStreams) {}
 
   @Override
   public void close() {

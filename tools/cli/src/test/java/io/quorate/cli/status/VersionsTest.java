@@ -40,6 +40,7 @@ class VersionsTest {
   }
 
   private static MemberReport upgraded(String clusterVersion) {
-    return new MemberReport("new:1", null, OLD.member(), "0.5", clusterVersion, MIXED, List.of());
+    return new MemberReport(
+        "new:1", null, OLD.member(), "0.5", clusterVersion, MIXED, List.of(), null);
   }
 }

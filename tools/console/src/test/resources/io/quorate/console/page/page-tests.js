@@ -3,6 +3,7 @@
 const { decisivePlace, openAt, rowAt, rowsOf } = await import("quorate/run/rows");
 const { chapterAt, endsAlike, fetchRecording, firstDifference, placeOf, readRecording, sentAt, stateAt, underWay } = await import("quorate/run/recording");
 const { findStep } = await import("quorate/run/find");
+const { summary } = await import("quorate/views/cluster");
 const { matching } = await import("quorate/views/library");
 const { ageText } = await import("quorate/parts");
 const { choose, language } = await import("quorate/settings");
@@ -208,6 +209,14 @@ const tests = {
     const families = [...source.matchAll(/\bt\(\s*`([a-z]+\.)\$\{|wordFor\("([a-z]+)"/g)].map(([, first, second]) => first ?? `${second}.`);
     equal([...named].filter((name) => !(name in words)), []);
     equal(Object.keys(words).filter((name) => !named.has(name) && !families.some((family) => name.startsWith(family))), []);
+  },
+
+  "a cluster tolerates only as many failures as its weakest keyspace"() {
+    const voters = ["a", "b", "c", "d", "e"];
+    const members = voters.map((id) => (id === "e" ? { problem: "down" } : { member: { id, voters, groups: { led: 0 } } }));
+    const keyspace = { wantedReplicas: 3, replicas: { a: "STAYING", b: "STAYING", c: "JOINING", e: "LEAVING" } };
+    equal(summary(members, null).tone, "good");
+    equal(summary(members, { members: voters.map((id) => ({ id })), keyspaces: [keyspace] }).tone, "warn");
   },
 };
 

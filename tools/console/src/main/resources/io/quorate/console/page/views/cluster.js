@@ -1,6 +1,7 @@
 // A live cluster: what is wrong first, then members, transactions, keyspaces and events. Each value has its age.
 
 import { html, useState } from "preact";
+import { PlacementLegend, placementColumns } from "quorate/cluster/placement";
 import { quoted } from "quorate/keys/text";
 import { Age, Badge, Button, ConfirmDialog, Empty, Failure, Loading, Table, say, useTitle } from "quorate/parts";
 import { address } from "quorate/route";
@@ -30,7 +31,7 @@ function Cluster() {
     return html`<${NoAnswer} members=${members} />`;
   }
   const stuck = (transactions.value?.transactions ?? []).filter((each) => (each.ageMs ?? STUCK_MS) >= STUCK_MS);
-  const state = summary(members);
+  const state = summary(members, cluster.value.placement);
   return html`<div class="page cluster">
     <header>
       <div>
@@ -43,7 +44,7 @@ function Cluster() {
     <${Problems} cluster=${cluster} stuck=${stuck} isComplete=${state.isComplete} />
     <${Members} members=${members} at=${cluster.at} />
     ${stuck.length > 0 && html`<${Stuck} transactions=${stuck} reload=${transactions.reload} />`}
-    <${Keyspaces} />
+    <${Keyspaces} placement=${cluster.value.placement} />
     <${Events} />
   </div>`;
 }
@@ -65,17 +66,21 @@ function short(problem) {
   return problem.replace(/^DEADLINE_EXCEEDED.*/, t("cluster.timeout"));
 }
 
-/** How many members answer, and how many more may fail. */
-export function summary(members) {
+/** How many members answer, and how many more may fail before a keyspace loses its majority. */
+export function summary(members, placement) {
   const answering = members.filter((each) => each.member && !each.problem).map((each) => each.member);
   const last = answering[0] ?? members.find((each) => each.member).member;
-  const voters = last.voters.length;
-  const alive = last.voters.filter((id) => answering.some((each) => each.id === id)).length;
-  const spare = alive - (Math.floor(voters / 2) + 1);
+  const answers = (ids) => ids.filter((id) => answering.some((each) => each.id === id)).length;
+  const counted = placement?.members.map(({ id }) => id) ?? last.voters;
+  const voters = counted.length;
+  const alive = answers(counted);
+  const placed = (placement?.keyspaces ?? []).filter((each) => each.wantedReplicas > 0);
+  const groups = [last.voters, ...placed.map(({ replicas }) => Object.keys(replicas).filter((id) => replicas[id] !== "JOINING"))];
+  const spare = Math.min(...groups.map((ids) => answers(ids) - (Math.floor(ids.length / 2) + 1)));
   const unasked = voters - alive - members.filter((each) => each.problem).length;
   const leader = answering.toSorted((a, b) => b.groups.led - a.groups.led)[0];
   return {
-    answer: t("cluster.answer", { alive, voters }),
+    answer: placement ? t("placement.answer", { alive, voters }) : t("cluster.answer", { alive, voters }),
     isComplete: alive === voters,
     spare: unasked > 0 ? t("cluster.unasked", { n: unasked }) : spare < 0 ? t("cluster.no-majority") : spare === 0 ? t("cluster.spare-none") : t("cluster.spare", { spare }),
     tone: unasked > 0 ? "calm" : spare < 0 ? "bad" : spare === 0 && voters > 1 ? "warn" : "good",
@@ -104,7 +109,7 @@ function Problems({ cluster, stuck, isComplete }) {
   return html`<ul class="problems" aria-label=${t("cluster.problems")}>
     ${all.map(
       (each) => html`<li key=${each.kind + each.text}>
-        <${Badge} tone=${each.kind === "SLOW" || each.kind === "LAGGING" ? "warn" : "bad"}>${t(`problem.${each.kind}`)}<//>
+        <${Badge} tone=${["SLOW", "LAGGING", "UNDER-REPLICATED"].includes(each.kind) ? "warn" : "bad"}>${t(`problem.${each.kind}`)}<//>
         <span><b>${each.text}</b> <span class="soft">${each.detail}</span></span>
       </li>`,
     )}
@@ -206,29 +211,34 @@ function Resolve({ name, onClose, onDone }) {
   <//>`;
 }
 
-function Keyspaces() {
+function Keyspaces({ placement }) {
   const { value, error } = useServer("/api/keyspaces", { every: 5 * SECOND });
   const [text, setText] = useState("");
-  const found = (value ?? []).filter(({ name }) => name.includes(text.trim()));
+  // The placement is known without a leader, and has the keyspaces that need attention first.
+  const listed = new Map(value?.map((each) => [each.name, each]));
+  const all = placement?.keyspaces.map((each) => ({ ...listed.get(each.name), ...each })) ?? value;
+  const found = (all ?? []).filter(({ name }) => name.includes(text.trim()));
   const columns = [
     { name: "name", title: t("keyspace.name"), cell: ({ name }) => html`<a href=${address("cluster", name)}>${name}</a>` },
+    ...(placement ? placementColumns(placement) : []),
     { name: "engine", title: t("keyspace.engine"), cell: ({ engine }) => engine },
-    { name: "size", title: t("keyspace.size"), end: true, cell: ({ bytesInUse }) => bytes(bytesInUse) },
+    { name: "size", title: t("keyspace.size"), end: true, cell: ({ bytesInUse }) => (bytesInUse >= 0 ? bytes(bytesInUse) : "–") },
     { name: "quota", title: t("keyspace.quota"), end: true, cell: Quota },
     { name: "keys", title: t("nav.keys"), cell: ({ name }) => html`<a href=${address("keys", name)}>${t("keyspace.browse")}</a>` },
   ];
   return html`<section>
     <div class="headline">
-      <h2>${t("cluster.keyspaces")} <span class="soft">${value && count(value.length)}</span></h2>
-      ${value?.length > 10 && html`<input type="search" aria-label=${t("keyspace.find")} placeholder=${t("keyspace.find")} value=${text} onInput=${(event) => setText(event.target.value)} />`}
+      <h2>${t("cluster.keyspaces")} <span class="soft">${all && count(all.length)}</span></h2>
+      ${all?.length > 10 && html`<input type="search" aria-label=${t("keyspace.find")} placeholder=${t("keyspace.find")} value=${text} onInput=${(event) => setText(event.target.value)} />`}
     </div>
     ${error && !value && html`<p class="soft">${error.message}</p>`}
-    ${value && html`<${Table} label=${t("cluster.keyspaces")} columns=${columns} rows=${found.slice(0, ROWS)} keyOf=${({ name }) => name} />`}
+    ${placement && html`<${PlacementLegend} placement=${placement} />`}
+    ${all && html`<${Table} label=${t("cluster.keyspaces")} columns=${columns} rows=${found.slice(0, ROWS)} keyOf=${({ name }) => name} />`}
     ${found.length > ROWS && html`<p class="soft">${t("keyspace.more", { n: count(found.length - ROWS) })}</p>`}
   </section>`;
 }
 
-function Quota({ bytesInUse, quotaBytes }) {
+function Quota({ bytesInUse, quotaBytes = -1 }) {
   return quotaBytes < 0 ? "–" : html`<meter min="0" max="1" high="0.8" value=${bytesInUse / quotaBytes}></meter> ${bytes(quotaBytes)}`;
 }
 
