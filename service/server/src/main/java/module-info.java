@@ -33,6 +33,7 @@ module io.quorate.server {
       io.quorate.testkit;
   exports io.quorate.server.backup to
       io.quorate.app,
+      io.quorate.cli,
       io.quorate.serversimulator;
   exports io.quorate.server.cluster to
       io.quorate.zookeeper;

@@ -32,6 +32,10 @@ import picocli.CommandLine.Option;
           + " Acknowledged writes that only the lost members had are lost. The command cannot tell"
           + " whether there were any.",
       "",
+      "Keyspaces that are placed on other members are listed. They refuse clients until 'quorate"
+          + " keyspace restore' fills them. If only some keyspaces have lost their majority, use that"
+          + " command instead of this one.",
+      "",
       "A single server whose log is damaged does not start. This command keeps its last snapshots"
           + " and the entries after them, up to the first damaged one.",
       "",

@@ -64,6 +64,27 @@ class KeyspaceSettingsCommandsTest {
   }
 
   @Test
+  void a_restored_keyspace_keeps_its_settings_and_survives_a_restart() {
+    Path file = folder.resolve("cluster.db");
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      await(0, "keyspace create a --retention 90m");
+      expect(0, "put k saved --keyspace a");
+      expect(0, "backup " + file);
+      expect(0, "put k later --keyspace a");
+      assertThat(expect(1, "keyspace restore a " + file)).contains("--replace");
+      assertThat(expect(1, "keyspace restore b " + file)).contains("--from");
+      assertThat(expect(1, "keyspace restore default " + file)).contains("quorate restore");
+      assertThat(expect(0, "keyspace restore a --replace " + file)).contains("Keys: 1");
+      expect(0, "keyspace restore b --from a " + file);
+    }
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      assertThat(await(0, "keyspace list")).contains("1h30m");
+      assertThat(await(0, "get k --keyspace a")).contains("saved");
+      assertThat(await(0, "get k --keyspace b")).contains("saved");
+    }
+  }
+
+  @Test
   void invalid_settings_are_refused_with_the_reason() {
     try (EtcdServer _ = LoneServer.start(folder, port)) {
       await(0, "keyspace create a --replicas 1");

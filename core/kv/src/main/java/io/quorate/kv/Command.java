@@ -135,6 +135,17 @@ public sealed interface Command {
   /// Ends a lease at the wish of a client, and deletes all its keys in one revision.
   record RevokeLease(long lease) implements Command {}
 
+  /// Adds keys of a backup with their revisions and versions, and compacts the history. It has no
+  /// effect unless the store is at `afterRevision`, so it may be repeated.
+  ///
+  /// @param revision of the store after this command
+  /// @param keys living ones that were last changed between the two revisions, in that order
+  record RestoreKeys(long afterRevision, long revision, List<KeyValue> keys) implements Command {
+    public RestoreKeys {
+      keys = List.copyOf(keys);
+    }
+  }
+
   /// From now on only the sender lets leases expire.
   record TakeOverLeases() implements Command {}
 

@@ -275,8 +275,21 @@ final class ActiveTransaction {
             acknowledge(participant);
           } else if (context.keyspaces().isDropped(participant)) {
             acknowledge(participant);
+          } else {
+            followMove(keyspace);
           }
         });
+  }
+
+  /// This node may have given up the replica with which the transaction began.
+  private void followMove(Participant keyspace) {
+    context
+        .keyspaces()
+        .find(keyspace.name())
+        .filter(present -> present.id().equals(keyspace.id()))
+        .ifPresent(present ->
+            branches.computeIfPresent(
+                present.id(), (_, branch) -> new Branch(present, branch.part())));
   }
 
   private void acknowledge(NodeId participant) {

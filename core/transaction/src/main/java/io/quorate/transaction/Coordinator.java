@@ -85,7 +85,8 @@ public final class Coordinator {
             context
                 .keyspaces()
                 .find(name)
-                .filter(aborted::fits)
+                .filter(
+                    keyspace -> aborted.fits(keyspace) && !context.keyspaces().isRestoring(name))
                 .filter(_ -> RequestCheck.check(part, context.options().opsMax()).isEmpty())
                 .ifPresent(keyspace -> branches.add(new Branch(keyspace, part))));
     if (branches.isEmpty()
@@ -135,7 +136,8 @@ public final class Coordinator {
   }
 
   private boolean isKnown(Transaction transaction, String name) {
-    return context.keyspaces().find(name).filter(transaction::fits).isPresent();
+    return context.keyspaces().find(name).filter(transaction::fits).isPresent()
+        && !context.keyspaces().isRestoring(name);
   }
 
   private static TransactionResult.AbortReason unavailable(String what) {

@@ -5,7 +5,6 @@ import static org.apiguardian.api.API.Status.STABLE;
 
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
-import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitOutcome;
@@ -235,21 +234,16 @@ public final class Inspection {
         readDecisionLog();
       }
       for (Participant keyspace : keyspaces) {
-        keyspace
-            .keys()
-            .query(
-                Consistency.LINEARIZABLE,
-                KvStore::prepared,
-                outcome -> {
-                  if (outcome instanceof Outcome.Done<List<Command.Prepare>>(var prepared, _)) {
-                    prepared.forEach(each -> add(keyspace.name(), each));
-                  } else {
-                    unreachable.add(keyspace.name());
-                  }
-                  if (--unanswered == 0) {
-                    readDecisionLog();
-                  }
-                });
+        keyspace.listPrepared(outcome -> {
+          if (outcome instanceof Outcome.Done<List<Command.Prepare>>(var prepared, _)) {
+            prepared.forEach(each -> add(keyspace.name(), each));
+          } else {
+            unreachable.add(keyspace.name());
+          }
+          if (--unanswered == 0) {
+            readDecisionLog();
+          }
+        });
       }
     }
 

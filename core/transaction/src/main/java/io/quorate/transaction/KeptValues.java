@@ -88,12 +88,7 @@ final class KeptValues {
             .filter(KeptValues::keepsValue)
             .map(write -> new KvOperation.Range(write.key()))
             .toList();
-    branch
-        .participant()
-        .read(
-            new Command.Txn(List.of(), List.<KvOperation>copyOf(reads), List.of()),
-            store -> reads.stream().map(store::range).toList(),
-            outcome -> read(branch, outcome));
+    branch.participant().readRanges(reads, outcome -> read(branch, outcome));
   }
 
   private void read(Branch branch, Outcome<List<RangeResult>> outcome) {

@@ -56,7 +56,9 @@ final class LocalStore implements Store {
     KvOperation.Range request = new KvOperation.Range(range.key(), range.end(), RANGE_KEYS_MAX, 0);
     Outcome<RangeResult> outcome =
         LocalStore.<Outcome<RangeResult>>await(
-            reply -> participant.<RangeResult>read(request, store -> store.range(request), reply),
+            reply ->
+                participant.readRanges(
+                    List.of(request), ranges -> reply.accept(ranges.map(List::getFirst))),
             new Outcome.Refused<>(Outcome.Reason.STOPPED));
     return switch (outcome) {
       case Outcome.Done(KvResponse.Range response, _) ->

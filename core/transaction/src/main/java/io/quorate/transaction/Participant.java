@@ -2,35 +2,27 @@ package io.quorate.transaction;
 
 import io.quorate.kv.Command;
 import io.quorate.kv.KvOperation;
+import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
+import io.quorate.kv.RangeResult;
 import io.quorate.kv.TransactionPart;
-import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
-import io.quorate.store.KvGroup;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongPredicate;
 
 /// A keyspace that takes part in transactions. Answers come on the node's thread.
-public class Participant {
+public abstract class Participant {
   private final String name;
   private final NodeId id;
-  private final KvGroup keys;
-  private final LongPredicate room;
-  private final ReadReservations reservations;
 
   /// @param id identifies the keyspace in decisions. No other keyspace ever has this id
-  /// @param room whether the keyspace may grow by so many bytes; called by any thread
-  /// @param reservations the only ones of this keyspace on the node
-  public Participant(
-      String name, NodeId id, KvGroup keys, LongPredicate room, ReadReservations reservations) {
+  Participant(String name, NodeId id) {
     this.name = name;
     this.id = id;
-    this.keys = keys;
-    this.room = room;
-    this.reservations = reservations;
   }
 
   /// The keyspace's name.
@@ -43,80 +35,55 @@ public class Participant {
     return id;
   }
 
-  /// The keyspace, for queries.
-  final KvGroup keys() {
-    return keys;
-  }
-
-  final ReadReservations reservations() {
-    return reservations;
-  }
-
-  /// Whether this node believes to lead the keyspace's group.
-  final boolean leadsHere() {
-    return keys.group().status().engine().leads();
-  }
-
-  /// Whether a transaction is prepared there, according to this node's replica.
-  final boolean hasPrepared() {
-    return keys.replica().hasPrepared();
-  }
-
-  /// Whether the keyspace may grow by so many bytes, according to this node's replica.
-  final boolean hasRoomFor(long growth) {
-    return room.test(growth);
-  }
+  /// Whether the keyspace may grow by so many bytes, as far as this node knows.
+  abstract boolean hasRoomFor(long growth);
 
   /// See [io.quorate.runtime.Group#commandBytesMax].
-  final int commandBytesMax() {
-    return keys.group().commandBytesMax();
-  }
+  abstract int commandBytesMax();
 
-  /// See [KvGroup#submit(Command, Consumer)].
-  public void submit(Command command, Consumer<Outcome<KvResult>> reply) {
-    keys.submit(command, reply);
-  }
+  /// Executes a command at most once.
+  public abstract void submit(Command command, Consumer<Outcome<KvResult>> reply);
 
-  /// See [KvGroup#submitIdempotent(Command, Consumer)].
-  public void submitIdempotent(Command command, Consumer<Outcome<KvResult>> reply) {
-    keys.submitIdempotent(command, reply);
-  }
+  /// Executes a command that may be executed more than once without harm.
+  public abstract void submitIdempotent(Command command, Consumer<Outcome<KvResult>> reply);
 
   /// Whether a state of the keyspace has this history and has reached this revision.
   ///
   /// @param history see [io.quorate.runtime.session.Sessions#history]; 0 for any
-  final void hasReached(
-      Consistency consistency, long history, long revision, Consumer<Outcome<Boolean>> reply) {
-    keys.query(
-        consistency,
-        store ->
-            (history == 0 || history == keys.sessions().history()) && store.revision() >= revision,
-        reply);
-  }
+  abstract void hasReached(
+      Consistency consistency, long history, long revision, Consumer<Outcome<Boolean>> reply);
 
-  /// A linearizable query that waits until no prepared transaction is about to change what
-  /// `request` reads ([ReadReservations]).
-  public <A> void read(
-      KvOperation request, Function<KvStore, A> question, Consumer<Outcome<A>> reply) {
-    reservations.read(
-        Consistency.LINEARIZABLE,
-        _ -> true,
-        request,
-        () -> false,
-        (store, _) -> question.apply(store),
-        reply);
-  }
+  /// Why the keyspace would refuse a part now, if it would. Linearizable, as all following reads.
+  abstract void validate(TransactionPart part, Consumer<Outcome<Optional<KvResult>>> reply);
+
+  /// The ids and notes of the prepared transactions. Their parts may be left out.
+  abstract void listPrepared(Consumer<Outcome<List<Command.Prepare>>> reply);
+
+  /// Reads ranges when no prepared transaction is about to change them. An error may end the list.
+  abstract void readRanges(
+      List<KvOperation.Range> ranges, Consumer<Outcome<List<RangeResult>>> reply);
+
+  /// Reads each entry of a part's read set when none of the part's keys is locked.
+  ///
+  /// @param onlyIfChanged whether the answer is empty if the read set is still valid
+  abstract void readAgain(
+      TransactionPart part,
+      boolean onlyIfChanged,
+      BooleanSupplier isAbandoned,
+      Consumer<Outcome<List<KvResponse.Range>>> reply);
+
+  /// Replaces the keyspace's history and ends its sessions, because acknowledged writes may be
+  /// lost.
+  ///
+  /// @param history a random number above 0
+  public abstract void replaceHistory(long history, Consumer<Outcome<?>> reply);
 
   /// Reserves the keys of a request ([ReadReservations]). On the node's thread.
   ///
   /// @return ends the reservation
-  final Runnable reserve(KvOperation accesses) {
-    return reservations.reserve(accesses);
-  }
+  abstract Runnable reserve(KvOperation accesses);
 
-  /// Runs an action when the reservations have ended that conflict now with `part`, or at once if
-  /// there are none. On the node's thread.
-  void afterConflictingReads(TransactionPart part, Runnable action) {
-    reservations.afterConflicting(part, action);
-  }
+  /// Runs an action when the reservations have ended that conflict now with `part`. On the node's
+  /// thread.
+  abstract void afterConflictingReads(TransactionPart part, Runnable action);
 }

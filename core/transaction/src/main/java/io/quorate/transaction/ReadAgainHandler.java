@@ -1,13 +1,8 @@
 package io.quorate.transaction;
 
-import io.quorate.kv.KvError;
-import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.ReadSetEntry;
 import io.quorate.kv.TransactionPart;
-import io.quorate.kv.state.KvStore;
-import io.quorate.optimistic.Store;
-import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,11 +44,6 @@ final class ReadAgainHandler {
     this.reservationsMax = reservationsMax;
   }
 
-  /// The request that reads an entry of a read set again.
-  private static KvOperation.Range request(ReadSetEntry entry) {
-    return new KvOperation.Range(entry.key(), entry.rangeEnd(), Store.RANGE_KEYS_MAX, 0);
-  }
-
   boolean isHeld(long reservation) {
     return reservations.containsKey(reservation);
   }
@@ -77,13 +67,29 @@ final class ReadAgainHandler {
     }
     long reservation = ++lastReservation;
     Reading reading = new Reading(reservation, branches, isAbandoned, reply);
-    ReadReservations.afterConflicting(
-        branches, scheduler, () -> scheduler.execute(reading::readRound));
     List<Runnable> ends = new ArrayList<>();
-    for (Branch branch : branches) {
-      ends.add(branch.participant().reserve(branch.part().accesses()));
-    }
     reservations.put(reservation, () -> ends.forEach(Runnable::run));
+    Runnable reserve =
+        () ->
+            branches.forEach(
+                branch -> ends.add(branch.participant().reserve(branch.part().accesses())));
+    // Only with local replicas are queuing and reserving one step. Otherwise two readers could each
+    // hold a reservation for which the other waits.
+    boolean isLocal =
+        branches.stream().allMatch(branch -> branch.participant() instanceof LocalParticipant);
+    ReadReservations.afterConflicting(
+        branches,
+        scheduler,
+        () ->
+            scheduler.execute(() -> {
+              if (!isLocal && isHeld(reservation)) {
+                reserve.run();
+              }
+              reading.readRound();
+            }));
+    if (isLocal) {
+      reserve.run();
+    }
     scheduler.schedule(ReadReservations.MAX_DURATION, () -> end(reservation));
   }
 
@@ -115,42 +121,28 @@ final class ReadAgainHandler {
       for (Branch branch : branches) {
         String keyspace = branch.participant().name();
         TransactionPart part = branch.part();
-        KvOperation accesses = part.accesses();
-        Optional<List<KvResponse.Range>> last = Optional.ofNullable(lastRound.get(keyspace));
+        List<KvResponse.Range> last = lastRound.get(keyspace);
         branch
             .participant()
-            .keys()
-            .queryWhen(
-                Consistency.LINEARIZABLE,
-                store -> isAbandoned.getAsBoolean() || store.lockHolders(accesses).isEmpty(),
-                (store, _) ->
-                    last.filter(ranges -> isUnchanged(part, ranges, store))
-                        .orElseGet(() -> read(part, store)),
-                outcome -> answered(keyspace, outcome));
+            .readAgain(
+                last == null ? part : withReads(part, last),
+                last != null,
+                isAbandoned,
+                outcome ->
+                    answered(
+                        keyspace,
+                        outcome.map(ranges -> last != null && ranges.isEmpty() ? last : ranges)));
       }
     }
 
-    private static boolean isUnchanged(
-        TransactionPart part, List<KvResponse.Range> ranges, KvStore store) {
+    private static TransactionPart withReads(TransactionPart part, List<KvResponse.Range> ranges) {
       List<ReadSetEntry> readSet = new ArrayList<>();
       for (int i = 0; i < ranges.size(); i++) {
         ReadSetEntry entry = part.readSet().get(i);
         KvResponse.Range last = ranges.get(i);
         readSet.add(new ReadSetEntry(entry.key(), entry.rangeEnd(), last.revision(), last.count()));
       }
-      return store.refusalOf(new TransactionPart(readSet, List.of())).isEmpty();
-    }
-
-    private static List<KvResponse.Range> read(TransactionPart part, KvStore store) {
-      List<KvResponse.Range> ranges = new ArrayList<>();
-      for (ReadSetEntry entry : part.readSet()) {
-        switch (store.range(request(entry))) {
-          case KvResponse.Range response -> ranges.add(response);
-          case KvError error ->
-              throw new IllegalStateException("a read of the latest revision failed: " + error);
-        }
-      }
-      return List.copyOf(ranges);
+      return new TransactionPart(readSet, part.writes());
     }
 
     /// Whether the last round has only found what the one before had found.

@@ -78,7 +78,9 @@ final class ReadRevisions {
         outcome -> {
           switch (outcome) {
             case Outcome.Done(var hasReached, _) when hasReached -> {
-              upToDate.add(keyspace.id());
+              if (keyspace instanceof LocalParticipant) {
+                upToDate.add(keyspace.id());
+              }
               if (--unanswered == 0) {
                 reached.run();
               }

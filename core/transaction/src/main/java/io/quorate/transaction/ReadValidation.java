@@ -1,7 +1,6 @@
 package io.quorate.transaction;
 
 import io.quorate.kv.KvResult;
-import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -34,11 +33,7 @@ final class ReadValidation {
     for (Branch branch : branches) {
       branch
           .participant()
-          .keys()
-          .query(
-              Consistency.LINEARIZABLE,
-              store -> store.refusalOf(branch.part()),
-              outcome -> validated(branch.participant(), outcome));
+          .validate(branch.part(), outcome -> validated(branch.participant(), outcome));
     }
   }
 

@@ -67,6 +67,10 @@ final class TransactionCheck {
     if (!transaction.fits(keyspace)) {
       return Optional.of(AbortReason.Unavailable.recreated(keyspace.name()));
     }
+    if (context.keyspaces().isRestoring(keyspace.name())) {
+      return Optional.of(
+          new AbortReason.Unavailable("keyspace %s is being restored".formatted(keyspace.name())));
+    }
     return sizeRefusal(branch)
         .or(() ->
             RequestCheck.check(branch.part(), context.options().opsMax())

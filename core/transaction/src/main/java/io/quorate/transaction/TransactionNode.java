@@ -58,7 +58,7 @@ public final class TransactionNode implements Participants {
               new KvStateMachine().withSessions(), sessions -> node.host(number, sessions));
       participants.put(
           name,
-          new Participant(
+          new LocalParticipant(
               name,
               new NodeId(number),
               keyspace,

@@ -110,10 +110,10 @@ public final class TransactionRecovery {
   // ---- prepared transactions
 
   private void recoverPrepared() {
-    List<Participant> concerned =
-        context.keyspaces().all().stream().filter(Participant::hasPrepared).toList();
+    List<LocalParticipant> concerned =
+        context.keyspaces().replicas().stream().filter(LocalParticipant::hasPrepared).toList();
     keyspaces.keySet().retainAll(concerned.stream().map(Participant::id).toList());
-    for (Participant keyspace : concerned) {
+    for (LocalParticipant keyspace : concerned) {
       keyspace
           .keys()
           .query(
@@ -127,7 +127,7 @@ public final class TransactionRecovery {
     }
   }
 
-  private void recover(Participant keyspace, List<Command.Prepare> prepared) {
+  private void recover(LocalParticipant keyspace, List<Command.Prepare> prepared) {
     KeyspaceState state = keyspaces.computeIfAbsent(keyspace.id(), _ -> new KeyspaceState());
     state.inDoubt.retainAll(
         prepared.stream().map(each -> TransactionMetadata.decodeId(each.transaction())).toList());

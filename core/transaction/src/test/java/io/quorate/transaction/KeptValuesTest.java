@@ -47,7 +47,7 @@ class KeptValuesTest {
   }
 
   /// A keyspace that answers each read with the same key.
-  private static final class OneKey extends Participant {
+  private static final class OneKey extends LocalParticipant {
     private final List<RangeResult> answer;
 
     @SuppressWarnings("NullAway") // nothing else is used

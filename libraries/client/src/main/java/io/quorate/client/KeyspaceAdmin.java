@@ -2,7 +2,10 @@ package io.quorate.client;
 
 import static org.apiguardian.api.API.Status.STABLE;
 
+import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.BeginRestoreResponse;
 import io.quorate.api.keyspace.BindUserRequest;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
@@ -127,5 +130,21 @@ public final class KeyspaceAdmin {
             KeyspacesGrpc.getConfigurePlacementMethod(),
             options.request(),
             response -> ClusterPlacement.Policy.of(response.getPolicy())));
+  }
+
+  /// For `quorate keyspace restore`. Returns the group of the new keyspace.
+  @API(status = API.Status.INTERNAL)
+  public long beginRestore(BeginRestoreRequest request) {
+    return calls.await(
+        calls.change(
+            KeyspacesGrpc.getBeginRestoreMethod(), request, BeginRestoreResponse::getGroup));
+  }
+
+  /// For `quorate keyspace restore`. The request is idempotent, so it is repeated like a read.
+  @API(status = API.Status.INTERNAL)
+  public void continueRestore(ContinueRestoreRequest request) {
+    var unused =
+        calls.await(
+            calls.read(KeyspacesGrpc.getContinueRestoreMethod(), request, response -> response));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.backup;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.Lease;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,4 +28,10 @@ public interface Backup extends Closeable {
 
   /// The other keyspaces, if this is the backup of a whole cluster.
   SequencedMap<FurtherKeyspace, ? extends Backup> furtherKeyspaces() throws IOException;
+
+  /// The limits and placement rules in the backup of a cluster, as the server encodes them; or
+  /// empty.
+  default Bytes settings() throws IOException {
+    return Bytes.EMPTY;
+  }
 }

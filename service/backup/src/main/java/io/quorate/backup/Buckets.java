@@ -33,6 +33,9 @@ final class Buckets {
   /// An entry of Quorate, which etcd ignores.
   static final Bytes WITHOUT_LEADER = Bytes.utf8("writtenWithoutLeader");
 
+  /// Another one, in the backup of a cluster; see [Backup#settings].
+  static final Bytes SETTINGS = Bytes.utf8("quorateSettings");
+
   // In LEASE, the messages have these fields, both varints.
   static final int LEASE_ID_FIELD = 1;
   static final int LEASE_TTL_FIELD = 2;

@@ -174,6 +174,11 @@ public final class EtcdBackup implements Backup {
     return all;
   }
 
+  @Override
+  public Bytes settings() throws IOException {
+    return entries(Buckets.META).getOrDefault(Buckets.SETTINGS, Bytes.EMPTY);
+  }
+
   /// The revision of the last change.
   @Override
   public long revision() {

@@ -48,6 +48,7 @@ public final class EtcdBackupWriter implements Closeable {
 
   private long lastRevision;
   private boolean mayBeBehind;
+  private Bytes settings = Bytes.EMPTY;
 
   /// Empty for the keyspace of etcd's clients.
   private final Optional<FurtherKeyspace> keyspace;
@@ -116,6 +117,11 @@ public final class EtcdBackupWriter implements Closeable {
     mayBeBehind = true;
   }
 
+  /// See [Backup#settings].
+  public void setSettings(Bytes encoded) {
+    settings = encoded;
+  }
+
   /// Completes the backup. It is not yet durable.
   public void finish(List<Lease> leases, EtcdUsers users) throws IOException {
     if (Math.max(lastRevision, compactRevision) < revision) {
@@ -150,6 +156,9 @@ public final class EtcdBackupWriter implements Closeable {
       new EtcdRecord.Revision(compactRevision, 0, false).writeTo(encoder);
       meta.put(Buckets.FINISHED_COMPACTION, encoder.toBytes());
       meta.put(Buckets.SCHEDULED_COMPACTION, encoder.toBytes());
+    }
+    if (!settings.isEmpty()) {
+      meta.put(Buckets.SETTINGS, settings);
     }
     if (mayBeBehind) {
       meta.put(Buckets.WITHOUT_LEADER, Bytes.EMPTY);

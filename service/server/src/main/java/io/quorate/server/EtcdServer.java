@@ -149,7 +149,7 @@ public final class EtcdServer implements AutoCloseable {
     inquirePeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
-    HistoryReplacement.startIfDue(handle, core.keyspaces(), options.dataFolder());
+    HistoryReplacement.startIfDue(handle, core, options.dataFolder());
     this.alarms = core.alarms(this::shortages);
     this.ports =
         new ServerPorts(

@@ -1,20 +1,18 @@
 package io.quorate.server;
 
 import io.quorate.bytes.Backoff;
-import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.DurableFiles;
-import io.quorate.runtime.Consistency;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.transaction.Participant;
+import io.quorate.transaction.Participants;
+import io.quorate.transaction.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,19 +29,20 @@ final class HistoryReplacement {
   private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final HostedKeyspaces keyspaces;
+  private final Participants keyspaces;
+  private final Scheduler scheduler;
   private final Path record;
   private final String report;
   private final Set<Long> replaced = new TreeSet<>();
 
-  private HistoryReplacement(HostedKeyspaces keyspaces, Path record, String report) {
-    this.keyspaces = keyspaces;
+  private HistoryReplacement(ServerCore core, Path record, String report) {
+    this.keyspaces = core.participants();
+    this.scheduler = core.keyspaces().scheduler();
     this.record = record;
     this.report = report;
   }
 
-  static void startIfDue(NodeHandle node, HostedKeyspaces keyspaces, Path dataFolder)
-      throws IOException {
+  static void startIfDue(NodeHandle node, ServerCore core, Path dataFolder) throws IOException {
     OptionalLong start = node.resumption();
     if (start.isEmpty()) {
       return;
@@ -53,7 +52,7 @@ final class HistoryReplacement {
         "the cluster has continued from older copies of its disks (start %d of this server), under a new history. Revisions can repeat: restart all clients"
             .formatted(start.getAsLong());
     if (!Files.exists(record) || !Files.readString(record).contains(report)) {
-      keyspaces.scheduler().execute(new HistoryReplacement(keyspaces, record, report)::refresh);
+      core.keyspaces().scheduler().execute(new HistoryReplacement(core, record, report)::refresh);
     }
   }
 
@@ -64,41 +63,28 @@ final class HistoryReplacement {
 
   private void replaceNext() {
     keyspaces.all().stream()
-        .filter(keyspace -> !replaced.contains(keyspace.entry().group()))
+        .filter(keyspace -> !replaced.contains(keyspace.id().value()))
         .findFirst()
-        .ifPresentOrElse(this::replace, () -> keyspaces.scheduler().runInBackground(this::finish));
+        .ifPresentOrElse(this::replace, () -> scheduler.runInBackground(this::finish));
   }
 
-  /// The history comes first: one command protects all clients that name it.
-  private void replace(Keyspace keyspace) {
-    keyspace
-        .keys()
-        .group()
-        .query(
-            Consistency.LINEARIZABLE,
-            sessions -> sessions.commandsAfterLoss(1 + RANDOM.nextLong(Long.MAX_VALUE - 1)),
-            outcome ->
-                after(
-                    outcome, () -> submit(keyspace, outcome.orElseThrow().reversed().iterator())));
-  }
-
-  private void submit(Keyspace keyspace, Iterator<Bytes> commands) {
-    if (commands.hasNext()) {
-      keyspace
-          .keys()
-          .group()
-          .submit(commands.next(), outcome -> after(outcome, () -> submit(keyspace, commands)));
-    } else {
-      replaced.add(keyspace.entry().group());
-      replaceNext();
-    }
+  private void replace(Participant keyspace) {
+    keyspace.replaceHistory(
+        1 + RANDOM.nextLong(Long.MAX_VALUE - 1),
+        outcome ->
+            after(
+                outcome,
+                () -> {
+                  replaced.add(keyspace.id().value());
+                  replaceNext();
+                }));
   }
 
   private void after(Outcome<?> outcome, Runnable next) {
     if (outcome instanceof Outcome.Done) {
       next.run();
     } else {
-      keyspaces.scheduler().schedule(BACKOFF.pause(keyspaces.scheduler()::random), this::refresh);
+      scheduler.schedule(BACKOFF.pause(scheduler::random), this::refresh);
     }
   }
 

@@ -16,6 +16,7 @@ import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.status.GroupNames;
@@ -112,6 +113,7 @@ public final class QuorumRecovery implements AutoCloseable {
                     .or(() -> GroupNames.of(group, Optional.empty()))
                     .orElse("group " + group),
                 extent));
+    elsewhere().forEach(entry -> logs.remove(nameOf(entry.name())));
     return logs;
   }
 
@@ -135,13 +137,48 @@ public final class QuorumRecovery implements AutoCloseable {
   private SortedMap<Long, String> missingGroups() {
     SortedMap<Long, String> missing = names();
     missing.keySet().removeAll(node.groups().keySet());
+    elsewhere().forEach(entry -> missing.remove(entry.group()));
     return missing;
   }
 
-  /// Whether the server is a voter in all groups, as far as it knows.
+  /// The keyspaces that are on only some members, or are moving.
+  private List<KeyspaceEntry> placed() {
+    return state.catalogue().entries().stream()
+        .filter(entry -> !entry.placement().isEverywhere() || entry.placement().isMoving())
+        .toList();
+  }
+
+  /// Those of [#placed] of which this server has no replica, or one that has received nothing yet.
+  private List<KeyspaceEntry> elsewhere() {
+    SortedMap<Long, GroupExtent> stored = node.groups();
+    stored.values().removeIf(extent -> extent.members().equals(Configuration.UNKNOWN));
+    return placed().stream()
+        .filter(entry -> !entry.placement().isHeldBy(self()) || !stored.containsKey(entry.group()))
+        .toList();
+  }
+
+  private NodeId self() {
+    return new NodeId(identity().nodeId());
+  }
+
+  /// Whether the server is a voting member, as far as it knows. Placement can make such a member a
+  /// learner of single groups, which [#plan] names.
   public boolean isVoter() {
-    NodeId self = new NodeId(identity().nodeId());
-    return node.groups().values().stream().allMatch(extent -> extent.members().isVoter(self));
+    if (!state.placementSettings().voters().isEmpty()) {
+      return state.members().stream()
+          .anyMatch(member -> member.id() == self().value() && !member.learner());
+    }
+    SortedMap<Long, GroupExtent> groups = node.groups();
+    placed().forEach(entry -> groups.remove(entry.group()));
+    return groups.values().stream().allMatch(extent -> extent.members().isVoter(self()));
+  }
+
+  /// Whether a member that is no learner counts for the majority of the cluster's own groups.
+  private boolean votesForCluster(NodeId member) {
+    GroupExtent cluster = node.groups().get(Keyspaces.CLUSTER_GROUP);
+    return state.placementSettings().voters().isEmpty()
+        || cluster == null
+        || cluster.members().isVoter(member);
   }
 
   /// The other members, as known by this server. Tries to connect to each of them.
@@ -154,7 +191,7 @@ public final class QuorumRecovery implements AutoCloseable {
                 member.id(),
                 member.name(),
                 member.peerUrls(),
-                !member.learner(),
+                !member.learner() && votesForCluster(new NodeId(member.id())),
                 member.peerAddresses().stream().anyMatch(QuorumRecovery::listens)));
       }
     }
@@ -181,10 +218,20 @@ public final class QuorumRecovery implements AutoCloseable {
                 "The data are damaged, and entries after the following ones may be lost: "
                     + damage));
     lines.add("Plan: %s becomes the only member.".formatted(identity()));
-    logs().forEach((name, extent) -> lines.add("  %s: %s".formatted(name, extent)));
+    logs()
+        .forEach((name, extent) ->
+            lines.add(
+                "  %s: %s%s"
+                    .formatted(
+                        name,
+                        extent,
+                        extent.members().isVoter(self())
+                            ? ""
+                            : "; this server does not vote there, and may be far behind")));
     missing()
         .forEach(
             name -> lines.add("  %s: no data on this server; it becomes empty".formatted(name)));
+    elsewhere().forEach(entry -> lines.add(planFor(entry)));
     for (OtherMember other : others) {
       lines.add(
           "  %x (%s) at %s is removed; %s"
@@ -200,6 +247,22 @@ public final class QuorumRecovery implements AutoCloseable {
     return lines;
   }
 
+  private String planFor(KeyspaceEntry entry) {
+    List<String> holders =
+        state.members().stream()
+            .filter(member ->
+                member.id() != self().value()
+                    && entry.placement().isHeldBy(new NodeId(member.id())))
+            .map(member -> "%x (%s)".formatted(member.id(), member.name()))
+            .toList();
+    return ("  %s: NOT on this server, but on %s; it is closed until 'quorate keyspace restore'."
+            + " If one of these members survives, first run 'quorate snapshot save --keyspace %s' there")
+        .formatted(
+            nameOf(entry.name()),
+            holders.isEmpty() ? "no member" : String.join(", ", holders),
+            entry.name());
+  }
+
   /// The name of a transaction's state in reports.
   public static String word(Enum<?> state) {
     return state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -209,12 +272,13 @@ public final class QuorumRecovery implements AutoCloseable {
   ///
   /// @param othersAreLost whether the operator has confirmed that, although something answers
   public Optional<String> objection(List<OtherMember> others, boolean othersAreLost) {
-    long voters = 1 + others.stream().filter(OtherMember::voter).count();
-    long alive = 1 + others.stream().filter(other -> other.voter() && other.answers()).count();
+    int own = votesForCluster(self()) ? 1 : 0;
+    long voters = own + others.stream().filter(OtherMember::voter).count();
+    long alive = own + others.stream().filter(other -> other.voter() && other.answers()).count();
     if (!isVoter()) {
       return Optional.of("this server is a learner, and its log may be incomplete");
     }
-    boolean isAlone = voters == 1 && damage().isPresent();
+    boolean isAlone = voters == own && damage().isPresent();
     return alive > voters / 2 && !othersAreLost && !isAlone
         ? Optional.of(
             "%d of %d voters are reachable, including this server, which is a majority; start this server instead of recovering"
@@ -250,6 +314,7 @@ public final class QuorumRecovery implements AutoCloseable {
     keyspaces.put(Keyspaces.DEFAULT_GROUP, Keyspaces.DEFAULT);
     state.catalogue().entries().forEach(entry -> keyspaces.put(entry.group(), entry.name()));
     keyspaces.keySet().retainAll(node.groups().keySet());
+    elsewhere().forEach(entry -> keyspaces.remove(entry.group()));
     for (Map.Entry<Long, String> each : keyspaces.entrySet()) {
       long group = each.getKey();
       Sessions<?, ?> state = transactions.replay(each.getValue(), group);
@@ -304,9 +369,9 @@ public final class QuorumRecovery implements AutoCloseable {
         .toList();
   }
 
-  /// Replaces the keyspaces that have no data here by new ones. Clients may know keyspaces that
-  /// this server does not. So that no new one has the group of such a keyspace, the next numbers
-  /// are used up.
+  /// Moves all keyspaces here, and replaces those without data by new ones. Clients may know
+  /// keyspaces that this server does not. So that no new one has the group of such a keyspace, the
+  /// next numbers are used up.
   private List<KeyspaceCommand> newKeyspaces() {
     Configuration self = Configuration.of(List.of(new NodeId(identity().nodeId())));
     List<KeyspaceCommand> commands = new ArrayList<>();
@@ -318,12 +383,30 @@ public final class QuorumRecovery implements AutoCloseable {
               unused, self, EngineName.RAFT, Quota.NONE, Integer.MAX_VALUE, false));
       commands.add(new KeyspaceCommand.Drop(unused, OptionalLong.of(group)));
     }
+    List<KeyspaceEntry> placed = placed();
+    List<KeyspaceEntry> elsewhere = elsewhere();
+    SortedMap<Long, String> missing = missingGroups();
     for (KeyspaceEntry entry : state.catalogue().entries()) {
-      if (!node.groups().containsKey(entry.group())) {
-        commands.add(new KeyspaceCommand.Drop(entry.name(), OptionalLong.of(entry.group())));
-        commands.add(
-            new KeyspaceCommand.Create(
-                entry.name(), self, entry.engine(), entry.quota(), Integer.MAX_VALUE, false));
+      long group = entry.group();
+      int replicas = entry.placement().replicas();
+      SortedSet<NodeId> holders = new TreeSet<>(replicas == 0 ? List.of() : List.of(self()));
+      var anew =
+          new KeyspaceCommand.Create(
+              entry.name(),
+              self,
+              entry.engine(),
+              entry.quota(),
+              Integer.MAX_VALUE,
+              false,
+              entry.limits(),
+              Placement.of(replicas, holders));
+      if (elsewhere.contains(entry) || (missing.containsKey(group) && entry.isRestoring())) {
+        commands.add(new KeyspaceCommand.BeginRestore(group, anew));
+      } else if (missing.containsKey(group)) {
+        commands.add(new KeyspaceCommand.Drop(entry.name(), OptionalLong.of(group)));
+        commands.add(anew);
+      } else if (placed.contains(entry)) {
+        commands.add(new KeyspaceCommand.Move(group, entry.placement().version(), holders));
       }
     }
     return commands;

@@ -19,6 +19,7 @@ import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.backup.BackupService;
+import io.quorate.server.backup.CutParts;
 import io.quorate.server.backup.KeyspaceBackup;
 import io.quorate.server.cluster.AlarmRaiser;
 import io.quorate.server.cluster.ClusterAnswer;
@@ -71,12 +72,14 @@ import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.quorate.PlacementService;
 import io.quorate.server.quorate.ReplicaService;
 import io.quorate.server.quorate.ReplicaSettings;
+import io.quorate.server.quorate.RestoreService;
 import io.quorate.server.quorate.SessionService;
 import io.quorate.server.quorate.TransactionService;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.Bindings;
+import io.quorate.server.transaction.ClusterParticipants;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.Coordinator;
 import io.quorate.transaction.Inspection;
@@ -125,6 +128,7 @@ public final class ServerCore {
   private final LeaderBalancer leaders;
   private final PlacementRounds planning;
   private final AuthStore users;
+  private final ClusterParticipants participants;
   private final Coordinator coordinator;
   private final Inspection inspection;
   private final TransactionRecovery recovery;
@@ -213,17 +217,20 @@ public final class ServerCore {
             TransactionOptions.DEFAULT.participantsMax(),
             options.limits().txnOperationsMax(),
             options.limits().requestBytesMax());
+    this.participants = new ClusterParticipants(state, keyspaces, routes, memberCalls, bounds);
     this.coordinator =
         new Coordinator(
             cluster.status().engine().self(),
             keyspaces.decisions(),
-            keyspaces.participants(),
+            participants,
             node.coordinatorLog(),
             scheduler,
             bounds);
     this.inspection = new Inspection(coordinator);
     this.recovery = new TransactionRecovery(coordinator);
-    this.backup = new KeyspaceBackup(options.dataFolder(), users, keyspaces);
+    this.backup =
+        new KeyspaceBackup(
+            options.dataFolder(), users, state, new CutParts(keyspaces, routes, memberCalls));
   }
 
   /// Starts finishing transactions whose coordinator has failed. Must be called after the node has
@@ -383,7 +390,9 @@ public final class ServerCore {
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
     methods.addAll(new BindingService(keyspaces, state, users).methods());
-    methods.addAll(new KeyspaceService(keyspaces, state, poll, options.engine()).methods());
+    methods.addAll(new RestoreService(keyspaces, participants, state).methods());
+    methods.addAll(
+        new KeyspaceService(keyspaces, participants, state, poll, options.engine()).methods());
     methods.addAll(new PlacementService(keyspaces, state, poll).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
@@ -505,6 +514,10 @@ public final class ServerCore {
 
   HostedKeyspaces keyspaces() {
     return keyspaces;
+  }
+
+  ClusterParticipants participants() {
+    return participants;
   }
 
   KeyspaceRoutes routes() {

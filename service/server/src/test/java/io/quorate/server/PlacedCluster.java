@@ -41,8 +41,16 @@ final class PlacedCluster implements AutoCloseable {
   }
 
   PlacedCluster(int size, Path folder, IntFunction<List<String>> flagsOfMember) {
-    List<Integer> ports = FreePorts.find(size);
-    for (int i = 0; i < size; i++) {
+    this(FreePorts.find(size), folder, flagsOfMember);
+  }
+
+  /// @param ports the peer port of each member
+  PlacedCluster(List<Integer> ports, Path folder) {
+    this(ports, folder, _ -> List.of());
+  }
+
+  private PlacedCluster(List<Integer> ports, Path folder, IntFunction<List<String>> flagsOfMember) {
+    for (int i = 0; i < ports.size(); i++) {
       servers.add(
           TestServer.member(
               i,

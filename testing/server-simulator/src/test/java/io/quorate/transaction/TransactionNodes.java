@@ -147,7 +147,7 @@ final class TransactionNodes implements Application, AutoCloseable {
   final class Host extends SimulatedScheduler implements Participants {
     private final NodeProcess process;
     private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
-    private final Map<String, Participant> keyspaces = new LinkedHashMap<>();
+    private final Map<String, LocalParticipant> keyspaces = new LinkedHashMap<>();
     private final Coordinator coordinator;
     private final Inspection inspection;
     private final TransactionRecovery recovery;
@@ -167,13 +167,13 @@ final class TransactionNodes implements Application, AutoCloseable {
       this.recovery = new TransactionRecovery(coordinator);
     }
 
-    private Participant hostKeyspace(String name, long group) {
+    private LocalParticipant hostKeyspace(String name, long group) {
       KvGroup keys =
           KvGroup.host(
               new KvStateMachine(SMALL_FILES, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES))
                   .withSessions(),
               sessions -> process.host(group, world.allNodes(), sessions));
-      return new Participant(
+      return new LocalParticipant(
           name,
           new NodeId(group),
           keys,
@@ -201,11 +201,11 @@ final class TransactionNodes implements Application, AutoCloseable {
     }
 
     /// Answers after a delay, and ignores reservations.
-    private final class SlowParticipant extends Participant {
+    private final class SlowParticipant extends LocalParticipant {
       private final Participant keyspace;
       private final Duration later;
 
-      SlowParticipant(Participant keyspace, Duration later) {
+      SlowParticipant(LocalParticipant keyspace, Duration later) {
         super(
             keyspace.name(),
             keyspace.id(),
@@ -254,7 +254,7 @@ final class TransactionNodes implements Application, AutoCloseable {
       return decisions;
     }
 
-    Participant keyspace(String name) {
+    LocalParticipant keyspace(String name) {
       return Objects.requireNonNull(keyspaces.get(name));
     }
 
@@ -262,7 +262,8 @@ final class TransactionNodes implements Application, AutoCloseable {
     public Optional<Participant> find(String name) {
       Optional<Participant> found = Optional.ofNullable(keyspaces.get(name));
       return Optional.ofNullable(delays.get(name))
-          .<Optional<Participant>>map(later -> found.map(each -> new SlowParticipant(each, later)))
+          .<Optional<Participant>>map(
+              later -> found.map(each -> new SlowParticipant(keyspace(each.name()), later)))
           .orElse(found);
     }
 

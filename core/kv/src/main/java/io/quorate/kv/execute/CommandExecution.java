@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.Conflict;
 import io.quorate.kv.KeyAccess;
+import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvError;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
@@ -78,6 +79,7 @@ public final class CommandExecution {
       case Command.Commit commit -> apply(commit);
       case Command.Prepare prepare -> apply(prepare);
       case Command.Finish finish -> apply(finish);
+      case Command.RestoreKeys restore -> apply(restore);
       case Command.GrantLease grant -> apply(grant);
       case Command.RevokeLease(var lease) -> end(leases.find(lease));
       case Command.TakeOverLeases() ->
@@ -180,6 +182,33 @@ public final class CommandExecution {
     if (history >= 2 * TREE_HISTORY && history >= keys.count(Bytes.EMPTY, Bytes.EMPTY) / 4) {
       var _ = apply(new Command.Compact(revisions.present() - TREE_HISTORY, false));
     }
+  }
+
+  /// The revision in the result tells whether the keys are there. Invalid keys change nothing.
+  private KvResult apply(Command.RestoreKeys restore) {
+    if (restore.afterRevision() == revisions.present() && isValid(restore)) {
+      restore.keys().forEach(writer::restore);
+      revisions.advanceTo(restore.revision());
+      revisions.leaveGap();
+      revisions.compact(restore.revision());
+    }
+    return new KvResponse.Commit(revisions.last());
+  }
+
+  private boolean isValid(Command.RestoreKeys restore) {
+    long earliest = restore.afterRevision() + 1;
+    for (KeyValue kv : restore.keys()) {
+      if (kv.key().isEmpty()
+          || kv.key().equals(Tree.MARKER)
+          || kv.version() < 1
+          || kv.createRevision() < 1
+          || kv.modRevision() < Math.max(earliest, kv.createRevision())
+          || !leases.isValid(kv.lease())) {
+        return false;
+      }
+      earliest = kv.modRevision();
+    }
+    return earliest <= restore.revision();
   }
 
   private KvResult apply(Command.GrantLease grant) {

@@ -128,6 +128,14 @@ public final class KvWriter implements TxnPlan.Target {
     return new KvResponse.DeleteRange(revisions.last(), revisions.sub() - before, previous);
   }
 
+  /// Adds a key with the revisions and the version that it had in another store.
+  void restore(KeyValue kv) {
+    isChanging = true;
+    revisions.advanceTo(kv.modRevision());
+    append(kv.key(), keys.restore(kv, revisions.sub()), kv.value());
+    makeRoom();
+  }
+
   private void append(Bytes key, Version made, Bytes value) {
     KeyValue kv =
         made.isDeletion()

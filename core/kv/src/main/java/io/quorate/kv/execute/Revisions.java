@@ -1,13 +1,13 @@
 package io.quorate.kv.execute;
 
 /// The present revision of a store, that of its last compaction, and those that the current command
-/// adds. A command has one at most, unless it changes a tree.
+/// adds. A command has one at most, unless it changes a tree or restores keys.
 public final class Revisions {
   private long present;
   private long compacted;
 
   /// The number of revisions that the current command has finished.
-  private int finished;
+  private long finished;
 
   /// The number of changes in the revision that is being made, and in those before it.
   private int changes;
@@ -65,6 +65,14 @@ public final class Revisions {
       finished++;
       changesBefore += changes;
       changes = 0;
+    }
+  }
+
+  /// The next change gets this revision, which is not before [#next].
+  void advanceTo(long revision) {
+    if (revision > next()) {
+      finishOne();
+      finished = revision - present - 1;
     }
   }
 

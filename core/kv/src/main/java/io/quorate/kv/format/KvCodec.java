@@ -36,6 +36,7 @@ import java.util.List;
 /// expire   = takeover, number of the lease
 /// attach, change, unused: see [TreeCodec]
 /// end      = session in eight bytes, takeover, number of keys
+/// restore  = revision before, revision after, key-values as in [KvResultCodec]
 /// part     = read set, writes: each a count and its elements
 /// read     = key, range end, revision, count
 /// write    = an op that is a put or a deletion
@@ -58,6 +59,9 @@ public final class KvCodec {
   /// without these refuse it.
   private static final int QUOTA_VERSION = 4;
 
+  /// The version of [Command.RestoreKeys].
+  private static final int RESTORE_VERSION = 5;
+
   /// Deeper nesting is refused, because it could exhaust the stack.
   public static final int DEPTH_MAX = 200;
 
@@ -79,6 +83,7 @@ public final class KvCodec {
   private static final int TREE_UNUSED = 16;
   private static final int TREE_CHANGE_WITH_QUOTAS = 17;
   private static final int TREE_END = 18;
+  private static final int RESTORE_KEYS = 19;
 
   private static final int PREV_KV = 1;
   private static final int IGNORE_VALUE = 2;
@@ -165,6 +170,11 @@ public final class KvCodec {
         out.varint(lease);
         yield out.toBytes();
       }
+      case Command.RestoreKeys(var afterRevision, var revision, var keys) -> {
+        Encoder out = new Encoder().raw(head).u8(RESTORE_VERSION).u8(RESTORE_KEYS);
+        KvResultCodec.write(keys, out.varint(afterRevision).varint(revision));
+        yield out.toBytes();
+      }
       case Command.TakeOverLeases() -> startOfLease(head, 0, LEASE_TAKEOVER).toBytes();
       case Command.ExpireLease(var takeover, var number) -> {
         Encoder out =
@@ -217,7 +227,7 @@ public final class KvCodec {
   public static Command decode(Bytes encoded) {
     Decoder<MalformedCommandException> in = Decoder.of(encoded, MalformedCommandException::new);
     int version = in.u8();
-    if (version < VERSION || version > QUOTA_VERSION) {
+    if (version < VERSION || version > RESTORE_VERSION) {
       throw in.malformed("unknown command version %d".formatted(version));
     }
     int kind = in.u8();
@@ -237,6 +247,8 @@ public final class KvCodec {
           case LEASE_REVOKE -> new Command.RevokeLease(in.varint());
           case LEASE_TAKEOVER -> new Command.TakeOverLeases();
           case LEASE_EXPIRE -> new Command.ExpireLease(in.varint(), in.varint());
+          case RESTORE_KEYS ->
+              new Command.RestoreKeys(in.varint(), in.varint(), KvResultCodec.readKeyValues(in));
           case TREE_ATTACH -> TreeCodec.readAttach(in);
           case TREE_CHANGE -> TreeCodec.readChange(in, false);
           case TREE_CHANGE_WITH_QUOTAS -> TreeCodec.readChange(in, true);
@@ -250,6 +262,9 @@ public final class KvCodec {
   }
 
   private static int versionOf(int kind) {
+    if (kind == RESTORE_KEYS) {
+      return RESTORE_VERSION;
+    }
     if (kind >= TREE_CHANGE_WITH_QUOTAS) {
       return QUOTA_VERSION;
     }

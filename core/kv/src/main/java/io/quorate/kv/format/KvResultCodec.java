@@ -184,16 +184,20 @@ public final class KvResultCodec {
     }
   }
 
-  private static void write(List<KeyValue> kvs, Encoder out) {
+  static void write(List<KeyValue> kvs, Encoder out) {
     out.varint(kvs.size());
     for (KeyValue kv : kvs) {
-      out.bytes(kv.key())
-          .bytes(kv.value())
-          .varint(kv.createRevision())
-          .varint(kv.modRevision())
-          .varint(kv.version())
-          .varint(kv.lease());
+      writeKeyValue(kv, out);
     }
+  }
+
+  public static void writeKeyValue(KeyValue kv, Encoder out) {
+    out.bytes(kv.key())
+        .bytes(kv.value())
+        .varint(kv.createRevision())
+        .varint(kv.modRevision())
+        .varint(kv.version())
+        .varint(kv.lease());
   }
 
   // Reading
@@ -272,13 +276,16 @@ public final class KvResultCodec {
     return new Conflict.Locked(holders);
   }
 
-  private static List<KeyValue> readKeyValues(Decoder<IllegalArgumentException> in) {
+  static <E extends Exception> List<KeyValue> readKeyValues(Decoder<E> in) throws E {
     int count = in.varintCount();
     List<KeyValue> kvs = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      kvs.add(
-          new KeyValue(in.bytes(), in.bytes(), in.varint(), in.varint(), in.varint(), in.varint()));
+      kvs.add(readKeyValue(in));
     }
     return kvs;
+  }
+
+  public static <E extends Exception> KeyValue readKeyValue(Decoder<E> in) throws E {
+    return new KeyValue(in.bytes(), in.bytes(), in.varint(), in.varint(), in.varint(), in.varint());
   }
 }

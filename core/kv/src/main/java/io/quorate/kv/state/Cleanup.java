@@ -44,6 +44,7 @@ public final class Cleanup {
           Command.Commit _,
           Command.Prepare _,
           Command.Finish _,
+          Command.RestoreKeys _,
           Command.GrantLease _,
           Command.ChangeTree _ ->
           false;

@@ -39,6 +39,7 @@ public final class Tree {
           Command.DeleteRange _,
           Command.Txn _,
           Command.Commit _,
+          Command.RestoreKeys _,
           Command.Prepare _ ->
           true;
       case Command.Compact _,

@@ -255,6 +255,7 @@ public final class RandomRequests {
               Command.GrantLease _,
               Command.RevokeLease _,
               Command.TakeOverLeases _,
+              Command.RestoreKeys _,
               Command.ExpireLease _,
               Command.AttachTreeSession _,
               Command.EndTreeSession _,

@@ -99,6 +99,7 @@ public final class ModelStore {
       }
       case Command.Compact compact -> compact(compact.revision());
       case Command.TakeOverLeases _,
+          Command.RestoreKeys _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
@@ -206,6 +207,7 @@ public final class ModelStore {
           Command.Finish _,
           Command.GrantLease _,
           Command.TakeOverLeases _,
+          Command.RestoreKeys _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,

@@ -171,10 +171,23 @@ public final class NewNode implements AutoCloseable {
     addGroup(group, index, 0, state.view(), kind);
   }
 
+  /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group on only some of the
+  /// founders.
+  public void addGroup(
+      long group, long index, StateMachine<?> state, EngineKind kind, Configuration voters)
+      throws IOException {
+    writeGroup(group, new SnapshotHead(EPOCH, index, voters), 0, state.view(), kind);
+  }
+
   /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group whose clock continues.
   void addGroup(long group, long index, long millis, StateMachine.View state, EngineKind kind)
       throws IOException {
-    SnapshotHead head = new SnapshotHead(EPOCH, index, founders);
+    writeGroup(group, new SnapshotHead(EPOCH, index, founders), millis, state, kind);
+  }
+
+  private void writeGroup(
+      long group, SnapshotHead head, long millis, StateMachine.View state, EngineKind kind)
+      throws IOException {
     SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, millis, 0), state, false);
     NodeId self = new NodeId(identity.nodeId());
     records.addAll(kind.rebuilt(codec, group, self, new Engine.Epoch(EPOCH, self), head));

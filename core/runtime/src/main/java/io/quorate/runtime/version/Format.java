@@ -29,7 +29,7 @@ public enum Format {
       since("0.1", 0), since("0.2", 7), since("0.3", 11), since("0.4", 13), since("0.5", 14)),
   MEMBER_CALLS(since("0.5", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
-  KV_COMMANDS(since("0.4", 4)),
+  KV_COMMANDS(since("0.4", 4), since("0.5", 5)),
   KV_RESULTS(since("0.4", 1)),
   KEYSPACE_FILES(since("0.4", 2), since("0.5", 3)),
   SNAPSHOT_KEYS(since("0.4", 2)),

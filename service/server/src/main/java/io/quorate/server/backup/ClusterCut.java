@@ -1,21 +1,19 @@
 package io.quorate.server.backup;
 
 import io.grpc.Status;
-import io.quorate.kv.state.KvSnapshot;
-import io.quorate.kv.state.KvStore;
-import io.quorate.runtime.Consistency;
+import io.quorate.protocol.NodeId;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
-import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.keyspace.request.ReadOptions;
-import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.metadata.KeyspaceSelector;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The states of all keyspaces, such that each transaction is in all of them or in none.
 ///
@@ -29,32 +27,22 @@ import java.util.function.Function;
 final class ClusterCut implements AutoCloseable {
   private static final int ATTEMPTS_MAX = 20;
 
-  /// The state of one keyspace, which stays as it is until `read` is closed.
-  record Part(KeyspaceEntry entry, KvSnapshot keys, BackupRead read) {}
+  /// @param source the member whose replica is read
+  record Part(KeyspaceEntry entry, NodeId source, CutPart keys) {}
 
-  /// What changes when a keyspace prepares a transaction, or loads the state of another member.
-  private record Prepares(KvStore store, long count) {
-    static Prepares of(KvStore store) {
-      return new Prepares(store, store.prepares());
-    }
-  }
+  private record FailedReplica(long group, NodeId member) {}
 
-  private record Taken(Part part, Prepares prepares) {}
-
-  /// Passes an error to `reply`, or the answer to `done`.
-  private interface Question<A> {
-    void ask(Keyspace keyspace, OpenCall reply, Consumer<A> done);
-  }
-
-  private final HostedKeyspaces keyspaces;
+  private final CutParts replicas;
+  private final ClusterState state;
   private final AuthStore auth;
   private final KeyspaceBackup.Client client;
-  private final List<BackupRead> reads = new ArrayList<>();
-  private List<Part> parts = List.of();
+  private final Set<FailedReplica> failed = new HashSet<>();
+  private final List<Part> parts = new ArrayList<>();
   private AuthState users;
 
-  ClusterCut(HostedKeyspaces keyspaces, AuthStore auth, KeyspaceBackup.Client client) {
-    this.keyspaces = keyspaces;
+  ClusterCut(CutParts replicas, ClusterState state, AuthStore auth, KeyspaceBackup.Client client) {
+    this.replicas = replicas;
+    this.state = state;
     this.auth = auth;
     this.client = client;
     this.users = auth.latest().state();
@@ -69,20 +57,20 @@ final class ClusterCut implements AutoCloseable {
     return users;
   }
 
+  /// Takes a cut, in place of an earlier one.
+  ///
   /// @throws io.grpc.StatusRuntimeException if a group has no leader, or the client has gone
   void take() {
-    List<Runnable> releases = new ArrayList<>();
-    try {
-      for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        List<Keyspace> all = keyspaces.all();
-        releases.addAll(askAll(all, ClusterCut::reserve));
-        if (attempt(all)) {
-          return;
-        }
-        close();
+    close();
+    replicas.refresh();
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      if (!hasAllKeyspaces()) {
+        openParts();
       }
-    } finally {
-      releases.forEach(Runnable::run);
+      if (attempt()) {
+        parts.forEach(part -> part.keys.admitTransactions());
+        return;
+      }
     }
     throw Status.ABORTED
         .withDescription(
@@ -90,69 +78,71 @@ final class ClusterCut implements AutoCloseable {
         .asRuntimeException();
   }
 
-  private static void reserve(Keyspace keyspace, OpenCall reply, Consumer<Runnable> done) {
-    onNodeThread(
-        keyspace,
-        reply,
-        () -> {
-          Runnable end = keyspace.requests().reserveAll();
-          done.accept(() -> onNodeThread(keyspace, _ -> {}, end));
-        });
+  private List<KeyspaceEntry> entries() {
+    return Stream.concat(Stream.of(replicas.defaultEntry()), state.catalogue().entries().stream())
+        .toList();
   }
 
-  private static void onNodeThread(Keyspace keyspace, OpenCall reply, Runnable action) {
-    keyspace.requests().read(Consistency.SERIALIZABLE, _ -> true, reply, _ -> action.run());
+  private boolean hasAllKeyspaces() {
+    return entries().stream()
+        .map(KeyspaceEntry::group)
+        .toList()
+        .equals(parts.stream().map(part -> part.entry.group()).toList());
   }
 
-  private boolean attempt(List<Keyspace> all) {
-    List<Taken> taken = askAll(all, this::read);
-    List<Prepares> after =
-        askAll(
-            all,
-            (keyspace, reply, done) ->
-                keyspace.requests().read(Consistency.LINEARIZABLE, Prepares::of, reply, done));
+  private void openParts() {
+    close();
+    for (KeyspaceEntry entry : entries()) {
+      if (entry.isRestoring()) {
+        throw KeyspaceSelector.restoring(entry.name()).asRuntimeException();
+      }
+      NodeId source =
+          untriedSource(entry).orElseGet(() -> replicas.sources(entry.name()).getFirst());
+      parts.add(new Part(entry, source, replicas.open(entry, source, client)));
+    }
+  }
+
+  private Optional<NodeId> untriedSource(KeyspaceEntry entry) {
+    return replicas.sources(entry.name()).stream()
+        .filter(member -> !failed.contains(new FailedReplica(entry.group(), member)))
+        .findFirst();
+  }
+
+  /// After a failure: notes the replicas that have failed or moved away. Returns whether there are
+  /// new ones, and each has an alternative, so that another cut may succeed.
+  boolean avoidFailedReplicas() {
+    boolean hasNewFailure = false;
+    for (Part part : parts) {
+      if ((part.keys instanceof RemotePart remote && remote.hasFailed())
+          || !replicas.sources(part.entry.name()).contains(part.source)) {
+        hasNewFailure |= failed.add(new FailedReplica(part.entry.group(), part.source));
+        if (untriedSource(part.entry).isEmpty()) {
+          return false;
+        }
+      }
+    }
+    return hasNewFailure;
+  }
+
+  private boolean attempt() {
+    client.requireWanted();
+    parts.stream().map(part -> part.keys.read()).toList().forEach(BackupSource::await);
+    List<CompletableFuture<Boolean>> checks =
+        parts.stream().map(part -> part.keys.isUnchanged()).toList();
+    List<Boolean> unchanged = checks.stream().map(BackupSource::await).toList();
     AuthState before = users;
     users =
         BackupSource.await(
             BackupSource.ask((reply, done) ->
                 auth.refresh(outcome ->
                     reply.continueRead(outcome, latest -> done.accept(latest.state())))));
-    BackupSource.await(
-        BackupSource.<Boolean>ask((reply, done) ->
-            keyspaces.refresh(outcome -> reply.continueRead(outcome, _ -> done.accept(true)))));
-    parts = taken.stream().map(Taken::part).toList();
-    return after.equals(taken.stream().map(Taken::prepares).toList())
-        && users.equals(before)
-        && keyspaces.all().equals(all);
-  }
-
-  private void read(Keyspace keyspace, OpenCall reply, Consumer<Taken> done) {
-    BackupRead read = new BackupRead(client);
-    reads.add(read);
-    Function<KvStore, Taken> question =
-        store -> {
-          read.begin(keyspace, store);
-          return new Taken(new Part(keyspace.entry(), store.snapshot(), read), Prepares.of(store));
-        };
-    keyspace
-        .requests()
-        .read(ReadOptions.current(), BackupSource.ALL_KEYS, false, question, reply, done);
-  }
-
-  /// Asks all keyspaces at once, and waits for their answers.
-  private <A> List<A> askAll(List<Keyspace> all, Question<A> question) {
-    client.requireWanted();
-    List<CompletableFuture<A>> answers =
-        all.stream()
-            .map(keyspace ->
-                BackupSource.<A>ask((reply, done) -> question.ask(keyspace, reply, done)))
-            .toList();
-    return answers.stream().map(BackupSource::await).toList();
+    replicas.refresh();
+    return !unchanged.contains(false) && users.equals(before) && hasAllKeyspaces();
   }
 
   @Override
   public void close() {
-    reads.forEach(BackupRead::close);
-    reads.clear();
+    parts.forEach(part -> part.keys.close());
+    parts.clear();
   }
 }

@@ -8,10 +8,10 @@ import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.state.KvSnapshot;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -56,7 +56,8 @@ public final class KeyspaceBackup {
   private final Path folder;
   private final BackupSource source;
   private final AuthStore users;
-  private final HostedKeyspaces keyspaces;
+  private final ClusterState state;
+  private final CutParts replicas;
   private final Semaphore files = new Semaphore(FILES_MAX);
   private final Semaphore turn = new Semaphore(1, true);
 
@@ -72,10 +73,11 @@ public final class KeyspaceBackup {
   }
 
   /// @param folder need not exist
-  public KeyspaceBackup(Path folder, AuthStore users, HostedKeyspaces keyspaces) {
+  public KeyspaceBackup(Path folder, AuthStore users, ClusterState state, CutParts replicas) {
     this.folder = folder;
     this.users = users;
-    this.keyspaces = keyspaces;
+    this.state = state;
+    this.replicas = replicas;
     this.source = new BackupSource(users);
   }
 
@@ -127,7 +129,11 @@ public final class KeyspaceBackup {
         } else {
           try (BackupRead read = new BackupRead(client)) {
             BackupContent content = source.read(name, keyspace, read);
-            write(file, client.isTenant() ? content.withoutUsers() : content, name, check(read));
+            write(
+                file,
+                client.isTenant() ? content.withoutUsers() : content,
+                name,
+                check(read::requireWanted));
           }
           warnOfOthers(name);
         }
@@ -142,7 +148,7 @@ public final class KeyspaceBackup {
     }
   }
 
-  private Check check(BackupRead read) {
+  private Check check(Client read) {
     return () -> {
       read.requireWanted();
       requireSpace();
@@ -151,7 +157,7 @@ public final class KeyspaceBackup {
 
   /// etcd's tools cannot tell their users.
   private void warnOfOthers(String name) {
-    int others = keyspaces.all().size() - 1;
+    int others = state.catalogue().byName().size();
     if (others > 0 && name.equals(Keyspaces.DEFAULT)) {
       LOG.warn(
           "a client has saved keyspace {} without the {} other ones; 'quorate backup' saves all",
@@ -160,20 +166,40 @@ public final class KeyspaceBackup {
     }
   }
 
+  /// Begins again with other replicas if one fails or moves away.
   private void writeCluster(Path file, Client client) throws IOException {
-    try (ClusterCut cut = new ClusterCut(keyspaces, users, client)) {
-      cut.take();
-      ClusterCut.Part first = cut.parts().getFirst();
-      KvSnapshot keys = first.keys();
-      try (EtcdBackupWriter writer =
-          EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
-        addHistory(writer, keys, check(first.read()));
-        first.read().close();
-        for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
-          addFurther(writer, part, cut.users());
+    try (ClusterCut cut = new ClusterCut(replicas, state, users, client)) {
+      while (true) {
+        try {
+          cut.take();
+          writeCut(file, cut);
+          return;
+        } catch (RuntimeException e) {
+          if (!cut.avoidFailedReplicas()) {
+            throw e;
+          }
+          LOG.info("a backup begins again with other replicas: {}", e.getMessage());
         }
-        writer.finish(keys.leases(), BackupUsers.of(cut.users(), Keyspaces.DEFAULT));
       }
+    }
+  }
+
+  private void writeCut(Path file, ClusterCut cut) throws IOException {
+    CutPart first = cut.parts().getFirst().keys();
+    CutPart.Content keys = first.content();
+    try (EtcdBackupWriter writer =
+        EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
+      addHistory(writer, keys.history(), check(first::requireWanted));
+      first.close();
+      for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
+        addFurther(writer, part, cut.users());
+      }
+      writer.setSettings(
+          SavedSettings.of(
+                  state.placementSettings(),
+                  cut.parts().stream().map(ClusterCut.Part::entry).toList())
+              .encode());
+      writer.finish(keys.leases(), BackupUsers.of(cut.users(), Keyspaces.DEFAULT));
     }
   }
 
@@ -181,14 +207,14 @@ public final class KeyspaceBackup {
   private void addFurther(EtcdBackupWriter file, ClusterCut.Part part, AuthState auth)
       throws IOException {
     KeyspaceEntry entry = part.entry();
-    KvSnapshot keys = part.keys();
+    CutPart.Content keys = part.keys().content();
     EtcdBackupWriter writer =
         file.further(
             new FurtherKeyspace(entry.name(), entry.engine().word(), entry.quota().number()),
             keys.revision(),
             keys.compactRevision());
-    addHistory(writer, keys, check(part.read()));
-    part.read().close();
+    addHistory(writer, keys.history(), check(part.keys()::requireWanted));
+    part.keys().close();
     EtcdUsers all = BackupUsers.of(auth, entry.name());
     writer.finish(
         keys.leases(), new EtcdUsers(all.areEnabled(), all.revision(), List.of(), all.roles()));
@@ -221,7 +247,7 @@ public final class KeyspaceBackup {
     KvSnapshot keys = content.keys();
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
-      addHistory(writer, keys, goesOn);
+      addHistory(writer, keys.history(), goesOn);
       if (content.mayBeBehind()) {
         writer.markAsPossiblyBehind();
       }
@@ -229,9 +255,9 @@ public final class KeyspaceBackup {
     }
   }
 
-  private static void addHistory(EtcdBackupWriter writer, KvSnapshot keys, Check goesOn)
-      throws IOException {
-    Iterator<HistoryEntry> history = keys.history();
+  private static void addHistory(
+      EtcdBackupWriter writer, Iterator<HistoryEntry> history, Check goesOn) throws IOException {
+
     long unchecked = CHECKED_BYTES;
     while (history.hasNext()) {
       if (unchecked >= CHECKED_BYTES) {

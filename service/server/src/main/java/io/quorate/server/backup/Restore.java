@@ -22,6 +22,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.flags.FlagException;
@@ -39,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +54,8 @@ import java.util.zip.CRC32C;
 /// Creates the data directory of a founder of a new cluster from backups, each of one keyspace or
 /// of a whole cluster. All founders have to be restored from the same files.
 ///
-/// Each founder gets the same snapshots, so their logs continue after the same entries.
+/// The holders of a keyspace get the same snapshot, so their logs continue after the same entry.
+/// Keyspaces with a number of replicas are dealt out to the founders in turn.
 public final class Restore {
   /// The index of the last entry that the restored keys cover.
   private static final long FIRST_INDEX = 1;
@@ -75,6 +78,7 @@ public final class Restore {
   private final CRC32C checksum = new CRC32C();
 
   private boolean holdsLeases;
+  private SavedSettings savedSettings = SavedSettings.NONE;
 
   /// @param backup of the default keyspace
   /// @param options of the server that will use the directory
@@ -240,38 +244,44 @@ public final class Restore {
       throws IOException {
     addFurtherKeyspaces();
     List<Restored> restored = new ArrayList<>();
+    Configuration voters =
+        Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
     if (backups.containsKey(Keyspaces.DEFAULT)) {
-      restored.add(restore(node, Keyspaces.DEFAULT, Keyspaces.DEFAULT_GROUP, later));
+      restored.add(
+          restore(
+              node, loader(Keyspaces.DEFAULT, checksum), Keyspaces.DEFAULT_GROUP, voters, later));
     } else {
       node.addGroup(Keyspaces.DEFAULT_GROUP);
     }
     List<String> others =
         backups.keySet().stream().filter(name -> !name.equals(Keyspaces.DEFAULT)).toList();
     for (String name : others) {
-      loader(name).sumUp(); // the numbers of the groups depend on everything
+      loader(name, checksum).sumUp(); // the numbers of the groups depend on everything
     }
     Catalogue keyspaces = Catalogue.ofRestored(identity.clusterId(), checksum.getValue());
-    Configuration voters =
-        Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
+    List<NodeId> turns = new ArrayList<>(voters.voters());
+    List<AuthState> permissions = new ArrayList<>();
     for (String name : others) {
-      FurtherKeyspace saved = settings.get(name);
-      keyspaces =
-          keyspaces.withRestored(
-              name,
-              voters,
-              engineOf(name),
-              saved == null ? Quota.NONE : Quota.of(saved.quotaBytes()));
-      restored.add(restore(node, name, keyspaces.lastGroup(), Optional.empty()));
+      KeyspaceEntry entry = entryOf(name, keyspaces.lastGroup() + 1, turns);
+      keyspaces = keyspaces.with(entry);
+      // The checksum must be the same on all founders, whichever keyspaces they load.
+      KeyspaceLoader loader =
+          loader(name, entry.placement().isEverywhere() ? checksum : new CRC32C());
+      if (entry.placement().isHeldBy(new NodeId(identity.nodeId()))) {
+        restored.add(restore(node, loader, entry.group(), entry.founders(), Optional.empty()));
+      }
+      permissions.add(BackupUsers.restore(loader.backup().users(), name, addedRevisions));
     }
     checksum.update(("last group " + keyspaces.lastGroup()).getBytes(UTF_8)); // see RestoredFrom
     AuthState users = restored.getFirst().users;
-    for (Restored other : restored) {
-      users = BackupUsers.withPermissionsOf(other.users, users);
+    for (AuthState other : permissions) {
+      users = BackupUsers.withPermissionsOf(other, users);
     }
     node.addGroup(
         Keyspaces.CLUSTER_GROUP,
         ClusterState.FIRST_INDEX,
-        new ClusterState(founders, BackupUsers.boundTo(keyspaces, users), keyspaces));
+        new ClusterState(
+            founders, BackupUsers.boundTo(keyspaces, users), keyspaces, savedSettings.placement()));
     node.addGroup(Keyspaces.DECISIONS_GROUP);
     observer.loaded();
     return new Result(
@@ -296,12 +306,32 @@ public final class Restore {
             "%s is a backup of a whole cluster: name it without --keyspace"
                 .formatted(given.getValue().path()));
       }
+      if (given.getKey().equals(Keyspaces.DEFAULT)) {
+        savedSettings = SavedSettings.decode(given.getValue().settings());
+        checksum.update(savedSettings.encode().asBuffer());
+      }
       further.forEach((keyspace, backup) -> {
         backups.putIfAbsent(keyspace.name(), backup);
         settings.put(keyspace.name(), keyspace);
         checksum.update(keyspace.toString().getBytes(UTF_8));
       });
     }
+  }
+
+  /// @param turns all founders, those first whose turn it is to get a replica. Is rotated
+  private KeyspaceEntry entryOf(String name, long group, List<NodeId> turns) throws IOException {
+    SavedSettings.OfKeyspace saved = savedSettings.ofKeyspace(name);
+    List<NodeId> holders = turns.stream().limit(saved.replicas()).toList();
+    Collections.rotate(turns, -holders.size());
+    FurtherKeyspace further = settings.get(name);
+    return new KeyspaceEntry(
+        name,
+        group,
+        Configuration.of(holders.isEmpty() ? turns : holders),
+        engineOf(name),
+        further == null ? Quota.NONE : Quota.of(further.quotaBytes()),
+        saved.limits(),
+        Placement.of(saved.replicas(), holders));
   }
 
   private EngineName engineOf(String name) throws IOException {
@@ -327,7 +357,7 @@ public final class Restore {
       long bytesInUse,
       long residentBytes) {}
 
-  private KeyspaceLoader loader(String name) {
+  private KeyspaceLoader loader(String name, CRC32C sum) {
     Backup backup = Objects.requireNonNull(backups.get(name));
     return new KeyspaceLoader(
         backup,
@@ -335,18 +365,23 @@ public final class Restore {
         addedRevisions,
         holdsLeases && !name.equals(Keyspaces.OF_TREES),
         observer,
-        checksum);
+        sum);
   }
 
-  private Restored restore(NewNode node, String name, long group, Optional<LaterChanges> more)
+  private Restored restore(
+      NewNode node,
+      KeyspaceLoader loader,
+      long group,
+      Configuration voters,
+      Optional<LaterChanges> more)
       throws IOException {
-    KeyspaceLoader loader = loader(name);
+    String name = loader.keyspace();
     KvStateMachine keys =
         new KvStateMachine(
             StoreOptions.LOADING, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES));
     keys.useFiles(node.files(group));
     KeyspaceLoader.Loaded loaded = loader.load(keys, loader.users(), more);
-    node.addGroup(group, FIRST_INDEX, keys.withSessions(), EngineKind.of(engineOf(name)));
+    node.addGroup(group, FIRST_INDEX, keys.withSessions(), EngineKind.of(engineOf(name)), voters);
     KvStore store = keys.store();
     return new Restored(
         BackupUsers.restore(loaded.users(), name, addedRevisions),

@@ -1,7 +1,5 @@
 package io.quorate.server.cluster;
 
-import io.quorate.protocol.Configuration;
-import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
 import java.util.Collections;
@@ -37,12 +35,6 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
     return new Catalogue(new TreeMap<>(), EMPTY.lastGroup + begin);
   }
 
-  /// The same with a keyspace that is restored from a backup, in the [#lastGroup] of the result.
-  public Catalogue withRestored(
-      String name, Configuration founders, EngineName engine, Quota quota) {
-    return with(new KeyspaceEntry(name, lastGroup + 1, founders, engine, quota));
-  }
-
   public Catalogue {
     byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
   }
@@ -72,6 +64,15 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
           changed(
               Optional.ofNullable(byName.get(name))
                   .filter(entry -> group.orElse(entry.group()) == entry.group()));
+      case KeyspaceCommand.BeginRestore(var formerGroup, var create) -> {
+        KeyspaceAnswer answer =
+            ofGroup(formerGroup).map(this::without).orElse(this).created(create, members);
+        yield answer instanceof KeyspaceAnswer.Changed(var entry)
+            ? new KeyspaceAnswer.Changed(entry.withRestoring(true))
+            : answer;
+      }
+      case KeyspaceCommand.EndRestore(var group) ->
+          changed(ofGroup(group).map(entry -> entry.withRestoring(false)));
       case KeyspaceCommand.Update(var group, var settings) ->
           changed(ofGroup(group).map(entry -> updated(entry, settings)));
       case KeyspaceCommand.Move(var group, var version, var targets) ->

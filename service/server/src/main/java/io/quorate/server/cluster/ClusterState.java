@@ -12,6 +12,7 @@ import io.quorate.server.auth.AuthAnswer;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthFormat;
 import io.quorate.server.auth.AuthState;
+import io.quorate.server.auth.KeyspaceBinding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -57,8 +58,15 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
 
   public ClusterState() {}
 
-  /// The state with which a restored cluster begins.
+  /// As the following constructor, with the default rules of placement.
   public ClusterState(List<Member> founders, AuthState users, Catalogue keyspaces) {
+    this(founders, users, keyspaces, PlacementSettings.DEFAULT);
+  }
+
+  /// The state with which a restored cluster begins.
+  public ClusterState(
+      List<Member> founders, AuthState users, Catalogue keyspaces, PlacementSettings settings) {
+    placementSettings = settings;
     memberList = memberList.after(new MemberCommand.FoundCluster(founders), FIRST_INDEX);
     auth = users;
     catalogue = keyspaces;
@@ -215,6 +223,14 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
             auth.withBindings(
                 binding -> binding.group() == entry.group() ? binding.dropped() : binding);
         usersChangedAt = index;
+      } else if (command instanceof KeyspaceCommand.BeginRestore(var formerGroup, _)
+          && auth.hasBindings()) {
+        auth =
+            auth.withBindings(binding ->
+                !binding.isDropped() && binding.group() == formerGroup
+                    ? new KeyspaceBinding(entry.name(), entry.group())
+                    : binding);
+        usersChangedAt = index;
       }
     }
     return answer;
@@ -291,6 +307,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         if (format >= VERSION_WITH_PLACEMENT) {
           entry.limits().writeTo(out);
           entry.placement().writeTo(out);
+          out.flag(entry.isRestoring());
         }
       }
       if (format >= VERSION_WITH_USERS) {
@@ -352,7 +369,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
               KeyspaceCommand.engine(in.u8()),
               Quota.of(in.u64()),
               hasPlacement ? KeyspaceLimits.read(in) : KeyspaceLimits.NONE,
-              hasPlacement ? Placement.read(in) : Placement.EVERYWHERE);
+              hasPlacement ? Placement.read(in) : Placement.EVERYWHERE,
+              hasPlacement && in.flag());
       byName.put(entry.name(), entry);
     }
     return new Catalogue(byName, lastGroup);

@@ -69,6 +69,15 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
     }
   }
 
+  /// Creates a keyspace that [is being restored][KeyspaceEntry#isRestoring], and drops the former
+  /// one of that name in the same step. Needs the same cluster version as [Update].
+  ///
+  /// @param formerGroup 0 if no keyspace has the name
+  record BeginRestore(long formerGroup, Create create) implements KeyspaceCommand {}
+
+  /// Opens a restored keyspace to clients.
+  record EndRestore(long group) implements KeyspaceCommand {}
+
   record Update(long group, List<KeyspaceSetting> settings) implements KeyspaceCommand {
     public Update {
       settings = List.copyOf(settings);
@@ -109,6 +118,8 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
   int UPDATE = FIRST_KIND + 3;
   int MOVE = FIRST_KIND + 4;
   int SETTLE = FIRST_KIND + 5;
+  int BEGIN_RESTORE = FIRST_KIND + 6;
+  int END_RESTORE = FIRST_KIND + 7;
 
   @Override
   default Bytes encode() {
@@ -116,6 +127,9 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
     out.u8(MemberFormat.VERSION);
     switch (this) {
       case Create create -> create.writeTo(out);
+      case BeginRestore(var formerGroup, var create) ->
+          create.writeTo(out.u8(BEGIN_RESTORE).u64(formerGroup));
+      case EndRestore(var group) -> out.u8(END_RESTORE).u64(group);
       case Update(var group, var settings) ->
           KeyspaceSetting.write(settings, out.u8(UPDATE).u64(group));
       case Move(var group, var version, var members) ->
@@ -145,6 +159,14 @@ public sealed interface KeyspaceCommand extends ClusterCommand {
               !in.atEnd() && in.u8() != 0,
               kind == CREATE ? KeyspaceLimits.NONE : KeyspaceLimits.read(in),
               kind == CREATE ? Placement.EVERYWHERE : Placement.read(in));
+      case BEGIN_RESTORE -> {
+        long formerGroup = in.u64();
+        if (decode(in.u8(), in) instanceof Create create) {
+          yield new BeginRestore(formerGroup, create);
+        }
+        throw new IOException("a restore creates no keyspace");
+      }
+      case END_RESTORE -> new EndRestore(in.u64());
       case UPDATE -> new Update(in.u64(), KeyspaceSetting.read(in));
       case MOVE -> new Move(in.u64(), in.u64(), MemberFormat.readIds(in));
       case SETTLE -> new Settle(in.u64(), in.u64(), in.u64());

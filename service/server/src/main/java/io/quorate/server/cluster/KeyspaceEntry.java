@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /// @param founders the first members of the group
 /// @param engine the consensus protocol of the group on all members, independent of their flag
 ///   `--engine`
+/// @param isRestoring whether the keyspace refuses clients until a backup is loaded into it
 public record KeyspaceEntry(
     String name,
     long group,
@@ -17,7 +18,8 @@ public record KeyspaceEntry(
     EngineName engine,
     Quota quota,
     KeyspaceLimits limits,
-    Placement placement) {
+    Placement placement,
+    boolean isRestoring) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?");
 
   /// The keyspace of ZooKeeper's clients, which is placed like the cluster's own groups.
@@ -40,21 +42,40 @@ public record KeyspaceEntry(
     this(name, group, founders, engine, quota, KeyspaceLimits.NONE, Placement.EVERYWHERE);
   }
 
+  /// A keyspace that is open to clients.
+  public KeyspaceEntry(
+      String name,
+      long group,
+      Configuration founders,
+      EngineName engine,
+      Quota quota,
+      KeyspaceLimits limits,
+      Placement placement) {
+    this(name, group, founders, engine, quota, limits, placement, false);
+  }
+
+  KeyspaceEntry withRestoring(boolean changed) {
+    return new KeyspaceEntry(name, group, founders, engine, quota, limits, placement, changed);
+  }
+
   public KeyspaceEntry withQuota(Quota changed) {
-    return new KeyspaceEntry(name, group, founders, engine, changed, limits, placement);
+    return new KeyspaceEntry(
+        name, group, founders, engine, changed, limits, placement, isRestoring);
   }
 
   public KeyspaceEntry withLimits(KeyspaceLimits changed) {
-    return new KeyspaceEntry(name, group, founders, engine, quota, changed, placement);
+    return new KeyspaceEntry(name, group, founders, engine, quota, changed, placement, isRestoring);
   }
 
   public KeyspaceEntry withPlacement(Placement changed) {
-    return new KeyspaceEntry(name, group, founders, engine, quota, limits, changed);
+    return new KeyspaceEntry(name, group, founders, engine, quota, limits, changed, isRestoring);
   }
 
   /// Whether the formats of release 0.4 cannot hold this entry.
   public boolean hasLimitsOrPlacement() {
-    return !limits.equals(KeyspaceLimits.NONE) || !placement.equals(Placement.EVERYWHERE);
+    return !limits.equals(KeyspaceLimits.NONE)
+        || !placement.equals(Placement.EVERYWHERE)
+        || isRestoring;
   }
 
   /// Whether this is a valid name of a keyspace.

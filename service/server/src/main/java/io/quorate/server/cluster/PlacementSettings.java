@@ -73,6 +73,11 @@ public record PlacementSettings(
     };
   }
 
+  /// The rules alone, for another cluster.
+  public PlacementSettings withoutMembers() {
+    return withMembers(DEFAULT.draining, DEFAULT.zones, DEFAULT.voters);
+  }
+
   PlacementSettings withoutMember(NodeId removed) {
     SortedMap<NodeId, String> otherZones = new TreeMap<>(zones);
     otherZones.remove(removed);
@@ -93,7 +98,7 @@ public record PlacementSettings(
         defaultReplicas, paused, replaceAfter, concurrentMoves, newDraining, newZones, newVoters);
   }
 
-  void writeTo(Encoder out) {
+  public void writeTo(Encoder out) {
     out.u32(defaultReplicas).flag(paused).u64(replaceAfter.toMillis()).u32(concurrentMoves);
     MemberFormat.writeIds(draining, out);
     out.u16(zones.size());
@@ -101,7 +106,7 @@ public record PlacementSettings(
     MemberFormat.writeIds(voters, out);
   }
 
-  static PlacementSettings read(Decoder<IOException> in) throws IOException {
+  public static PlacementSettings read(Decoder<IOException> in) throws IOException {
     return new PlacementSettings(
         in.u32(),
         in.flag(),

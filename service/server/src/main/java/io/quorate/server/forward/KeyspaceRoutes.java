@@ -101,12 +101,13 @@ public final class KeyspaceRoutes {
     return new Keyspaces() {
       @Override
       public Optional<Keyspace> find(String name) {
-        return served(name);
+        return served(name).filter(replica -> !replica.entry().isRestoring());
       }
 
       @Override
       public Optional<KeyspaceEntry> findPlaced(String name) {
-        return Optional.ofNullable(placed(name));
+        return Optional.ofNullable(catalogue().byName().get(name))
+            .filter(entry -> isPlaced(entry) || entry.isRestoring());
       }
 
       @Override

@@ -51,8 +51,10 @@ import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.ConfigurePlacementRequest;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.ListBindingsRequest;
@@ -182,6 +184,8 @@ public final class RequiredAccess {
           CreateKeyspaceRequest _,
           UpdateKeyspaceRequest _,
           DropKeyspaceRequest _,
+          BeginRestoreRequest _,
+          ContinueRestoreRequest _,
           ConfigurePlacementRequest _,
           ListRequest _,
           ResolveRequest _,

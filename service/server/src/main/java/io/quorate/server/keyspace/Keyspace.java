@@ -22,7 +22,7 @@ import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
 import io.quorate.store.KvGroup;
 import io.quorate.store.KvStateMachine;
-import io.quorate.transaction.Participant;
+import io.quorate.transaction.LocalParticipant;
 import io.quorate.transaction.ReadReservations;
 import java.time.Duration;
 import java.util.Set;
@@ -41,7 +41,7 @@ public final class Keyspace {
   private final Account responses;
   private final OpenViews views;
   private final KeyspaceSize size;
-  private final Participant participant;
+  private final LocalParticipant participant;
   private final KeyspaceLeases leases;
   private final KeyspaceHistory history;
 
@@ -71,7 +71,7 @@ public final class Keyspace {
     this.size = new KeyspaceSize(entry, keys, memory.resident());
     ReadReservations reservations = new ReadReservations(keys, now);
     this.participant =
-        new Participant(
+        new LocalParticipant(
             entry.name(), new NodeId(entry.group()), keys, size::hasRoomFor, reservations);
     this.leases = new KeyspaceLeases(keys, now, nodeThread);
     this.history = new KeyspaceHistory(keys, nodeThread);
@@ -153,7 +153,7 @@ public final class Keyspace {
   }
 
   /// The keyspace as transactions see it.
-  public Participant participant() {
+  public LocalParticipant participant() {
     return participant;
   }
 
@@ -216,6 +216,9 @@ public final class Keyspace {
   public void maintain(AutoCompaction compaction, SessionIds ids, boolean endsSessionsInParts) {
     if (status().engine().leader().isPresent()) {
       leaderKnownAt = now.getAsLong();
+    }
+    if (entry.isRestoring()) {
+      return; // the time of its leases begins when clients can renew them
     }
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);

@@ -25,8 +25,8 @@ public interface Keyspaces {
   /// Finds a hosted keyspace by name.
   Optional<Keyspace> find(String name);
 
-  /// The entry of a keyspace that only some members serve. It exists although [#find] may not find
-  /// it.
+  /// The entry of a keyspace that only some members serve, or none yet. It exists although [#find]
+  /// may not find it.
   default Optional<KeyspaceEntry> findPlaced(String name) {
     return Optional.empty();
   }

@@ -258,7 +258,10 @@ public final class KeyspaceSelector {
         .findPlaced(name)
         .filter(entry -> group == ANY_GROUP || group == entry.group())
         .isPresent()) {
-      return Errors.withoutEffect(Errors.NOT_SERVED_HERE);
+      return Errors.withoutEffect(
+          keyspaces.findPlaced(name).filter(KeyspaceEntry::isRestoring).isPresent()
+              ? restoring(name)
+              : Errors.NOT_SERVED_HERE);
     }
     return switch (refreshed) {
       case Outcome.Done<?> _ when group == ANY_GROUP -> unknown(name);
@@ -275,5 +278,12 @@ public final class KeyspaceSelector {
   public static Status unknown(String name) {
     return Status.NOT_FOUND.withDescription(
         "quorate: keyspace '%s' does not exist".formatted(ControlCharacters.escape(name)));
+  }
+
+  /// The error for a keyspace that [is being restored][KeyspaceEntry#isRestoring].
+  public static Status restoring(String name) {
+    return Status.UNAVAILABLE.withDescription(
+        "quorate: keyspace '%s' is closed until 'quorate keyspace restore' has filled it; if that is not running, run it, or drop the keyspace"
+            .formatted(name));
   }
 }

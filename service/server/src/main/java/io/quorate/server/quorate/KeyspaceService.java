@@ -32,6 +32,7 @@ import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.transaction.Participants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +44,20 @@ import java.util.stream.Stream;
 public final class KeyspaceService {
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
+  private final Participants participants;
   private final MemberPoll poll;
   private final EngineName engine;
 
   /// @param engine the engine of the default keyspace, and the default for new ones
   public KeyspaceService(
-      HostedKeyspaces keyspaces, ClusterState state, MemberPoll poll, EngineName engine) {
+      HostedKeyspaces keyspaces,
+      Participants participants,
+      ClusterState state,
+      MemberPoll poll,
+      EngineName engine) {
     this.keyspaces = keyspaces;
     this.state = state;
+    this.participants = participants;
     this.poll = poll;
     this.engine = engine;
   }
@@ -190,6 +197,7 @@ public final class KeyspaceService {
           .changes()
           .drop(
               name,
+              participants::find,
               drop -> {
                 switch (drop) {
                   case KeyspaceChanges.Drop.Answered(var outcome) -> answered.accept(outcome);
@@ -243,7 +251,7 @@ public final class KeyspaceService {
     return info.toBuilder().setBytesInUse(bytes).build();
   }
 
-  private static Consumer<Outcome<KeyspaceAnswer>> changed(
+  static Consumer<Outcome<KeyspaceAnswer>> changed(
       String name, OpenCall reply, Consumer<KeyspaceEntry> done) {
     return outcome ->
         reply.continueChange(
@@ -271,7 +279,7 @@ public final class KeyspaceService {
     };
   }
 
-  private static Status badName(String name) {
+  static Status badName(String name) {
     return Status.INVALID_ARGUMENT.withDescription(
         "quorate: invalid keyspace name '%s': use %s"
             .formatted(ControlCharacters.escape(name), KeyspaceEntry.NAME_RULE));

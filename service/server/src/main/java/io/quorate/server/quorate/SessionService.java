@@ -199,6 +199,7 @@ public final class SessionService {
           Command.GrantLease _,
           Command.RevokeLease _,
           Command.TakeOverLeases _,
+          Command.RestoreKeys _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,

@@ -80,7 +80,7 @@ final class SettingChecks {
         revisions == 0 ? new AutoCompaction.Off() : new AutoCompaction.Revisions(revisions));
   }
 
-  private void object(String reason) {
+  void object(String reason) {
     if (objection.isEmpty()) {
       objection = Optional.of(Status.INVALID_ARGUMENT.withDescription("quorate: " + reason));
     }

@@ -42,6 +42,7 @@ public enum MethodReach {
       Cluster: MemberAdd MemberRemove MemberUpdate MemberPromote
       Maintenance: Downgrade
       Keyspaces: Create Update Drop ConfigurePlacement BindUser ListBindings
+      Keyspaces: BeginRestore ContinueRestore
       Transactions: List Resolve
       Observations: Watch
       """);

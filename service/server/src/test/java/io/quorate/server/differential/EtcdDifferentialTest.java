@@ -149,6 +149,7 @@ class EtcdDifferentialTest {
           Command.GrantLease _,
           Command.RevokeLease _,
           Command.TakeOverLeases _,
+          Command.RestoreKeys _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,

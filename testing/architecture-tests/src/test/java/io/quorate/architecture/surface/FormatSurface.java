@@ -50,7 +50,7 @@ final class FormatSurface {
               "runtime.session.SessionTable",
               "FORMAT"),
           new Entry(
-              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "QUOTA_VERSION"),
+              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "RESTORE_VERSION"),
           new Entry(
               Format.KV_RESULTS, "key-value results", 1, "kv.format.KvResultCodec", "VERSION"),
           new Entry(

@@ -6,14 +6,20 @@ import picocli.CommandLine.Command;
 /// `quorate keyspace`.
 @Command(
     name = "keyspace",
-    header = "Creates, updates, lists and drops keyspaces.",
+    header = "Creates, updates, lists, restores and drops keyspaces.",
     description = {
       "",
       "A keyspace is a separate store with its own keys and its own revision. Clients select one"
           + " with the gRPC metadata or HTTP header 'quorate-keyspace'. Other etcd clients use the"
           + " keyspace 'default', which always exists, or an address from --listen-keyspace-urls."
     },
-    subcommands = {CreateCommand.class, UpdateCommand.class, ListCommand.class, DropCommand.class},
+    subcommands = {
+      CreateCommand.class,
+      UpdateCommand.class,
+      ListCommand.class,
+      RestoreCommand.class,
+      DropCommand.class
+    },
     footer = {
       "",
       "Exit codes: 0 success; 1 the cluster refused the request or does not answer; 64 invalid"

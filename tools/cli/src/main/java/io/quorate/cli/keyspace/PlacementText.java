@@ -130,7 +130,10 @@ public final class PlacementText {
     long usable =
         grid.members().stream().filter(member -> member.up() && !member.draining()).count();
     if (state == State.NO_MAJORITY) {
-      remedies.add("see 'quorate recover-quorum --help' if the members are lost");
+      boolean isClusterLost = rows.stream().anyMatch(row -> row.name().equals("default"));
+      remedies.add(
+          "see 'quorate %s --help' if the members are lost"
+              .formatted(isClusterLost ? "recover-quorum" : "keyspace restore"));
     } else if (!down.isEmpty() && rows.stream().allMatch(row -> row.wantedReplicas() == 0)) {
       remedies.add("use 'quorate member remove'");
     } else if (rows.stream().anyMatch(row -> row.wantedReplicas() > usable)) {

@@ -28,8 +28,6 @@ import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.keyspace.status.KeyspaceMetrics;
 import io.quorate.transaction.DecisionLogMachine;
-import io.quorate.transaction.Participant;
-import io.quorate.transaction.Participants;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +69,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final Group<DecisionLogMachine, DecisionLogAnswer> decisions;
   private final Scheduler scheduler;
   private final FounderChoice founderChoice;
-  private final Participants participants = new ForTransactions();
+
   private final SessionIds sessionIds;
 
   /// By name, the default keyspace first. Read by any thread. The map is replaced, never modified.
@@ -163,33 +161,6 @@ public final class HostedKeyspaces implements Keyspaces {
         };
     scheduler.schedule(MOMENT, () -> end.accept(new Outcome.Refused<>(Reason.NO_LEADER)));
     refresh(end);
-  }
-
-  /// The keyspaces as transactions see them.
-  public Participants participants() {
-    return participants;
-  }
-
-  private final class ForTransactions implements Participants {
-    @Override
-    public Optional<Participant> find(String name) {
-      return HostedKeyspaces.this.find(name).map(Keyspace::participant);
-    }
-
-    @Override
-    public List<Participant> all() {
-      return hosted.values().stream().map(Keyspace::participant).toList();
-    }
-
-    @Override
-    public void refresh(Consumer<Outcome<?>> then) {
-      HostedKeyspaces.this.refresh(then);
-    }
-
-    @Override
-    public boolean isDropped(NodeId participant) {
-      return state.catalogue().hasDropped(participant.value());
-    }
   }
 
   /// The groups of all keyspaces and of the decision log. Returns the same list instance until the

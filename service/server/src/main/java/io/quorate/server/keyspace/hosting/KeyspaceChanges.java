@@ -34,6 +34,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Creates, updates, drops and lists keyspaces: submits changes of the cluster's catalogue, which
 /// all servers then follow ([HostedKeyspaces]).
@@ -92,6 +94,50 @@ public final class KeyspaceChanges {
       KeyspaceLimits limits,
       OptionalInt replicas,
       Consumer<Outcome<KeyspaceAnswer>> reply) {
+    prepareCreation(
+        name, engine, quota, limits, replicas, command -> create(command, reply), reply);
+  }
+
+  /// Creates a keyspace that refuses clients until [#endRestore]. Needs [#placementSupport].
+  ///
+  /// @param former is dropped without being asked, since it may have no majority, and passes on its
+  ///   settings; null if there is none
+  public void beginRestore(
+      String name, @Nullable KeyspaceEntry former, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    Consumer<KeyspaceCommand.Create> begin =
+        command ->
+            change(
+                new KeyspaceCommand.BeginRestore(former == null ? 0 : former.group(), command),
+                reply);
+    if (former == null) {
+      EngineName engine = keyspaces.find(Keyspaces.DEFAULT).orElseThrow().entry().engine();
+      prepareCreation(
+          name, engine, Quota.DEFAULT, KeyspaceLimits.NONE, OptionalInt.empty(), begin, reply);
+    } else {
+      prepareCreation(
+          name,
+          former.engine(),
+          former.quota(),
+          former.limits(),
+          OptionalInt.of(former.placement().replicas()),
+          begin,
+          reply);
+    }
+  }
+
+  public void endRestore(long group, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    change(new KeyspaceCommand.EndRestore(group), reply);
+  }
+
+  /// Chooses the founders and passes the command to `submit`, or passes a refusal to `reply`.
+  private void prepareCreation(
+      String name,
+      EngineName engine,
+      Quota quota,
+      KeyspaceLimits limits,
+      OptionalInt replicas,
+      Consumer<KeyspaceCommand.Create> submit,
+      Consumer<Outcome<KeyspaceAnswer>> reply) {
     keyspaces.refresh(outcome -> {
       int count =
           name.equals(Keyspaces.OF_TREES)
@@ -104,7 +150,7 @@ public final class KeyspaceChanges {
               return;
             }
             Placement placement = count == 0 ? Placement.EVERYWHERE : Placement.of(count, founders);
-            create(
+            submit.accept(
                 new KeyspaceCommand.Create(
                     name,
                     Configuration.of(founders),
@@ -113,8 +159,7 @@ public final class KeyspaceChanges {
                     KEYSPACES_MAX,
                     count > 0 || canCheck(),
                     limits,
-                    placement),
-                reply);
+                    placement));
           };
       if (!(outcome instanceof Outcome.Done<?>)) {
         reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
@@ -207,13 +252,13 @@ public final class KeyspaceChanges {
 
   /// Drops a keyspace with all its keys. Refused while transactions are prepared there, because
   /// their other participants rely on them.
-  public void drop(String name, Consumer<Drop> reply) {
+  public void drop(
+      String name, Function<String, Optional<Participant>> participants, Consumer<Drop> reply) {
     keyspaces.refresh(outcome -> {
       switch (outcome) {
         case Outcome.Done(_, var index) ->
-            keyspaces
-                .participants()
-                .find(name)
+            participants
+                .apply(name)
                 .ifPresentOrElse(
                     keyspace -> closeAndDrop(keyspace, reply),
                     () ->

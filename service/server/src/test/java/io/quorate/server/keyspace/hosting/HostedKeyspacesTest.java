@@ -94,7 +94,12 @@ class HostedKeyspacesTest {
       node.start();
       state.apply(1, created.encode());
       CompletableFuture<KeyspaceChanges.Drop> answer = new CompletableFuture<>();
-      keyspaces.changes().drop("orders", answer::complete);
+      keyspaces
+          .changes()
+          .drop(
+              "orders",
+              name -> keyspaces.find(name).map(found -> found.participant()),
+              answer::complete);
       assertThat(answer.get(20, TimeUnit.SECONDS))
           .isInstanceOfSatisfying(
               KeyspaceChanges.Drop.Answered.class,

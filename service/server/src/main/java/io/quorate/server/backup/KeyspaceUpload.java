@@ -1,0 +1,147 @@
+package io.quorate.server.backup;
+
+import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.FurtherKeyspace;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.KeyspaceAdmin;
+import io.quorate.kv.KeyValue;
+import io.quorate.kv.tree.Tree;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.rpc.ResponseMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Sends one keyspace of a backup to a running cluster: its leases, and the last version of each
+/// key. The file is read completely before anything changes. Keys, but not values, are kept in
+/// memory.
+
+public final class KeyspaceUpload {
+  /// Leaves room for the revisions that follow.
+  public static final long REVISION_MAX = 1L << 62;
+
+  /// The longest lease. As in [Restore], it stands in for one that a key has and the backup lacks.
+  public static final long TTL_MAX_SECONDS = 9_000_000_000L;
+
+  private static final int PART_BYTES = 256 << 10;
+  private static final int PART_LEASES = 128;
+
+  /// @param savedRevision the revision of the backup
+  /// @param mayBeBehind whether a member without a leader wrote the backup
+  public record Result(
+      int keys, int leases, long savedRevision, long revision, boolean mayBeBehind) {}
+
+  private record Position(long revision, int sub) {}
+
+  private final KeyspaceAdmin cluster;
+  private final ContinueRestoreRequest.Builder part;
+  private final Map<Bytes, Position> lastVersions = new HashMap<>();
+  private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
+  private long partBytes;
+
+  /// @param name of the keyspace in the cluster
+  public KeyspaceUpload(KeyspaceAdmin cluster, String name) {
+    this.cluster = cluster;
+    this.part =
+        ContinueRestoreRequest.newBuilder().setName(name).setAfterRevision(1).setRevision(1);
+  }
+
+  /// Whether the cluster has replaced the keyspace by one that waits for its keys.
+  public boolean hasBegun() {
+    return part.getGroup() != 0;
+  }
+
+  /// To be called once.
+  ///
+  /// @param source the keyspace to take, if the file has several
+  /// @param replaces whether an open keyspace of the same name is deleted
+  /// @param addedRevisions see [Restore]; but the history is always compacted
+  public Result run(Path file, String source, boolean replaces, long addedRevisions)
+      throws IOException {
+    try (EtcdBackup all = EtcdBackup.open(file)) {
+      EtcdBackup backup = select(all, source);
+      if (addedRevisions > REVISION_MAX - backup.revision()) {
+        throw new IOException("--bump-revision %d is too large".formatted(addedRevisions));
+      }
+      survey(backup);
+      part.setGroup(
+          cluster.beginRestore(
+              BeginRestoreRequest.newBuilder()
+                  .setName(part.getName())
+                  .setReplace(replaces)
+                  .build()));
+      leaseSeconds.forEach((id, seconds) -> {
+        part.addLeasesBuilder().setId(id).setTtl(seconds);
+        if (part.getLeasesCount() == PART_LEASES) {
+          sendPart();
+        }
+      });
+      backup.changes(this::add);
+      part.setRevision(backup.revision() + addedRevisions).setLast(true);
+      sendPart();
+      return new Result(
+          lastVersions.size(),
+          leaseSeconds.size(),
+          backup.revision(),
+          part.getRevision(),
+          backup.mayBeBehind());
+    }
+  }
+
+  private static EtcdBackup select(EtcdBackup all, String source) throws IOException {
+    Map<FurtherKeyspace, EtcdBackup> further = all.furtherKeyspaces();
+    if (further.isEmpty() || source.equals(Keyspaces.DEFAULT)) {
+      return all;
+    }
+    return further.entrySet().stream()
+        .filter(each -> each.getKey().name().equals(source))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElseThrow(() ->
+            new IOException(
+                "%s has no keyspace '%s'; choose one of 'quorate snapshot status' with --from"
+                    .formatted(all.path(), source)));
+  }
+
+  private void survey(EtcdBackup backup) throws IOException {
+    backup.leases().forEach(lease -> leaseSeconds.put(lease.id(), lease.ttl()));
+    backup.changes((change, sub) -> {
+      if (change.isDeletion()) {
+        lastVersions.remove(change.key());
+      } else {
+        lastVersions.put(
+            Bytes.wrap(change.key().toArray()), new Position(change.modRevision(), sub));
+      }
+    });
+    if (lastVersions.containsKey(Tree.MARKER)) {
+      throw new IOException("%s has znodes: use 'quorate restore'".formatted(backup.path()));
+    }
+  }
+
+  /// The keys of one revision are in the same part.
+  private void add(KeyValue change, int sub) {
+    if (!new Position(change.modRevision(), sub).equals(lastVersions.get(change.key()))) {
+      return;
+    }
+    if (change.modRevision() > part.getRevision() && partBytes + change.footprint() > PART_BYTES) {
+      sendPart();
+    }
+    if (change.lease() != 0 && leaseSeconds.putIfAbsent(change.lease(), TTL_MAX_SECONDS) == null) {
+      part.addLeasesBuilder().setId(change.lease()).setTtl(TTL_MAX_SECONDS);
+    }
+
+    part.setRevision(change.modRevision()).addKeys(ResponseMapper.keyValue(change));
+    partBytes += change.footprint();
+  }
+
+  private void sendPart() {
+    cluster.continueRestore(part.build());
+    part.setAfterRevision(part.getRevision()).clearLeases().clearKeys();
+    partBytes = 0;
+  }
+}

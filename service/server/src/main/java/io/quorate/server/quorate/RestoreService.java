@@ -1,0 +1,175 @@
+package io.quorate.server.quorate;
+
+import io.grpc.Status;
+import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.BeginRestoreResponse;
+import io.quorate.api.keyspace.ContinueRestoreRequest;
+import io.quorate.api.keyspace.ContinueRestoreResponse;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.RestoredLease;
+import io.quorate.kv.Command;
+import io.quorate.kv.KeyValue;
+import io.quorate.kv.KvResponse;
+import io.quorate.kv.KvResult;
+import io.quorate.runtime.Outcome;
+import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestMapper;
+import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.transaction.Participant;
+import io.quorate.transaction.Participants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The methods of the `Keyspaces` service that load a backup into a running cluster. The keys go
+/// through the log of a new group, which no client can use before it has all of them.
+public final class RestoreService {
+  private final HostedKeyspaces keyspaces;
+  private final Participants participants;
+  private final ClusterState state;
+
+  public RestoreService(HostedKeyspaces keyspaces, Participants participants, ClusterState state) {
+    this.keyspaces = keyspaces;
+    this.participants = participants;
+    this.state = state;
+  }
+
+  public List<UnaryMethod<?, ?>> methods() {
+    return List.of(
+        new UnaryMethod<>(KeyspacesGrpc.getBeginRestoreMethod(), this::begin),
+        new UnaryMethod<>(KeyspacesGrpc.getContinueRestoreMethod(), this::addPart));
+  }
+
+  private void begin(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
+    String name = request.getName();
+    if (!KeyspaceEntry.isName(name)) {
+      reply.fail(KeyspaceService.badName(name));
+    } else if (name.equals(Keyspaces.DEFAULT) || name.equals(Keyspaces.OF_TREES)) {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: the keyspace '%s' is restored only with its cluster; see 'quorate restore --help'"
+                  .formatted(name)));
+    } else {
+      new SettingChecks(keyspaces, state).ifAllowed(reply, () -> replace(request, reply));
+    }
+  }
+
+  private void replace(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
+    String name = request.getName();
+    KeyspaceEntry former = state.catalogue().byName().get(name);
+    if (former != null && !former.isRestoring() && !request.getReplace()) {
+      reply.fail(
+          Status.ALREADY_EXISTS.withDescription(
+              "quorate: keyspace '%s' already exists; --replace deletes its data on all members"
+                  .formatted(name)));
+    } else {
+      keyspaces
+          .changes()
+          .beginRestore(
+              name,
+              former,
+              KeyspaceService.changed(
+                  name,
+                  reply,
+                  entry ->
+                      reply.answer(
+                          BeginRestoreResponse.newBuilder().setGroup(entry.group()).build())));
+    }
+  }
+
+  private void addPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    SettingChecks checks = new SettingChecks(keyspaces, state);
+    var _ = checks.inRange("the revision", part.getRevision(), 1, KeyspaceUpload.REVISION_MAX);
+    for (RestoredLease lease : part.getLeasesList()) {
+      var _ =
+          checks.inRange(
+              "the time to live of a lease", lease.getTtl(), 1, KeyspaceUpload.TTL_MAX_SECONDS);
+      if (lease.getId() == 0) {
+        checks.object("the id of a lease must not be 0");
+      }
+    }
+    checks.ifAllowed(reply, () -> addCheckedPart(part, reply));
+  }
+
+  private void addCheckedPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    Optional<Participant> keyspace =
+        participants.find(part.getName()).filter(found -> found.id().value() == part.getGroup());
+    if (keyspace.isPresent() && participants.isRestoring(part.getName())) {
+      grantLeases(
+          keyspace.get(), part.getLeasesList(), reply, () -> addKeys(keyspace.get(), part, reply));
+    } else if (keyspace.isPresent() && part.getLast()) {
+      reply.answer(ContinueRestoreResponse.getDefaultInstance()); // a repeated request
+    } else {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: this restore has ended: its keyspace was dropped, replaced or opened"));
+    }
+  }
+
+  private static void grantLeases(
+      Participant keyspace, List<RestoredLease> leases, OpenCall reply, Runnable granted) {
+    if (leases.isEmpty()) {
+      granted.run();
+    }
+    List<Outcome<KvResult>> outcomes = new ArrayList<>();
+    for (RestoredLease lease : leases) {
+      keyspace.submitIdempotent(
+          new Command.GrantLease(lease.getId(), lease.getTtl()),
+          outcome -> {
+            outcomes.add(outcome);
+            if (outcomes.size() == leases.size()) {
+              reply.continueRead(
+                  outcomes.stream()
+                      .filter(each -> !(each instanceof Outcome.Done))
+                      .findFirst()
+                      .orElse(outcome),
+                  _ -> granted.run());
+            }
+          });
+    }
+  }
+
+  private void addKeys(
+      Participant keyspace, ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    List<KeyValue> keys =
+        part.getKeysList().stream()
+            .map(kv ->
+                new KeyValue(
+                    RequestMapper.bytes(kv.getKey()),
+                    RequestMapper.bytes(kv.getValue()),
+                    kv.getCreateRevision(),
+                    kv.getModRevision(),
+                    kv.getVersion(),
+                    kv.getLease()))
+            .toList();
+    keyspace.submitIdempotent(
+        new Command.RestoreKeys(part.getAfterRevision(), part.getRevision(), keys),
+        outcome -> reply.continueRead(outcome, result -> keysAdded(part, result, reply)));
+  }
+
+  private void keysAdded(
+      ContinueRestoreRequest part, KvResult result, Reply<ContinueRestoreResponse> reply) {
+    ContinueRestoreResponse done = ContinueRestoreResponse.getDefaultInstance();
+    if (!result.equals(new KvResponse.Commit(part.getRevision()))
+        || (part.getKeysCount() > 0 && part.getRevision() <= part.getAfterRevision())) {
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: the keys after revision %d are invalid, or do not follow those that were restored"
+                  .formatted(part.getAfterRevision())));
+    } else if (part.getLast()) {
+      keyspaces
+          .changes()
+          .endRestore(
+              part.getGroup(),
+              KeyspaceService.changed(part.getName(), reply, _ -> reply.answer(done)));
+    } else {
+      reply.answer(done);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.quorate.server;
+
+import static io.quorate.server.PlacedCluster.TIMEOUT;
+import static io.quorate.server.TestServer.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.DeleteRangeRequest;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseRevokeRequest;
+import io.quorate.api.etcd.MaintenanceGrpc;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.RangeResponse;
+import io.quorate.api.etcd.SnapshotRequest;
+import io.quorate.api.transaction.CommitRequest;
+import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.client.EtcdClient;
+import io.quorate.runtime.Consistency;
+import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.testsupport.FreePorts;
+import io.quorate.testsupport.SlowTest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Disaster recovery of keyspaces that are on only some members.
+@SlowTest
+@Timeout(180)
+class LostKeyspaceTest {
+  private static final RangeRequest ALL =
+      RangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("z")).build();
+
+  @TempDir private Path folder;
+
+  private static void put(KVGrpc.KVBlockingStub keys, String key, int length, long lease) {
+    var _ =
+        keys.put(
+            PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes("v".repeat(length)))
+                .setLease(lease)
+                .build());
+  }
+
+  private Path save(PlacedCluster cluster, int member, String keyspace) throws IOException {
+    Path file = folder.resolve(keyspace + ".db");
+    try (EtcdClient client = EtcdClient.of(cluster.endpoint(member), TIMEOUT);
+        OutputStream out = Files.newOutputStream(file)) {
+      client.inKeyspace(keyspace).backup(out);
+    }
+    return file;
+  }
+
+  @Test
+  void a_keyspace_without_a_majority_continues_from_its_surviving_replica() throws IOException {
+    try (PlacedCluster cluster = new PlacedCluster(3, folder);
+        EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
+      cluster.create("orders", 1, 2);
+      var _ =
+          AuthGrpc.newBlockingStub(cluster.server(0).channel())
+              .userAdd(AuthUserAddRequest.newBuilder().setName("ann").setPassword("p").build());
+      client.keyspaceAdmin().bindUser("ann", "orders");
+      var leases = LeaseGrpc.newBlockingStub(cluster.channel(0, "orders"));
+      var _ = leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(5).setTTL(600).build());
+      for (int i = 0; i < 12; i++) {
+        put(cluster.kv(0, "orders"), "k" + i % 9, 200_000, i == 10 ? 5 : 0);
+      }
+      var _ =
+          cluster
+              .kv(0, "orders")
+              .deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes("k4")).build());
+      RangeResponse before = cluster.kv(1, "orders").range(ALL);
+      cluster.kill(2);
+      Keyspace survivor = cluster.server(1).keyspaces().find("orders").orElseThrow();
+      cluster.server(1).await("no leader", () -> survivor.withoutLeaderFor().toSeconds() >= 3);
+
+      Path file = save(cluster, 1, "orders");
+      assertThatThrownBy(() ->
+              new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", false, 1000))
+          .hasMessageContaining("--replace");
+      assertThat(
+              new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", true, 1000))
+          .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1014, true));
+
+      assertThat(cluster.kv(0, "orders").range(ALL).getKvsList().equals(before.getKvsList()))
+          .isTrue();
+      assertThatThrownBy(
+              () -> cluster.kv(0, "orders").range(ALL.toBuilder().setRevision(14).build()))
+          .hasMessageContaining("compacted");
+      var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(5).build());
+      RangeResponse after = cluster.kv(1, "orders").range(ALL);
+      assertThat(after.getCount()).isEqualTo(7);
+      assertThat(after.getHeader().getRevision()).isEqualTo(1015);
+      assertThat(client.keyspaceAdmin().list().getLast().replicas()).isEqualTo(2);
+      long group = cluster.server(1).keyspaces().find("orders").orElseThrow().entry().group();
+      var users =
+          cluster
+              .server(0)
+              .server()
+              .core()
+              .cluster()
+              .query(Consistency.LINEARIZABLE, state -> state.auth().users())
+              .join()
+              .orElseThrow();
+      assertThat(users.get("ann").binding()).contains(new KeyspaceBinding("orders", group));
+    }
+  }
+
+  @Test
+  void a_survivor_names_the_keyspaces_that_it_lacks_and_does_not_serve_them_empty()
+      throws IOException {
+    List<Integer> ports = FreePorts.find(2);
+    Path file;
+    try (PlacedCluster cluster = new PlacedCluster(ports, folder)) {
+      cluster.create("here", 0, 1);
+      cluster.create("there", 1);
+      cluster.create("unwanted", 1);
+      put(cluster.kv(0, "here"), "k", 1, 0);
+      put(cluster.kv(0, "there"), "k", 1, 0);
+      file = save(cluster, 1, "there");
+    }
+    try (QuorumRecovery recovery = QuorumRecovery.open(folder.resolve("m0/wal"))) {
+      assertThat(recovery.plan(List.of()))
+          .anyMatch(
+              line -> line.matches(" *keyspace there: NOT on this server, but on \\w+ \\(b\\).*"));
+      assertThat(recovery.missing()).isEmpty();
+      assertThat(recovery.isVoter()).isTrue();
+      assertThat(recovery.transactions()).isEmpty();
+      recovery.execute();
+    }
+
+    try (PlacedCluster alone = new PlacedCluster(ports.subList(0, 1), folder);
+        EtcdClient client = EtcdClient.of(alone.endpoint(0), TIMEOUT)) {
+      assertThat(alone.kv(0, "here").range(ALL).getCount()).isOne();
+      assertThatThrownBy(() -> alone.kv(0, "there").range(ALL))
+          .hasMessageContainingAll("UNAVAILABLE", "quorate keyspace restore");
+      CommitRequest.Builder commit = CommitRequest.newBuilder();
+      commit
+          .addPartsBuilder()
+          .setKeyspace("there")
+          .addWritesBuilder()
+          .getRequestPutBuilder()
+          .setKey(bytes("k"));
+      assertThatThrownBy(() ->
+              TransactionsGrpc.newBlockingStub(alone.server(0).channel()).commit(commit.build()))
+          .hasMessageContaining("is being restored");
+      assertThatThrownBy(() ->
+              MaintenanceGrpc.newBlockingStub(alone.channel(0, "*"))
+                  .snapshot(SnapshotRequest.getDefaultInstance())
+                  .next())
+          .hasMessageContaining("'there' is closed");
+
+      var _ = new KeyspaceUpload(client.keyspaceAdmin(), "there").run(file, "there", false, 0);
+      assertThat(alone.kv(0, "there").range(ALL).getCount()).isOne();
+      client.dropKeyspace("unwanted");
+      client.backupCluster(OutputStream.nullOutputStream());
+    }
+  }
+}
