@@ -1,6 +1,7 @@
 package io.quorate.server.placement;
 
 import io.quorate.protocol.Engine;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.MemberDriver;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Brings the keyspaces that this server leads to their placements, and ends their moves. A new
@@ -61,6 +63,9 @@ public final class MoveDriver {
     private final MemberDriver driver;
     private boolean isSettling;
 
+    /// The version of the last placement for which this server has tried to hand over.
+    private long handedOverVersion = -1;
+
     PlacedReplica(Group<?, ?> group) {
       this.group = group;
       this.driver = new MemberDriver(group);
@@ -73,11 +78,29 @@ public final class MoveDriver {
       if (!status.leads() || isAtRest || isSettling) {
         return;
       }
+      if (placement.leaving().contains(status.self()) && tryHandOver(placement)) {
+        return;
+      }
       ListedMembers goal = new ListedMembers(cluster, state, group.number(), placement);
       driver.advance(goal);
       if (placement.isMoving() && hasReached(placement, goal)) {
         settle(placement, goal);
       }
+    }
+
+    /// A leader that removes itself does not learn the outcomes of its last commands, so it hands
+    /// over first. It tries only once, since a leader priority may bring the leadership back.
+    private boolean tryHandOver(Placement placement) {
+      Optional<NodeId> successor =
+          group.transferCandidates().stream()
+              .filter(voter -> placement.members().contains(voter))
+              .findFirst();
+      if (successor.isEmpty() || handedOverVersion == placement.version()) {
+        return false;
+      }
+      handedOverVersion = placement.version();
+      var _ = group.transferLeadership(successor.get());
+      return true;
     }
 
     /// Former holders delete their replicas when the move ends. Multi-Paxos needs them until the

@@ -87,7 +87,7 @@ final class Planner {
     List<GroupState> moving = led.stream().filter(group -> group.placement().isMoving()).toList();
     Optional<Move> cancellation = first(moving, this::cancel);
     if (cancellation.isPresent()
-        || moving.stream().filter(this::makesProgress).count() >= movesMax) {
+        || groups.stream().filter(this::makesProgress).count() >= movesMax) {
       return cancellation;
     }
     List<GroupState> movable =
@@ -106,8 +106,15 @@ final class Planner {
     return groups.stream().map(rule).flatMap(Optional::stream).findFirst();
   }
 
-  /// A move to all members waits for those that are down, and must not hold up repairs meanwhile.
+  /// A move that waits for members that are down must not hold up repairs meanwhile.
   private boolean makesProgress(GroupState group) {
+    if (!group.placement().isMoving()) {
+      return false;
+    }
+    if (!group.hasLeader()) {
+      return members.values().stream()
+          .noneMatch(member -> member.isDown() && group.placement().isHeldBy(member.id()));
+    }
     return !group.placement().isEverywhere()
         || candidates(group.voters()).anyMatch(id -> member(id).canReceive());
   }

@@ -101,6 +101,18 @@ class PlannerTest {
   }
 
   @Test
+  void a_move_counts_during_an_election_but_not_while_its_members_are_down() {
+    addMembers("", "", "");
+    groups.put(
+        0L,
+        new GroupState(0, Placement.of(1, ids(3)).movedTo(ids(2), members.keySet()), List.of(), 1));
+    addGroup(2, 1, ids(1));
+    assertThat(nextTargets(1)).isEmpty();
+    set(3, Liveness.DOWN, false);
+    assertThat(nextTargets(1)).contains(ids(1, 2));
+  }
+
+  @Test
   void a_member_without_room_gets_no_replica() {
     addMembers("");
     members.put(new NodeId(2), new MemberState(new NodeId(2), "", Liveness.UP, false, false));

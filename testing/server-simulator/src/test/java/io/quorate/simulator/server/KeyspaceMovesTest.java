@@ -56,6 +56,24 @@ class KeyspaceMovesTest {
   }
 
   @Test
+  void a_leader_hands_over_before_a_move_removes_it() {
+    try (Servers cluster = new Servers(engine, 4)) {
+      cluster.create(1, 3);
+      cluster.world.transferLeadership(cluster.world.machine(3));
+      cluster.await(() -> cluster.led(3) == 1);
+      Group<?, ?> leaving = cluster.hosted(3).getFirst();
+      var request = MemberRemoveRequest.newBuilder().setID(3).build();
+      var removal =
+          cluster.begin(
+              cluster.server(3),
+              client -> client.call(ClusterGrpc.getMemberRemoveMethod(), request));
+      cluster.await(() -> !leaving.status().engine().leads());
+      assertThat(leaving.status().engine().configuration().voters()).contains(new NodeId(3));
+      assertThat(cluster.await(removal).getMembersCount()).isEqualTo(3);
+    }
+  }
+
+  @Test
   void a_removal_waits_during_a_pause_and_can_be_cancelled() {
     try (Servers cluster = new Servers(engine, 3)) {
       cluster.create(3, 1);
