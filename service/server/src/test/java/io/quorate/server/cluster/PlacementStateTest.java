@@ -121,6 +121,17 @@ class PlacementStateTest {
                 ids(1, 2, 4)));
   }
 
+  @Test
+  void a_draining_member_may_keep_a_replica_but_gets_no_new_one() {
+    create(LIMITS, Placement.of(3, ids(1, 2, 3)));
+    apply(new PlacementCommand.SetDraining(new NodeId(3), true));
+    apply(new PlacementCommand.SetDraining(new NodeId(4), true));
+    assertThat(apply(new KeyspaceCommand.Move(GROUP, 0, ids(1, 2, 4))))
+        .isEqualTo(KeyspaceAnswer.Refusal.MEMBER_GONE);
+    assertThat(apply(new KeyspaceCommand.Move(GROUP, 0, ids(1, 3))))
+        .isInstanceOf(KeyspaceAnswer.Changed.class);
+  }
+
   private void create(KeyspaceLimits limits, Placement placement) {
     apply(
         new KeyspaceCommand.Create(

@@ -17,8 +17,10 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.KeyspaceMemory;
@@ -55,6 +57,37 @@ class HostedKeyspacesTest {
       node.host(1000, new DecisionLogMachine()); // the group that the keyspace is to have
       assertThatThrownBy(keyspaces::reconcile).hasMessageContaining("1000");
       assertThatThrownBy(keyspaces::reconcile).hasMessageContaining("1000");
+    }
+  }
+
+  @Test
+  void a_replica_counts_for_readiness_and_health_only_when_its_move_has_ended() {
+    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+      ClusterState state = new ClusterState();
+      HostedKeyspaces keyspaces = hostedBy(node, state);
+      List<NodeId> other = List.of(new NodeId(2));
+      Placement moving = Placement.of(1, other).movedTo(List.of(SELF), other);
+      state.apply(
+          1,
+          new KeyspaceCommand.Create(
+                  "orders",
+                  Configuration.of(other),
+                  EngineName.RAFT,
+                  Quota.of(0),
+                  1,
+                  false,
+                  KeyspaceLimits.NONE,
+                  moving)
+              .encode());
+      keyspaces.reconcile();
+      assertThat(keyspaces.find("orders")).isPresent();
+      assertThat(keyspaces.missingVotes().orElse("")).doesNotContain("orders");
+      assertThat(keyspaces.summary(Duration.ZERO).problems())
+          .noneMatch(each -> each.group() == 1000);
+
+      state.apply(2, new KeyspaceCommand.Settle(1000, moving.version(), 5).encode());
+      keyspaces.reconcile();
+      assertThat(keyspaces.missingVotes().orElse("")).contains("orders");
     }
   }
 
