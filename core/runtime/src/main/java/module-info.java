@@ -29,6 +29,7 @@ module io.quorate.runtime {
   // Internal packages, for our own modules only.
   exports io.quorate.runtime.codec to
       io.quorate.server,
+      io.quorate.serversimulator,
       io.quorate.simulator;
   exports io.quorate.runtime.node to
       io.quorate.simulator;

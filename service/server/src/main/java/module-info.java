@@ -36,6 +36,7 @@ module io.quorate.server {
       io.quorate.cli,
       io.quorate.serversimulator;
   exports io.quorate.server.cluster to
+      io.quorate.serversimulator,
       io.quorate.zookeeper;
   exports io.quorate.server.discovery to
       io.quorate.app;

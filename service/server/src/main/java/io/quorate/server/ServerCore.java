@@ -283,6 +283,12 @@ public final class ServerCore {
         && !KeyspaceSize.isNearlyFull(accounts.of(Share.RESIDENT));
   }
 
+  /// The members and keyspaces, as far as this server has applied their changes.
+  @SuppressWarnings("exports") // for our own modules
+  public ClusterState clusterState() {
+    return state;
+  }
+
   /// All groups that this server currently hosts.
   public List<Group<?, ?>> groups() {
     List<Group<?, ?>> groups = new ArrayList<>(keyspaces.groups());

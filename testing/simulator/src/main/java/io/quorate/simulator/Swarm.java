@@ -53,6 +53,9 @@ public record Swarm(
   /// Servers that may join the founders.
   private static final int SPARE_SERVERS_MOST = 3;
 
+  /// A keyspace of three replicas needs a further server to move.
+  private static final int PLACEMENT_SERVERS_MIN = 4;
+
   /// At least as many clients as any workload of whole servers has.
   private static final int SERVER_CLIENTS = 20;
 
@@ -180,12 +183,15 @@ public record Swarm(
   private Scenario ofServers(long seed, Workload.Kind kind) {
     RandomStreams random = new RandomStreams(seed);
     SplittableRandom shape = random.next("shape of servers");
-    int founders = founders(seed);
-    int size = nodes.orElse(Math.max(2, founders + shape.nextInt(SPARE_SERVERS_MOST + 1)));
+    boolean isPlaced = kind == Workload.Kind.PLACEMENT;
+    int sizeMin = isPlaced ? PLACEMENT_SERVERS_MIN : founders(seed);
+    int size = nodes.orElse(Math.max(2, sizeMin + shape.nextInt(SPARE_SERVERS_MOST + 1)));
     EngineName drawn = shape.nextInt(3) == 0 ? EngineName.MULTI_PAXOS : engine;
     Settings bounds =
         settings
-            .orElseGet(() -> serverSettings(kind, shape).withUpgrade(upgrade(random)))
+            .orElseGet(() ->
+                serverSettings(kind, shape)
+                    .withUpgrade(isPlaced ? Settings.Upgrade.AT_START : upgrade(random)))
             .withEngine(drawn);
     SplittableRandom chance = random.next("times of servers");
     // The clients of files send several times as many requests as others.

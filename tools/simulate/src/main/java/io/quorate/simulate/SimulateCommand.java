@@ -128,7 +128,7 @@ public final class SimulateCommand extends Subcommand {
         "Workload of the clients (default: by seed).",
         "For groups: registers, keys, set, bank, sessions, revisions, tree or huge.",
         "For whole servers: transactions, watches, levels, locks, transfers, files, keyspaces,"
-            + " wiped, restored or delays."
+            + " wiped, restored, delays or placement."
       })
   private @Nullable String workload;
 

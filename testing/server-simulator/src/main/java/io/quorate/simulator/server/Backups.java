@@ -95,7 +95,7 @@ final class Backups {
         var _ =
             new Restore(
                     backup,
-                    SimulatedServer.options(founder, world.world().settings().engine()),
+                    SimulatedServer.options(founder, world.world().settings().engine(), List.of()),
                     0,
                     _ -> {})
                 .run(

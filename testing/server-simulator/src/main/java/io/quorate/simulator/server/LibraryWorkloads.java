@@ -25,16 +25,26 @@ final class LibraryWorkloads {
   /// A simulation is about faults, and few requests meet them.
   private static final int PAUSE_MILLIS_MAX = 150;
 
+  /// A run with tenants has more workloads, and their requests take more steps.
+  private static final int TENANT_PAUSE_MILLIS_MAX = 400;
+
   private final ServerWorld world;
   private final List<WorkloadKind> kinds;
   private final List<Endpoint> nodes;
+  private final ClientRoute route;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private boolean isJudged;
 
   LibraryWorkloads(ServerWorld world, List<WorkloadKind> kinds, List<Endpoint> nodes) {
+    this(world, kinds, nodes, ClientRoute.FAULTY);
+  }
+
+  LibraryWorkloads(
+      ServerWorld world, List<WorkloadKind> kinds, List<Endpoint> nodes, ClientRoute route) {
     this.world = world;
     this.kinds = kinds;
     this.nodes = nodes;
+    this.route = route;
   }
 
   void start() {
@@ -56,11 +66,12 @@ final class LibraryWorkloads {
   }
 
   private void run() {
-    SimulatedClientProcess process = world.clientProcess();
+    SimulatedClientProcess process = world.clientProcess().via(route);
     Workloads workloads =
         new Workloads("simulated", nodes, process, new Clock(process), Optional.empty());
     kinds.forEach(workloads::add);
-    try (var _ = workloads.startClients(process.random().nextLong(), PAUSE_MILLIS_MAX)) {
+    int pauseMillisMax = world.tenants().isPresent() ? TENANT_PAUSE_MILLIS_MAX : PAUSE_MILLIS_MAX;
+    try (var _ = workloads.startClients(process.random().nextLong(), pauseMillisMax)) {
       process.join(stopped);
     }
     for (Workload workload : workloads.list()) {

@@ -17,6 +17,7 @@ final class MembershipOperator {
   private static final int READS_OF_VALUES = 100;
 
   private static final int PAUSE_MILLIS_MAX = 6000;
+  private static final int PAUSE_WITH_TENANTS_MILLIS_MAX = 2000;
   private static final int RETRY_MILLIS_MAX = 500;
 
   private final ServerWorld world;
@@ -46,11 +47,13 @@ final class MembershipOperator {
   void scheduleNext() {
     busy = false;
     world.after(
-        PAUSE_MILLIS_MAX,
+        world.tenants().isPresent() ? PAUSE_WITH_TENANTS_MILLIS_MAX : PAUSE_MILLIS_MAX,
         () -> {
           if (!stopped) {
             busy = true;
-            world.clientProcess().startThread(this::act);
+            world
+                .clientProcess()
+                .startThread(() -> world.tenants().ifPresentOrElse(this::actWith, this::act));
           }
         });
   }
@@ -65,6 +68,38 @@ final class MembershipOperator {
       remove(present.get(world.random().nextInt(present.size())));
     }
     scheduleNext();
+  }
+
+  /// Leaves enough members for all replicas, and also lets members die.
+  private void actWith(Tenants tenants) {
+    List<Machine> present = world.nodes();
+    Machine machine = present.get(world.random().nextInt(present.size()));
+    boolean hasSpareMember = present.size() > Tenants.REPLICAS;
+    boolean isRemovable = machine.id().value() > Tenants.PERMANENT_MEMBERS;
+    if (joining <= world.world().machines().size()
+        && (!hasSpareMember || world.random().nextInt(3) > 0)) {
+      add();
+    } else if (hasSpareMember && isRemovable && world.random().nextBoolean()) {
+      remove(machine);
+    } else if (hasSpareMember && !isNeeded(machine, false)) {
+      letDie(machine, tenants);
+      if (isRemovable && world.random().nextBoolean()) {
+        remove(machine);
+      } else {
+        machine.join();
+      }
+    }
+    scheduleNext();
+  }
+
+  /// The machine stays down, also after the faults, until its replicas are replaced.
+  private void letDie(Machine machine, Tenants tenants) {
+    machine.losePower();
+    machine.leave();
+    world.count("members died");
+    do {
+      world.clientProcess().pauseUpTo(PAUSE_WITH_TENANTS_MILLIS_MAX);
+    } while (tenants.awaitsReplacementOf(machine.id()));
   }
 
   private void add() {

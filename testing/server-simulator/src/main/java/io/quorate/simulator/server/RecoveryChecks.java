@@ -11,10 +11,12 @@ import io.quorate.client.EtcdException;
 import io.quorate.client.Found;
 import io.quorate.client.Keyspace;
 import io.quorate.client.ReadLevel;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.StateMachine;
+import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +25,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -77,7 +81,9 @@ final class RecoveryChecks {
         .await(
             "ReplicasCatchUp",
             soon,
-            () -> world.groups().stream().allMatch(ReplicatedGroup::isConverged));
+            () ->
+                world.groups().stream()
+                    .allMatch(group -> group.isConvergedAt(world.holders(group))));
   }
 
   /// Every server can read all values and the complete history, and all have the same.
@@ -130,6 +136,7 @@ final class RecoveryChecks {
         askAll("AllServersServe", soon, EtcdClient::keyspaces).stream()
             .flatMap(List::stream)
             .map(Keyspace::name)
+            .filter(name -> !name.equals(KeyspaceEntry.OF_TREES))
             .distinct()
             .toList();
     for (String keyspace : keyspaces) {
@@ -211,13 +218,29 @@ final class RecoveryChecks {
     if (world.running().size() == 1) {
       return true;
     }
-    List<List<Optional<Bytes>>> states =
+    Map<Long, Map<NodeId, Optional<Bytes>>> states = new TreeMap<>();
+    for (SimulatedServer server : world.running()) {
+      for (Group<?, ?> group : server.core().groups()) {
+        states
+            .computeIfAbsent(group.number(), _ -> new TreeMap<>())
+            .put(server.life().id(), state(server, group));
+      }
+    }
+    return states.size() == world.groups().size()
+        && world.groups().stream()
+            .allMatch(
+                group -> isSameAtHolders(group, states.getOrDefault(group.number(), Map.of())));
+  }
+
+  private boolean isSameAtHolders(ReplicatedGroup group, Map<NodeId, Optional<Bytes>> states) {
+    List<NodeId> holders =
         world.running().stream()
-            .map(server ->
-                server.core().groups().stream().map(group -> state(server, group)).toList())
+            .map(server -> server.life().id())
+            .filter(world.holders(group))
             .toList();
-    return states.stream().distinct().count() == 1
-        && states.getFirst().stream().allMatch(Optional::isPresent);
+    return holders.equals(List.copyOf(states.keySet()))
+        && states.values().stream().distinct().count() == 1
+        && states.values().stream().allMatch(Optional::isPresent);
   }
 
   private <S extends StateMachine<R>, R> Optional<Bytes> state(

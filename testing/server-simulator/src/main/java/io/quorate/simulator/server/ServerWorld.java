@@ -2,6 +2,7 @@ package io.quorate.simulator.server;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.Placement;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.Scenario;
 import io.quorate.simulator.SimulationResult;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -76,6 +78,9 @@ final class ServerWorld extends SimulatedCluster {
   private final Map<String, Long> counts = new TreeMap<>();
   private final MembershipOperator operator;
 
+  /// Empty if every member holds every keyspace.
+  private final Optional<Tenants> tenants;
+
   /// The time limit of each recovery step.
   private final Duration soon;
 
@@ -94,7 +99,9 @@ final class ServerWorld extends SimulatedCluster {
     super(
         scenario.seed(),
         scenario.nodes(),
-        Math.min(scenario.nodes(), Swarm.founders(scenario.seed())),
+        scenario.workload() == Workload.Kind.PLACEMENT
+            ? Tenants.founders(scenario)
+            : Math.min(scenario.nodes(), Swarm.founders(scenario.seed())),
         scenario.settings(),
         complete);
     this.scenario = scenario;
@@ -104,6 +111,10 @@ final class ServerWorld extends SimulatedCluster {
     RandomGenerator drawn = world.newRandom("settings of servers");
     this.delays = new Delays(drawn);
     this.files = drawFiles(scenario.workload(), drawn);
+    this.tenants =
+        scenario.workload() == Workload.Kind.PLACEMENT
+            ? Optional.of(new Tenants(this, scenario))
+            : Optional.empty();
     this.operator = new MembershipOperator(this, founders.voters().size());
     this.testbed = new SimulatedTestbed(this, delays);
     this.soon = settings.electionTimeout().multipliedBy(RECOVERY_TIMEOUTS);
@@ -137,6 +148,7 @@ final class ServerWorld extends SimulatedCluster {
       case TRANSFERS -> runsOf(WorkloadKind.TRANSFERS);
       case ZOOKEEPER -> runsOf(ZnodeKind.WRITES.at(znodePorts), ZnodeKind.READS.at(znodePorts));
       case VERIFY -> List.of(someOfLibrary());
+      case PLACEMENT -> tenants.orElseThrow().workloads(kinds, znodePorts, scenario.clients());
       case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
           throw new IllegalArgumentException(scenario.workload() + " runs without servers");
     };
@@ -208,6 +220,11 @@ final class ServerWorld extends SimulatedCluster {
   }
 
   @Override
+  List<String> flags(NodeId server) {
+    return tenants.map(each -> each.flags(server)).orElse(List.of());
+  }
+
+  @Override
   StoreOptions files() {
     return files;
   }
@@ -218,6 +235,7 @@ final class ServerWorld extends SimulatedCluster {
     ProbeCounter counter = new ProbeCounter();
     probes.add(counter);
     all.add(counter);
+    tenants.ifPresent(each -> all.addAll(each.observers()));
     all.addAll(more);
     more.clear();
     return all;
@@ -227,6 +245,15 @@ final class ServerWorld extends SimulatedCluster {
 
   RandomGenerator random() {
     return random;
+  }
+
+  Optional<Tenants> tenants() {
+    return tenants;
+  }
+
+  /// The members that should have a replica of a group.
+  Predicate<NodeId> holders(ReplicatedGroup group) {
+    return tenants.map(each -> each.placement(group)).orElse(Placement.EVERYWHERE)::isHeldBy;
   }
 
   Testbed testbed() {
@@ -264,7 +291,7 @@ final class ServerWorld extends SimulatedCluster {
   // ---- the run
 
   private void live() {
-    world.start();
+    tenants.ifPresentOrElse(Tenants::start, world::start);
     switch (scenario.workload()) {
       case FILES -> values.scheduleNext();
       case WIPED -> scheduleWipe();
@@ -321,6 +348,7 @@ final class ServerWorld extends SimulatedCluster {
     }
     awaitJudgements(workloads);
     world.await("MembersAreChanged", soon.plus(ANSWER_TIME_MAX.multipliedBy(4)), operator::isIdle);
+    tenants.ifPresent(each -> each.awaitConvergence(soon));
     RecoveryChecks checks = new RecoveryChecks(this, soon, TRANSACTIONS_END);
     if (scenario.workload() == Workload.Kind.FILES) {
       checks.checkFiles();

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.client.Endpoint;
 import io.quorate.client.Environment;
+import io.quorate.client.EtcdClient;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.world.Coroutine;
@@ -155,6 +156,12 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
         .<ManagedChannel>map(
             endpoint -> new SimulatedConnection(cluster, this, route, new NodeId(endpoint.port())))
         .toList();
+  }
+
+  @Override
+  public EtcdClient client(List<Endpoint> endpoints, Duration timeout) {
+    EtcdClient client = Environment.super.client(endpoints, timeout);
+    return route.keyspace().map(client::inKeyspace).orElse(client);
   }
 
   /// Where the clients of this process reach a server.

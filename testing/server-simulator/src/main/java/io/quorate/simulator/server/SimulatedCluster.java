@@ -79,6 +79,11 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
     return founders.voters().size() + 1L;
   }
 
+  /// The flags of a server besides its name and engine.
+  List<String> flags(NodeId server) {
+    return List.of();
+  }
+
   /// The sizes of the files of keyspaces.
   StoreOptions files() {
     return StoreOptions.DEFAULT;
@@ -92,6 +97,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
         node.id(),
         new SimulatedServer(
             node,
+            flags(node.id()),
             founders,
             Duration.ofMillis(settings.times().heartbeatMillis()),
             Duration.ofMillis(settings.times().requestMillis()),

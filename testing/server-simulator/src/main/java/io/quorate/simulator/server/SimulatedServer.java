@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// A production server in one process of a simulated node. Clients call its services without a
 /// connection.
@@ -50,6 +51,7 @@ final class SimulatedServer extends SimulatedScheduler {
 
   SimulatedServer(
       NodeProcess life,
+      List<String> flags,
       Configuration founders,
       Duration heartbeat,
       Duration requestTimeout,
@@ -60,7 +62,7 @@ final class SimulatedServer extends SimulatedScheduler {
     this.life = life;
     this.core =
         new ServerCore(
-            options(life.id(), life.engine()),
+            options(life.id(), life.engine(), flags),
             CLUSTER,
             founders.isMember(life.id()) ? founders : Configuration.UNKNOWN,
             life,
@@ -90,8 +92,9 @@ final class SimulatedServer extends SimulatedScheduler {
         });
   }
 
-  static ServerOptions options(NodeId id, EngineName engine) {
-    return ServerOptions.parse(List.of("--name=n" + id.value(), "--engine=" + engine.word()));
+  static ServerOptions options(NodeId id, EngineName engine, List<String> flags) {
+    Stream<String> usual = Stream.of("--name=n" + id.value(), "--engine=" + engine.word());
+    return ServerOptions.parse(Stream.concat(usual, flags.stream()).toList());
   }
 
   static String url(long member) {

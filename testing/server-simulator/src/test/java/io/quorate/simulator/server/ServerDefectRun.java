@@ -2,6 +2,7 @@ package io.quorate.simulator.server;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.Failure;
+import io.quorate.simulator.Scenario;
 import io.quorate.simulator.Simulation;
 import io.quorate.simulator.server.lease.RandomLeases;
 import io.quorate.simulator.workload.Workload;
@@ -19,6 +20,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   /// The same for [RandomForwarding].
   private static final String FORWARDING = "forwarding";
+
+  /// The same for [PlacementUnderFaultsTest#shortScenario].
+  private static final String MOVES = "moves";
 
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
@@ -50,11 +54,14 @@ public final class ServerDefectRun implements DefectSimulation {
     if (name.equals(FORWARDING)) {
       return seed -> RandomForwarding.brokenRule(seed, engine);
     }
+    if (name.equals(MOVES)) {
+      return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
+    }
     Workload.Kind workload = Workload.Kind.valueOf(name.toUpperCase(Locale.ROOT));
-    return seed ->
-        Simulation.run(ServersUnderFaultsTest.scenario(workload, engine, seed))
-            .failure()
-            .map(Failure::kind)
-            .orElse("");
+    return seed -> brokenRule(ServersUnderFaultsTest.scenario(workload, engine, seed));
+  }
+
+  private static String brokenRule(Scenario scenario) {
+    return Simulation.run(scenario).failure().map(Failure::kind).orElse("");
   }
 }

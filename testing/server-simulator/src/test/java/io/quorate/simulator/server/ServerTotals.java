@@ -55,6 +55,8 @@ final class ServerTotals {
       List.of(
           "members added",
           "members removed",
+          "members died",
+          "replicas returned",
           "creations: OK",
           "drops: OK",
           "crashes at commits",
@@ -119,6 +121,7 @@ final class ServerTotals {
           && !scenario.faults().isEmpty();
     }
     return switch (missing) {
+      case "members died", "replicas returned" -> workload == Workload.Kind.PLACEMENT;
       case "wiped" -> workload == Workload.Kind.WIPED;
       case "restored" -> workload == Workload.Kind.RESTORED;
       case "histories: UNAVAILABLE" -> workload == Workload.Kind.FILES;
@@ -155,6 +158,7 @@ final class ServerTotals {
       case ZOOKEEPER ->
           List.of("writes of nodes", "events of nodes", "zk-writes: answers", "zk-reads: answers");
       case VERIFY -> List.of(); // each run draws other library workloads
+      case PLACEMENT -> List.of("resizes: OK", "replicas released");
       case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
           throw new IllegalArgumentException(workload + " runs without servers");
     };

@@ -112,7 +112,7 @@ class ServersUnderFaultsTest {
   /// The threads of clients are real ones, and the campaign runs several seeds at the same time.
   @SlowTest
   @ParameterizedTest
-  @EnumSource(names = {"WATCHES", "VERIFY", "ZOOKEEPER"})
+  @EnumSource(names = {"WATCHES", "VERIFY", "ZOOKEEPER", "PLACEMENT"})
   void a_run_is_deterministic_beside_another_one(Workload.Kind workload) {
     Scenario scenario = scenario(workload, EngineName.RAFT, Effort.firstSeed(1));
 
@@ -125,7 +125,7 @@ class ServersUnderFaultsTest {
     assertThat(second.events()).isEqualTo(first.events());
   }
 
-  private static SimulationResult run(Scenario scenario) {
+  static SimulationResult run(Scenario scenario) {
     SimulationResult run = Simulation.run(scenario);
     assertThat(run.failure())
         .as(

@@ -78,7 +78,9 @@ public interface Workload {
     /// ZooKeeper's clients, with sessions, ephemeral nodes and watches.
     ZOOKEEPER,
     /// Some of the workloads that also run on real servers, with the same checks.
-    VERIFY;
+    VERIFY,
+    /// Keyspaces of three replicas, which move while members join, leave and die.
+    PLACEMENT;
 
     @SuppressWarnings("ImmutableEnumChecker") // these functions have no state
     private final Optional<Supplier<Workload>> maker;

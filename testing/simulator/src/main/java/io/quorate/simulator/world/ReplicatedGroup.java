@@ -234,9 +234,15 @@ public final class ReplicatedGroup {
 
   /// Whether all healthy members run and have applied the leader's whole log.
   public boolean isConverged() {
+    return isConvergedAt(_ -> true);
+  }
+
+  /// As [#isConverged], for a group that only some nodes hold.
+  public boolean isConvergedAt(Predicate<NodeId> isHolder) {
     Optional<Long> end = leader().flatMap(Member::status).map(Engine.Status::lastIndex);
     return end.isPresent()
         && healthy().stream()
+            .filter(member -> isHolder.test(member.id()))
             .allMatch(member ->
                 member
                     .hosted()

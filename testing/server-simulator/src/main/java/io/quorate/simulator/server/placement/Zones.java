@@ -1,0 +1,19 @@
+package io.quorate.simulator.server.placement;
+
+import io.quorate.protocol.NodeId;
+import java.util.Collection;
+
+/// The zones of the simulated machines.
+public final class Zones {
+  private static final int ZONES = 3;
+
+  private Zones() {}
+
+  public static String of(NodeId machine) {
+    return "zone-" + machine.value() % ZONES;
+  }
+
+  static long count(Collection<NodeId> machines) {
+    return machines.stream().map(Zones::of).distinct().count();
+  }
+}
