@@ -156,7 +156,12 @@ final class Planner {
     SortedSet<NodeId> staying = without(group.members(), source);
     Optional<NodeId> ideal = candidates(group.members()).min(preferenceBeside(staying));
     if (ideal.isEmpty()) {
-      return member(source).isDraining() && spareVoters(staying) >= 0
+      // A lost member may return. If the operator removes it as well, the wait ends.
+      boolean mayGetReplacement =
+          !member(source).isDown()
+              && members.values().stream()
+                  .anyMatch(other -> !other.isDraining() && !staying.contains(other.id()));
+      return member(source).isDraining() && !mayGetReplacement && spareVoters(staying) >= 0
           ? Optional.of(staying)
           : Optional.empty();
     }

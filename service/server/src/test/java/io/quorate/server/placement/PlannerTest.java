@@ -75,6 +75,17 @@ class PlannerTest {
   }
 
   @Test
+  void a_running_member_keeps_its_replica_while_its_only_replacement_is_lost() {
+    addMembers("", "", "", "");
+    addGroup(3, 1, ids(1, 2, 3));
+    set(3, Liveness.UP, true);
+    set(4, Liveness.LOST, false);
+    assertThat(nextTargets(1)).isEmpty();
+    set(4, Liveness.LOST, true);
+    assertThat(nextTargets(1)).contains(ids(1, 2));
+  }
+
+  @Test
   void a_draining_member_waits_for_a_replacement_in_its_zone() {
     addMembers("a", "b", "c", "a", "c");
     addGroup(3, 1, ids(1, 2, 3));
