@@ -206,6 +206,8 @@ public final class Simulation {
             .filter(tested -> !tested.group().isDropped() && tested.group().hasQuorum())
             .toList();
     awaitAll("HealthyNodesAreMembers", soon, left, ReplicatedGroup::ensureHealthyVoters);
+    // These are no members now, and would count as healthy if their rebuild ended after all.
+    world.rebuilding().forEach(Machine::leaveAfterRebuild);
     awaitAll("ReplicasCatchUp", soon, left, ReplicatedGroup::isConverged);
     awaitAll("DamageIsRepaired", soon, left, ReplicatedGroup::isIntact);
     // A node that could not take over is not asked again for as long as `soon`.

@@ -83,6 +83,7 @@ final class DirectedScenarios {
           steady("members isolate-leader", "every 150, lasts 200, nodes 5, rate 10");
       case LEADERSHIP_TRANSFERRED, READ_BY_LEASE, READ_AT_FOLLOWER ->
           steady("transfer", "lasts 1, lease 200, millis 2000, registers 1");
+      case REPLICA_RELEASED -> steady("move", "millis 2000, moving 1, nodes 5");
       case OVERLOADED -> moreClientsThanRequestSlots();
       case LOG_FULL, FILE_DIVIDED ->
           steady("full-disk", "every 300, keys 1, lasts 1000, millis 4000, rate 800");

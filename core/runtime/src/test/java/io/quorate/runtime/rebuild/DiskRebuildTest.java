@@ -11,6 +11,7 @@ import io.quorate.protocol.Content;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.Event.ChangeRefused.Reason;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.SnapshotHead;
@@ -30,6 +31,7 @@ import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.UnavailableStateException;
+import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.Addresses;
@@ -51,6 +53,7 @@ import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.GroupLog;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
@@ -352,6 +355,34 @@ class DiskRebuildTest {
     receive(TWO, new RejoinResponse(GROUP, NUMBER - 1, 44, Optional.empty()));
     later();
     assertThat(requests()).isEmpty();
+  }
+
+  @Test
+  void a_group_without_this_node_is_released_and_not_fetched() throws IOException {
+    writeSnapshot(GROUP);
+    begin(withDamagedLog(raftLog()));
+    ClusterVersion latest = ClusterVersion.LATEST;
+    assertThat(
+            current()
+                .objection(
+                    new Introduction(
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        latest,
+                        latest)))
+        .isEmpty();
+    meet(TWO, 20);
+    receive(TWO, answer(standing(5, 40)));
+    receive(THREE, answer(standing(6, 38)));
+    receive(TWO, new PeerMessage.NotMember(GROUP, NUMBER, new ForgottenLog(6, 5, 44)));
+    later();
+    assertThat(requests()).isEmpty();
+    RecoveredState recovery = ((Storage.Intact) open()).recovery();
+    assertThat(recovery.groups()).isEmpty();
+    assertThat(recovery.releases().forgotten(GROUP)).contains(new ForgottenLog(7, 5, 44));
+    assertThat(snapshots()).isEmpty();
   }
 
   /// A leader commits an entry for each of them.

@@ -91,7 +91,12 @@ public enum FaultKind {
   DAMAGED_VALUE((random, nodes, _) -> new DiskFault.DamagedValue(node(random, nodes))),
   ISOLATE_NEW_LEADERS((random, _, _) ->
       new NetworkFault.IsolateNewLeaders(
-          random.nextInt(1 << random.nextInt(8, 16)), random.nextInt(2, 6)));
+          random.nextInt(1 << random.nextInt(8, 16)), random.nextInt(2, 6))),
+  MOVE((random, nodes, _) ->
+      new MemberFault.Move(
+          random.nextInt(4) == 0
+              ? side(random, nodes)
+              : shuffled(random, nodes).subList(0, Math.min(3, nodes - 1))));
 
   /// The maximum drift of a clock.
   public static final int DRIFT_PER_MILLE_MAX = 200;
@@ -160,6 +165,7 @@ public enum FaultKind {
         && this != LONG_COMMANDS
         && this != LEADER_PRIORITY
         && this != REMOVALS
+        && this != MOVE
         && !SEQUENCES.contains(this);
   }
 

@@ -105,6 +105,25 @@ public sealed interface MemberFault extends Fault {
     }
   }
 
+  /// See [World#move].
+  ///
+  /// @param voters at least one
+  record Move(List<Integer> voters) implements MemberFault {
+    public Move {
+      voters = List.copyOf(voters);
+    }
+
+    @Override
+    public void begin(World world) {
+      world.move(Configuration.of(ids(voters)));
+    }
+
+    @Override
+    public int highestNode() {
+      return Collections.max(voters);
+    }
+  }
+
   private static List<NodeId> ids(List<Integer> nodes) {
     return nodes.stream().map(NodeId::new).toList();
   }

@@ -20,6 +20,7 @@ public final class Invariants {
             new MonotonicTermsAndCommit(),
             new DurableWritesSurvive(),
             new RestartsDoNotGoBack(),
+            new ReleasedLogsStillCount(),
             new LeadersHearAQuorum(settings),
             new StateMachineSafety(),
             new AppliedAtMostOnce(),

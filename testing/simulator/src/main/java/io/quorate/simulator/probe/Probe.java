@@ -40,6 +40,7 @@ public enum Probe {
   LEARNER_ASKS_FOR_LEADER("a learner tells its peers that it waits for a leader"),
   LEARNER_REPLACES_LEADER("a learner forgets a silent leader and follows another one"),
   LEADER_LEAVES("a removed leader steps down"),
+  REPLICA_RELEASED("a node releases its replica of a group that has moved"),
   LEADERSHIP_TRANSFERRED("a leader transfers its leadership"),
   READ_BY_LEASE("a leader answers a read by lease", EngineName.RAFT),
   READ_AT_FOLLOWER("a follower receives a read index from its leader"),

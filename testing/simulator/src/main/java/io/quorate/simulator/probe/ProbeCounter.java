@@ -130,6 +130,7 @@ public final class ProbeCounter
             && entries.getFirst().index() <= member.submitted().lastIndex(),
         Probe.SUFFIX_REPLACED);
     reachIf(Member.installsSnapshot(record), Probe.SNAPSHOT_INSTALLED);
+    reachIf(Member.releasesReplica(record), Probe.REPLICA_RELEASED);
   }
 
   @Override

@@ -143,6 +143,11 @@ public final class Machine {
     absent = true;
   }
 
+  /// Removes the machine from the cluster. Its rebuild goes on, and no node starts after it.
+  public void leaveAfterRebuild() {
+    absent = true;
+  }
+
   /// Adds the machine to the cluster and starts it.
   public void join() {
     absent = false;

@@ -65,6 +65,8 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   private final ClusterVersions versions;
   private final StoredVersion versionAtStart;
   private final boolean isPinned;
+  private final RandomGenerator random;
+  private final Set<Long> movingGroups = new TreeSet<>();
   private final Map<Long, HostedReplica> hosted = new TreeMap<>();
   private final List<Runnable> exitListeners = new ArrayList<>();
 
@@ -106,6 +108,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     this.groups = groups;
     this.work = work;
     this.wal = wal;
+    this.random = random;
     this.log = new SimulatedLog(wal, machine, work, settings.sizes().segmentBytes(), this::durable);
     this.recovered = recovered;
     this.application = application;
@@ -159,15 +162,34 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
         hosted.remove(group.number());
         group.member(machine).removeReplica();
         node.drop(group.number());
+      } else if (isMoving(group)) {
+        if (movingGroups.add(group.number())) {
+          follow(group, new MovingReplica(this, group, random));
+        }
       } else if (!hosts && !group.isDropped() && !node.hasDropped(group.number())) {
         host(group);
       }
     }
-    node.unhosted().forEach(node::drop);
+    SortedSet<Long> unneeded = node.unhosted();
+    groups.stream().filter(NodeProcess::isMoving).forEach(group -> unneeded.remove(group.number()));
+    unneeded.forEach(node::drop);
     scheduleRun();
   }
 
-  private void host(ReplicatedGroup group) {
+  private static boolean isMoving(ReplicatedGroup group) {
+    return !group.isDropped() && !group.placements().isEmpty();
+  }
+
+  private void follow(ReplicatedGroup group, MovingReplica replica) {
+    if (isMoving(group)) {
+      replica.step();
+      schedule(Duration.ofMillis(settings.times().heartbeatMillis()), () -> follow(group, replica));
+    } else {
+      updateGroups();
+    }
+  }
+
+  void host(ReplicatedGroup group) {
     Member member = group.member(machine);
     Configuration founders =
         group.founders().isMember(id()) ? group.founders() : Configuration.UNKNOWN;

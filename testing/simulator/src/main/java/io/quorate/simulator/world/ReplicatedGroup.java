@@ -33,6 +33,7 @@ public final class ReplicatedGroup {
   private final Configuration founders;
   private final boolean managed;
   private final List<Member> members = new ArrayList<>();
+  private final Placements placements = new Placements();
   private boolean dropped;
   private boolean memberChangeUnderWay;
 
@@ -86,6 +87,10 @@ public final class ReplicatedGroup {
 
   void drop() {
     dropped = true;
+  }
+
+  Placements placements() {
+    return placements;
   }
 
   // ---- status
@@ -301,7 +306,7 @@ public final class ReplicatedGroup {
   /// Asks the leader, if there is one, to change the members, unless a change is in progress.
   void changeMembers(Configuration target) {
     Optional<HostedReplica> leading = leader().flatMap(Member::hosted);
-    if (leading.isEmpty() || memberChangeUnderWay || managed) {
+    if (leading.isEmpty() || memberChangeUnderWay || managed || !placements.isEmpty()) {
       return;
     }
     memberChangeUnderWay = true;
@@ -319,6 +324,9 @@ public final class ReplicatedGroup {
   }
 
   void changeMembersAtOnce(List<Configuration> targets) {
+    if (!placements.isEmpty()) {
+      return;
+    }
     leader()
         .flatMap(Member::replica)
         .ifPresent(replica -> {

@@ -155,6 +155,7 @@ public final class World {
   /// Ends all faults and starts all machines that can start.
   public void heal() {
     healed = true;
+    groups.forEach(group -> group.placements().clear());
     network.heal();
     machines.forEach(Machine::heal);
     machines.stream().filter(machine -> machine.diskLoss().isEmpty()).forEach(Machine::start);
@@ -254,6 +255,15 @@ public final class World {
   /// Asks the leaders of all groups to change the members.
   public void changeMembers(Configuration target) {
     groups.forEach(group -> group.changeMembers(target));
+  }
+
+  /// Moves all groups but the first to these voters, until all faults end. Other nodes release
+  /// their replicas. An application places its groups itself.
+  public void move(Configuration voters) {
+    if (application.isEmpty()) {
+      groups.stream().skip(1).forEach(group -> group.placements().move(voters, members));
+      notifyGroupsChanged();
+    }
   }
 
   /// Asks the leaders of all groups for several changes, without waiting in between.

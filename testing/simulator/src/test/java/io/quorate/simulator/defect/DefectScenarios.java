@@ -12,6 +12,7 @@ import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.defect.DefectSettings;
 import io.quorate.testsupport.defect.PlantedDefect;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import java.util.random.RandomGenerator;
 public final class DefectScenarios {
   /// A log segment has this much room for each client.
   private static final int SEGMENT_BYTES_PER_CLIENT = 1024;
+
+  private static final long MOVE_MICROS = 100_000;
 
   private final DefectSettings numbers;
   private final List<FaultKind> kinds;
@@ -45,6 +48,18 @@ public final class DefectScenarios {
   public Scenario of(long seed) {
     Scenario drawn = swarm().scenario(seed);
     RandomGenerator random = new RandomStreams(seed).next("steering");
+    List<ScheduledFault> faults =
+        new ArrayList<>(numbers.get("lasts") > 0 ? steadyFaults(random) : drawn.faults());
+    List<ExtraGroup> others =
+        new ArrayList<>(numbers.get("drops") > 0 ? droppedGroups(random) : drawn.others());
+    if (numbers.get("moving") > 0) {
+      others.addAll(
+          Collections.nCopies(
+              numbers.get("moving"), new ExtraGroup(engine, 3, 0, 0, 4, 100, Workload.Kind.KEYS)));
+      for (long at = 0; at < 1000L * numbers.get("millis"); at += MOVE_MICROS) {
+        faults.add(new ScheduledFault(at, 0, FaultKind.MOVE.draw(random, drawn.nodes(), 1)));
+      }
+    }
     return new Scenario(
         seed,
         drawn.nodes(),
@@ -53,8 +68,8 @@ public final class DefectScenarios {
         drawn.workload(),
         drawn.durationMillis(),
         drawn.settings(),
-        numbers.get("lasts") > 0 ? steadyFaults(random) : drawn.faults(),
-        numbers.get("drops") > 0 ? droppedGroups(random) : drawn.others());
+        faults,
+        others);
   }
 
   private Swarm swarm() {
@@ -128,6 +143,8 @@ public final class DefectScenarios {
             numbers.get("log-memory")),
         numbers.get("lease"),
         numbers.is("quiesces"),
-        numbers.is("upgrade") ? Settings.Upgrade.AT_START : Settings.Upgrade.NONE);
+        numbers.is("upgrade") || numbers.get("moving") > 0
+            ? Settings.Upgrade.AT_START
+            : Settings.Upgrade.NONE);
   }
 }

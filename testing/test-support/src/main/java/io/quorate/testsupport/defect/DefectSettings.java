@@ -19,6 +19,7 @@ import java.util.TreeMap;
 /// | `snapshot` | bytes of commands between snapshots | 4000 |
 /// | `log-memory` | the bytes of the account for log entries; 0 for no limit | 0 |
 /// | `drops` | the number of busy groups that are dropped in the middle of the run | 0 |
+/// | `moving` | the number of busy groups with three founders that move all the time | 0 |
 /// | `huge`, `keys`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
 /// | `rate` | requests per second of all clients | 100 |
 /// | `append`, `window` | bytes in one message, and in flight to one follower | 600, 2000 |
@@ -51,6 +52,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("snapshot", 4000),
           Map.entry("log-memory", 0),
           Map.entry("drops", 0),
+          Map.entry("moving", 0),
           Map.entry("keys", 0),
           Map.entry("registers", 0),
           Map.entry("huge", 0),

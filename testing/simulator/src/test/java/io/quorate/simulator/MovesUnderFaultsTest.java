@@ -1,0 +1,62 @@
+package io.quorate.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.protocol.EngineName;
+import io.quorate.simulator.defect.DefectScenarios;
+import io.quorate.simulator.fault.FaultKind;
+import io.quorate.simulator.probe.Probe;
+import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.defect.DefectSettings;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Groups move among five nodes, which release their replicas and get new ones.
+class MovesUnderFaultsTest {
+  private static final Seeds SEEDS = Seeds.of(3, 6, 15);
+  private static final List<FaultKind> CRASHES =
+      List.of(
+          FaultKind.KILL_AFTER_WORK,
+          FaultKind.POWER_LOSS,
+          FaultKind.DAMAGE,
+          FaultKind.FULL_DISK,
+          FaultKind.LONG_COMMANDS);
+  private static final List<FaultKind> DELAYS =
+      List.of(
+          FaultKind.PARTITION,
+          FaultKind.ISOLATE_LEADER,
+          FaultKind.SLOW_LINK,
+          FaultKind.LOSSY_NETWORK,
+          FaultKind.PAUSE);
+
+  @ParameterizedTest
+  @EnumSource
+  void invariants_hold_while_groups_move(EngineName engine) {
+    AtomicLong releases = new AtomicLong();
+    SEEDS.forEachUntil(
+        () -> releases.get() > 0,
+        seed -> {
+          SimulationResult run = Simulation.run(scenario(engine, seed));
+          assertThat(run.failure()).isEmpty();
+          releases.addAndGet(run.reached().getOrDefault(Probe.REPLICA_RELEASED, 0L));
+        });
+    assertThat(releases).hasPositiveValue();
+  }
+
+  static Scenario scenario(EngineName engine, long seed) {
+    RandomGenerator random = new SplittableRandom(seed);
+    List<FaultKind> kinds =
+        List.of(CRASHES, DELAYS, List.copyOf(FaultKind.defaults())).get(Math.floorMod(seed, 3));
+    String settings =
+        "nodes 5, moving 1, clients 1, rate 20, every 400, quiesces %d, lease %d, snapshot %d"
+            .formatted(
+                random.nextInt(2),
+                random.nextInt(2) * FaultKind.DRIFT_PER_MILLE_MAX,
+                1000 << random.nextInt(7));
+    return new DefectScenarios(kinds, DefectSettings.of(settings), engine).of(seed);
+  }
+}
