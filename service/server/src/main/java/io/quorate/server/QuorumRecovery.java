@@ -17,6 +17,7 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.status.GroupNames;
@@ -351,6 +352,7 @@ public final class QuorumRecovery implements AutoCloseable {
     endings.forEach(
         (group, ending) -> commands.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(ending));
     List<ClusterCommand> changes = new ArrayList<>(removals());
+    changes.addAll(placementResets());
     changes.addAll(newKeyspaces());
     commands.put(Keyspaces.CLUSTER_GROUP, changes.stream().map(ClusterCommand::encode).toList());
     commands.put(Keyspaces.DECISIONS_GROUP, transactions.fences());
@@ -367,6 +369,19 @@ public final class QuorumRecovery implements AutoCloseable {
         .filter(id -> id != identity().nodeId())
         .<MemberCommand>map(id -> new MemberCommand.Remove(Long.MAX_VALUE, id, false))
         .toList();
+  }
+
+  /// A draining survivor could take no keyspace, and would be removed when others have joined. With
+  /// chosen voters, those would get no vote while moves are paused.
+  private List<PlacementCommand> placementResets() {
+    List<PlacementCommand> commands = new ArrayList<>();
+    if (state.placementSettings().draining().contains(self())) {
+      commands.add(new PlacementCommand.SetDraining(self(), false));
+    }
+    if (!state.placementSettings().voters().isEmpty()) {
+      commands.add(new PlacementCommand.SetVoters(new TreeSet<>()));
+    }
+    return commands;
   }
 
   /// Moves all keyspaces here, and replaces those without data by new ones. Clients may know

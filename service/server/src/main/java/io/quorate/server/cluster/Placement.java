@@ -72,10 +72,10 @@ public record Placement(
     return new Placement(replicas, new TreeSet<>(targets), former, true, settledIndex, version + 1);
   }
 
-  /// Ends the running move.
+  /// Ends the running move. The index falls if a recovery of the quorum has continued a short log.
   public Placement settledAt(long configurationIndex) {
-    long index = Math.max(settledIndex, configurationIndex);
-    return new Placement(replicas, members, new TreeSet<>(), false, index, version + 1);
+    return new Placement(
+        replicas, members, new TreeSet<>(), false, configurationIndex, version + 1);
   }
 
   void writeTo(Encoder out) {

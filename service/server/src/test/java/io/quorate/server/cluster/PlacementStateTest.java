@@ -47,6 +47,14 @@ class PlacementStateTest {
   }
 
   @Test
+  void the_settled_index_follows_the_shorter_log_of_a_survivor() {
+    create(KeyspaceLimits.NONE, Placement.of(3, ids(1, 2, 3)).settledAt(900));
+    apply(new KeyspaceCommand.Move(GROUP, 1, ids(1)));
+    apply(new KeyspaceCommand.Settle(GROUP, 2, 12));
+    assertThat(entry().placement().settledIndex()).isEqualTo(12);
+  }
+
+  @Test
   void a_keyspace_moves_from_and_to_every_member() {
     create(KeyspaceLimits.NONE, Placement.EVERYWHERE);
     apply(new KeyspaceCommand.Update(GROUP, List.of(new KeyspaceSetting.Replicas(3))));
