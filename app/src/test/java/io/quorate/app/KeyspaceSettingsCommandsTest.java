@@ -3,12 +3,16 @@ package io.quorate.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.cli.StandardOutput;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -81,6 +85,22 @@ class KeyspaceSettingsCommandsTest {
       assertThat(await(0, "keyspace list")).contains("1h30m");
       assertThat(await(0, "get k --keyspace a")).contains("saved");
       assertThat(await(0, "get k --keyspace b")).contains("saved");
+    }
+  }
+
+  @Test
+  void status_names_a_keyspace_whose_restore_was_interrupted() {
+    try (EtcdServer _ = LoneServer.start(folder, port);
+        EtcdClient client =
+            EtcdClient.of(new Endpoint("127.0.0.1", port), Duration.ofSeconds(30))) {
+      await(0, "keyspace create a --retention 90m");
+      var _ =
+          client
+              .keyspaceAdmin()
+              .beginRestore(BeginRestoreRequest.newBuilder().setName("b").build());
+      assertThat(expect(1, "status")).contains("RESTORING: keyspace b; closed until");
+      expect(0, "keyspace drop b --force");
+      assertThat(await(0, "status")).doesNotContain("RESTORING");
     }
   }
 

@@ -68,6 +68,7 @@ public record ClusterPlacement(Policy policy, List<Member> members, List<Replica
   /// @param leaving the members that give up their replica when the running move ends
   /// @param underReplicated whether fewer voters are up than the keyspace should have
   /// @param lostMajority whether no majority of the voters is up
+  /// @param restoring whether it refuses clients until a restore has filled it
   public record ReplicaSet(
       String name,
       long group,
@@ -78,7 +79,8 @@ public record ClusterPlacement(Policy policy, List<Member> members, List<Replica
       List<Long> joining,
       List<Long> leaving,
       boolean underReplicated,
-      boolean lostMajority) {
+      boolean lostMajority,
+      boolean restoring) {
     public ReplicaSet {
       replicas = List.copyOf(replicas);
       joining = List.copyOf(joining);
@@ -96,7 +98,8 @@ public record ClusterPlacement(Policy policy, List<Member> members, List<Replica
           message.getJoiningList(),
           message.getLeavingList(),
           message.getUnderReplicated(),
-          message.getLostMajority());
+          message.getLostMajority(),
+          message.getRestoring());
     }
   }
 

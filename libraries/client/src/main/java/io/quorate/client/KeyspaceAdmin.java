@@ -7,6 +7,7 @@ import io.quorate.api.keyspace.BeginRestoreResponse;
 import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
+import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
@@ -56,6 +57,15 @@ public final class KeyspaceAdmin {
             KeyspacesGrpc.getUpdateMethod(),
             options.updateRequest(name),
             response -> KeyspaceDetails.of(response.getKeyspace())));
+  }
+
+  /// As [EtcdClient#dropKeyspace], but also if the keyspace has no majority. Transactions that are
+  /// prepared in it may take effect in their other keyspaces alone.
+  public void forceDrop(String name) {
+    DropKeyspaceRequest request =
+        DropKeyspaceRequest.newBuilder().setName(name).setForce(true).build();
+    var unused =
+        calls.await(calls.change(KeyspacesGrpc.getDropMethod(), request, response -> response));
   }
 
   /// All keyspaces, by name; the default one comes first.
@@ -110,8 +120,8 @@ public final class KeyspaceAdmin {
             ClusterPlacement::of));
   }
 
-  /// As [#placement()], but empty if neither a keyspace nor the cluster has a number of replicas.
-  /// The node then answers without waiting for other members.
+  /// As [#placement()], but empty if neither a keyspace nor the cluster has a number of replicas,
+  /// and no keyspace is being restored. The node then answers without waiting for other members.
   public Optional<ClusterPlacement> placementIfUsed() {
     return calls.await(
         calls.read(

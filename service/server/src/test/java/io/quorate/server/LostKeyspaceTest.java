@@ -20,9 +20,13 @@ import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.client.EtcdClient;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
@@ -34,6 +38,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disaster recovery of keyspaces that are on only some members.
 @SlowTest
@@ -115,6 +121,69 @@ class LostKeyspaceTest {
               .join()
               .orElseThrow();
       assertThat(users.get("ann").binding()).contains(new KeyspaceBinding("orders", group));
+    }
+  }
+
+  @Test
+  void a_keyspace_without_a_majority_is_dropped_by_force() {
+    try (PlacedCluster cluster = new PlacedCluster(3, folder);
+        EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
+      int lost = cluster.server(2).server().core().cluster().status().engine().leads() ? 1 : 2;
+      cluster.create("orders", 0, lost);
+      cluster.kill(lost);
+
+      client.keyspaceAdmin().forceDrop("orders");
+
+      assertThat(client.keyspaceAdmin().list()).hasSize(1);
+      assertThat(cluster.server(0).keyspaces().find("orders")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void a_draining_survivor_continues_whether_or_not_it_voted_for_the_cluster(int voter)
+      throws IOException {
+    List<Integer> ports = FreePorts.find(2);
+    try (PlacedCluster cluster = new PlacedCluster(ports, folder)) {
+      cluster.create("here", 0, 1);
+      cluster.create("there", 1);
+      cluster.submit(new PlacementCommand.SetDraining(cluster.ids(0).first(), true));
+      cluster.submit(new PlacementCommand.SetVoters(cluster.ids(voter)));
+      List<NodeId> voters = List.copyOf(cluster.ids(voter));
+      ServerCore core = cluster.server(0).server().core();
+      for (var group : List.of(core.cluster(), core.keyspace().keys().group())) {
+        cluster
+            .server(0)
+            .await(
+                "the chosen voters",
+                () ->
+                    !group.status().engine().configuration().isJoint()
+                        && group.status().engine().configuration().voters().equals(voters));
+      }
+      put(cluster.kv(0, "here"), "k", 1, 0); // syncs the survivor's log
+    }
+    try (QuorumRecovery recovery = QuorumRecovery.open(folder.resolve("m0/wal"))) {
+      assertThat(recovery.isVoter()).isTrue();
+      assertThat(recovery.transactions()).isEmpty();
+      recovery.execute();
+    }
+
+    try (PlacedCluster alone = new PlacedCluster(ports.subList(0, 1), folder)) {
+      PlacementSettings settings =
+          alone
+              .server(0)
+              .server()
+              .core()
+              .cluster()
+              .query(Consistency.LINEARIZABLE, ClusterState::placementSettings)
+              .join()
+              .orElseThrow();
+      assertThat(settings.draining()).isEmpty();
+      assertThat(settings.voters()).isEmpty();
+      put(alone.kv(0, "default"), "k", 1, 0);
+      assertThat(alone.kv(0, "here").range(ALL).getCount()).isOne();
+      assertThatThrownBy(() -> alone.kv(0, "there").range(ALL))
+          .hasMessageContaining("quorate keyspace restore");
     }
   }
 

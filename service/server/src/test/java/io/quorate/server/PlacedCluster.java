@@ -98,11 +98,11 @@ final class PlacedCluster implements AutoCloseable {
     }
   }
 
-  private void submit(ClusterCommand command) {
+  void submit(ClusterCommand command) {
     var _ = server(0).server().core().cluster().submit(command.encode()).join().orElseThrow();
   }
 
-  private SortedSet<NodeId> ids(int... indexes) {
+  SortedSet<NodeId> ids(int... indexes) {
     SortedSet<NodeId> ids = new TreeSet<>();
     for (int index : indexes) {
       ids.add(server(index).server().core().memberCalls().self());

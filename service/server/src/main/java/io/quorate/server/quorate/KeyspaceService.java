@@ -193,6 +193,10 @@ public final class KeyspaceService {
     } else {
       Consumer<Outcome<KeyspaceAnswer>> answered =
           changed(name, reply, _ -> reply.answer(DropKeyspaceResponse.getDefaultInstance()));
+      if (message.getForce()) {
+        keyspaces.changes().forceDrop(name, answered);
+        return;
+      }
       keyspaces
           .changes()
           .drop(

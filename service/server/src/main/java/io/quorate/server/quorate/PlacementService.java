@@ -51,7 +51,9 @@ public final class PlacementService {
   }
 
   private void show(PlacementRequest request, Reply<PlacementResponse> reply) {
-    if (request.getOnlyIfUsed() && !state.usesPlacement()) {
+    if (request.getOnlyIfUsed()
+        && !state.usesPlacement()
+        && state.catalogue().entries().stream().noneMatch(KeyspaceEntry::isRestoring)) {
       reply.answer(PlacementResponse.getDefaultInstance());
       return;
     }
@@ -106,6 +108,7 @@ public final class PlacementService {
         .addAllLeaving(ids(state.memberIds(), id -> placement.leaving().contains(id)))
         .setUnderReplicated(
             votersUp < (placement.replicas() > 0 ? placement.replicas() : wanted.size()))
+        .setRestoring(entry.isRestoring())
         .setLostMajority(votersUp <= voters.size() / 2)
         .build();
   }

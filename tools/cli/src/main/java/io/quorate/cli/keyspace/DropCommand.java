@@ -3,6 +3,7 @@ package io.quorate.cli.keyspace;
 import io.quorate.cli.ClusterCommand;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `quorate keyspace drop`.
@@ -14,11 +15,20 @@ final class DropCommand extends ClusterCommand {
   @Parameters(paramLabel = "NAME", description = "A keyspace other than 'default'.")
   private String keyspace = "";
 
+  @Option(
+      names = "--force",
+      description = "Drop it although it has no majority, or a transaction is prepared in it.")
+  private boolean isForced;
+
   @Override
   public Integer call() {
     return ask(
         client -> {
-          client.dropKeyspace(keyspace);
+          if (isForced) {
+            client.keyspaceAdmin().forceDrop(keyspace);
+          } else {
+            client.dropKeyspace(keyspace);
+          }
           return Map.of("dropped", keyspace);
         },
         (_, out) -> out.printf("Dropped keyspace %s.%n", keyspace));

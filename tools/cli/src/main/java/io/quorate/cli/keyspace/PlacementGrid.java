@@ -64,6 +64,7 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
   /// The most urgent state comes first.
   public enum State {
     NO_MAJORITY,
+    RESTORING,
     UNDER_REPLICATED,
     MOVING,
     OK
@@ -112,6 +113,8 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
   private static State state(ReplicaSet keyspace) {
     if (keyspace.lostMajority()) {
       return State.NO_MAJORITY;
+    } else if (keyspace.restoring()) {
+      return State.RESTORING;
     } else if (keyspace.underReplicated()) {
       return State.UNDER_REPLICATED;
     }

@@ -91,16 +91,17 @@ public final class PlacementText {
   private static String word(State state) {
     return switch (state) {
       case NO_MAJORITY -> "NO MAJORITY";
+      case RESTORING -> "RESTORING";
       case UNDER_REPLICATED -> "UNDER-REPLICATED";
       case MOVING -> "MOVING";
       case OK -> "OK";
     };
   }
 
-  /// The keyspaces that lack replicas, with a remedy, by the kind of the problem.
+  /// The keyspaces that lack replicas or data, with a remedy, by the kind of the problem.
   public static Map<String, String> problems(PlacementGrid grid) {
     Map<String, String> problems = new LinkedHashMap<>();
-    for (State state : List.of(State.NO_MAJORITY, State.UNDER_REPLICATED)) {
+    for (State state : List.of(State.NO_MAJORITY, State.RESTORING, State.UNDER_REPLICATED)) {
       List<Row> rows = grid.keyspaces().stream().filter(row -> row.state() == state).toList();
       if (!rows.isEmpty()) {
         problems.put(word(state), names(rows) + "; " + remedy(state, rows, grid));
@@ -116,6 +117,9 @@ public final class PlacementText {
   }
 
   private static String remedy(State state, List<Row> rows, PlacementGrid grid) {
+    if (state == State.RESTORING) {
+      return "closed until 'quorate keyspace restore' has finished; if that is not running, run it";
+    }
     String down =
         grid.members().stream()
             .filter(member ->

@@ -23,9 +23,20 @@ class StatusPlacementTest {
         .forEach(i -> keyspaces.add(settled("a" + i, List.of(1L, 2L, 3L), false)));
     keyspaces.add(
         new ReplicaSet(
-            "moves", 7, 2, List.of(1L, 2L, 3L), 1, true, List.of(3L), List.of(1L), false, false));
+            "moves",
+            7,
+            2,
+            List.of(1L, 2L, 3L),
+            1,
+            true,
+            List.of(3L),
+            List.of(1L),
+            false,
+            false,
+            false));
     keyspaces.add(settled("thin", List.of(1L, 2L, 4L), true));
-    keyspaces.add(new ReplicaSet("void", 8, 1, List.of(4L), 0, false, NONE, NONE, true, true));
+    keyspaces.add(
+        new ReplicaSet("void", 8, 1, List.of(4L), 0, false, NONE, NONE, true, true, false));
 
     assertThat(text(report(3, keyspaces)))
         .containsSubsequence(
@@ -59,7 +70,8 @@ class StatusPlacementTest {
   }
 
   private static ReplicaSet settled(String name, List<Long> replicas, boolean underReplicated) {
-    return new ReplicaSet(name, 9, 3, replicas, 1, false, NONE, NONE, underReplicated, false);
+    return new ReplicaSet(
+        name, 9, 3, replicas, 1, false, NONE, NONE, underReplicated, false, false);
   }
 
   /// The cluster has four members, of which the first ones are up.

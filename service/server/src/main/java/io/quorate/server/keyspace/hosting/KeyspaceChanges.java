@@ -35,6 +35,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, updates, drops and lists keyspaces: submits changes of the cluster's catalogue, which
@@ -175,6 +176,13 @@ public final class KeyspaceChanges {
   /// [#placementSupport].
   public void update(
       String name, List<KeyspaceSetting> settings, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    changeExisting(name, group -> new KeyspaceCommand.Update(group, settings), reply);
+  }
+
+  private void changeExisting(
+      String name,
+      LongFunction<KeyspaceCommand> commandForGroup,
+      Consumer<Outcome<KeyspaceAnswer>> reply) {
     keyspaces.refresh(outcome -> {
       KeyspaceEntry entry = state.catalogue().byName().get(name);
       if (!(outcome instanceof Outcome.Done(_, var index))) {
@@ -182,7 +190,7 @@ public final class KeyspaceChanges {
       } else if (entry == null) {
         reply.accept(new Outcome.Done<>(KeyspaceAnswer.Refusal.NOT_FOUND, index));
       } else {
-        change(new KeyspaceCommand.Update(entry.group(), settings), reply);
+        change(commandForGroup.apply(entry.group()), reply);
       }
     });
   }
@@ -273,6 +281,17 @@ public final class KeyspaceChanges {
     });
   }
 
+  /// Drops a keyspace without asking its group, which may have no majority. Transactions that are
+  /// prepared there end in their other keyspaces alone.
+  public void forceDrop(String name, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    changeExisting(name, group -> dropCommand(name, group), reply);
+  }
+
+  private KeyspaceCommand dropCommand(String name, long group) {
+    return new KeyspaceCommand.Drop(
+        name, canCheck() ? OptionalLong.of(group) : OptionalLong.empty());
+  }
+
   private void closeAndDrop(Participant keyspace, Consumer<Drop> reply) {
     KeyspaceLock.acquire(
         keyspace,
@@ -292,9 +311,8 @@ public final class KeyspaceChanges {
   /// Drops a locked keyspace. If the outcome is unknown, the keyspace stays locked, because it may
   /// still be dropped. The lock is released later, like that of a failed server.
   private void drop(Participant keyspace, KeyspaceLock lock, Consumer<Drop> reply) {
-    OptionalLong group = canCheck() ? OptionalLong.of(keyspace.id().value()) : OptionalLong.empty();
     change(
-        new KeyspaceCommand.Drop(keyspace.name(), group),
+        dropCommand(keyspace.name(), keyspace.id().value()),
         outcome -> {
           boolean stays =
               outcome instanceof Outcome.Refused<KeyspaceAnswer>
