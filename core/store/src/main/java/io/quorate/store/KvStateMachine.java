@@ -179,6 +179,11 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     return hasPrepared;
   }
 
+  /// See [KvStore#residentMemory]. From any thread.
+  public long residentBytes() {
+    return resident.bytes();
+  }
+
   /// See [KvStore#bytesInUse]. From any thread.
   public long bytesInUse() {
     return bytesInUse;

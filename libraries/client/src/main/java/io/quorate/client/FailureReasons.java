@@ -26,6 +26,7 @@ final class FailureReasons {
               "etcdserver: too many requests",
               "quorate: this member has too many requests",
               "quorate: too many clients",
+              "quorate: too many requests",
               "quorate: the session has too many",
               "earlier writes of this session are still open"),
           texts(

@@ -15,6 +15,7 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.NodeEvents;
+import io.quorate.server.admission.Admission;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.Logins;
@@ -117,6 +118,7 @@ public final class ServerCore {
   private final Keyspace keyspace;
   private final HostedKeyspaces keyspaces;
   private final KeyspaceRoutes routes;
+  private final Admission admission;
   private final OpenStreams streams = new OpenStreams();
   private final RemovedReplicas removedReplicas;
   private final Duration requestTimeout;
@@ -176,6 +178,8 @@ public final class ServerCore {
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.removedReplicas = new RemovedReplicas(routes, streams);
     this.requestTimeout = requestTimeout;
+    this.admission = new Admission(accounts.of(Share.COMMANDS), scheduler::nanoTime);
+    admission.reconcile(state.catalogue(), keyspaces.all());
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =
         new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());
@@ -269,6 +273,7 @@ public final class ServerCore {
     moves.reconcile();
     planning.reconcile();
     leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
+    admission.reconcile(state.catalogue(), keyspaces.all());
     users.maintain();
     zone.reconcile(node.clusterVersion());
   }
@@ -402,6 +407,7 @@ public final class ServerCore {
     methods.addAll(new PlacementService(keyspaces, state, poll).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
+    methods.replaceAll(admission::limit);
     return new ClientServices(
         methods,
         new MethodGuard(membership, access, alarms),
@@ -503,6 +509,7 @@ public final class ServerCore {
                     "The release whose formats the members use.")
                 .sample(1, "version", node.clusterVersion().toString()),
         keyspaces.metrics(),
+        admission,
         text ->
             text.gauge(
                 "quorate_transactions_in_doubt",

@@ -120,6 +120,24 @@ class StoreMemoryTest {
         "room for another key", () -> catchThrowable(() -> kv("default").put(put("b"))) == null);
   }
 
+  @Test
+  void the_largest_keyspace_leaves_memory_to_the_others() {
+    PutRequest small = put("a").toBuilder().clearValue().build();
+    kv("default").put(small);
+    grantLeases("orders");
+    var size = server.server().core().keyspaces().find("orders").orElseThrow().size();
+    server.await("a reserve", () -> size.residentReserve() > 0);
+
+    assertThat(catchThrowable(() -> List.of("orders", "orders").forEach(this::grantLeases)))
+        .hasMessage(FULL);
+
+    var leases = LeaseGrpc.newBlockingStub(channel);
+    for (int i = 0; i < 3; i++) {
+      assertThat(leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).getID())
+          .isNotZero();
+    }
+  }
+
   /// Each has too few changes for a write of its own, and all of them are obsolete.
   @Test
   void idle_keyspaces_do_not_keep_their_changes_in_memory() {

@@ -3,6 +3,7 @@ package io.quorate.bench;
 import io.quorate.bench.compare.CompareCommand;
 import io.quorate.bench.compare.FailoverCommand;
 import io.quorate.bench.experiment.CoordinatorCrashCommand;
+import io.quorate.bench.experiment.FairnessCommand;
 import io.quorate.bench.experiment.GroupsCommand;
 import io.quorate.bench.experiment.JoinCommand;
 import io.quorate.bench.experiment.SnapshotsCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
       LeaseBenchCommand.class,
       CompareCommand.class,
       FailoverCommand.class,
+      FairnessCommand.class,
       GroupsCommand.class,
       TransferCommand.class,
       CoordinatorCrashCommand.class,

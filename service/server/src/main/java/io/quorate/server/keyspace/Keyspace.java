@@ -225,6 +225,14 @@ public final class Keyspace {
     compactor.maintain(entry.limits().retention().orElse(compaction), now.getAsLong());
   }
 
+  /// Sets whether this keyspace has to leave memory to others. To be called regularly, on the
+  /// node's thread.
+  public void shareMemory(boolean shares) {
+    size.setSharesMemory(shares);
+    views.setShared(shares);
+    compactor.setResidentReserve(size.residentReserve());
+  }
+
   /// Whether there was ever a lease, as applied by this node. Called on the node's thread.
   public boolean hasUsedLeases() {
     return keys.replica().store().hasUsedLeases();

@@ -28,10 +28,22 @@ public final class OpenViews {
   private final List<LongRead> reads = new ArrayList<>();
 
   private int removedAt = KEPT_MIN;
+  private volatile boolean isShared;
 
   /// @param all the account that all keyspaces share
   public OpenViews(Account all) {
     this.account = all.part();
+  }
+
+  /// While other keyspaces use the account, this one leaves a ninth of the room that they leave it.
+  /// From any thread.
+  void setShared(boolean shared) {
+    isShared = shared;
+  }
+
+  private long room() {
+    long room = account.room();
+    return isShared ? room - Math.max(0, room + account.bytes()) / 9 : room;
   }
 
   /// A read that holds no view until it [begins][LongRead#begin]. From any thread.
@@ -71,7 +83,7 @@ public final class OpenViews {
     long bytes = store.memoryOfViews();
     if (bytes != account.bytes()) {
       account.set(bytes);
-      if (account.room() < 0) {
+      if (room() < 0) {
         limit(store, readBytesMax(store));
         account.set(store.memoryOfViews());
       }
@@ -82,8 +94,7 @@ public final class OpenViews {
   /// the reads.
   private long readBytesMax(KvStore store) {
     long copies = store.memoryOfViews() - store.readers().memory();
-    return Math.max(
-        0, account.room() + store.memoryOfViews() - Math.min(copies, account.bytesMax() / 2));
+    return Math.max(0, room() + store.memoryOfViews() - Math.min(copies, account.bytesMax() / 2));
   }
 
   /// Ends reads until they hold an eighth less than `bytesMax`, so that this is rare.

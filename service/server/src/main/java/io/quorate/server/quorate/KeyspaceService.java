@@ -94,8 +94,8 @@ public final class KeyspaceService {
     KeyspaceLimits limits =
         new KeyspaceLimits(
             checks.retention(message.getRetention()),
-            checks.requestRate(message.getRequestsPerSecond()),
-            checks.byteRate(message.getBytesPerSecond()));
+            checks.rateOf(message.getName(), "requests", message.getRequestsPerSecond()),
+            checks.rateOf(message.getName(), "bytes", message.getBytesPerSecond()));
     OptionalInt replicas =
         message.hasReplicas()
             ? OptionalInt.of(checks.replicasOf(name, message.getReplicas()))
@@ -153,10 +153,13 @@ public final class KeyspaceService {
     }
     if (message.hasRequestsPerSecond()) {
       settings.add(
-          new KeyspaceSetting.RequestRate(checks.requestRate(message.getRequestsPerSecond())));
+          new KeyspaceSetting.RequestRate(
+              checks.rateOf(message.getName(), "requests", message.getRequestsPerSecond())));
     }
     if (message.hasBytesPerSecond()) {
-      settings.add(new KeyspaceSetting.ByteRate(checks.byteRate(message.getBytesPerSecond())));
+      settings.add(
+          new KeyspaceSetting.ByteRate(
+              checks.rateOf(message.getName(), "bytes", message.getBytesPerSecond())));
     }
     if (message.hasReplicas()) {
       settings.add(

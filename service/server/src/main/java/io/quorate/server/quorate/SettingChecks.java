@@ -40,12 +40,13 @@ final class SettingChecks {
     return value;
   }
 
-  long requestRate(long perSecond) {
-    return inRange("the limit of requests per second", perSecond, 0, Long.MAX_VALUE);
-  }
-
-  long byteRate(long perSecond) {
-    return inRange("the limit of bytes per second", perSecond, 0, Long.MAX_VALUE);
+  long rateOf(String keyspace, String unit, long perSecond) {
+    if (perSecond != 0 && keyspace.equals(Keyspaces.OF_TREES)) {
+      object(
+          "the keyspace '%s' cannot have a rate limit, since ZooKeeper's port applies none; omit the limit"
+              .formatted(keyspace));
+    }
+    return inRange("the limit of %s per second".formatted(unit), perSecond, 0, Long.MAX_VALUE);
   }
 
   Duration duration(String setting, long millis) {

@@ -112,6 +112,16 @@ class OpenViewsTest {
   }
 
   @Test
+  void a_keyspace_leaves_room_for_the_views_of_others() {
+    reads.setShared(true);
+    for (int key = 0; key < 3 * KEYS; key++) {
+      var _ = begin();
+      apply(key % KEYS);
+      assertThat(store.readers().memory()).isLessThanOrEqualTo(bytesMax - bytesMax / 9);
+    }
+  }
+
+  @Test
   void readers_never_hold_more_than_the_limit() {
     SplittableRandom random = new SplittableRandom(1);
     List<LongRead> readers = new ArrayList<>();

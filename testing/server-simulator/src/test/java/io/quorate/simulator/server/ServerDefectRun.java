@@ -24,6 +24,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [PlacementUnderFaultsTest#shortScenario].
   private static final String MOVES = "moves";
 
+  /// The same for [FloodedKeyspace].
+  private static final String FLOOD = "flood";
+
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
 
@@ -56,6 +59,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
+    }
+    if (name.equals(FLOOD)) {
+      return seed -> FloodedKeyspace.brokenRule(seed, engine);
     }
     Workload.Kind workload = Workload.Kind.valueOf(name.toUpperCase(Locale.ROOT));
     return seed -> brokenRule(ServersUnderFaultsTest.scenario(workload, engine, seed));

@@ -49,6 +49,13 @@ class BenchProcessTest {
 
   @Test
   @CampaignTest
+  void bench_fairness_measures_a_client_in_each_keyspace() throws Exception {
+    assertThat(run("bench fairness --reads --clients 200 --seconds 1 --rounds 1 --warm-up 0"))
+        .contains("RATIO", "default", "other");
+  }
+
+  @Test
+  @CampaignTest
   void bench_compare_measures_both_servers_and_deletes_its_files() throws Exception {
     requireEtcd();
 

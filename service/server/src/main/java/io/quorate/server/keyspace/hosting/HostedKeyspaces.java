@@ -363,6 +363,9 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Ends overdue leases and compacts the history of all keyspaces. To be called regularly, on the
   /// node's thread.
   public void maintain(AutoCompaction compaction) {
+    // Every server has the default keyspace, so an empty one needs no memory kept for it.
+    int users = hosted.size() - (find(DEFAULT).orElseThrow().size().bytesInUse() == 0 ? 1 : 0);
+    hosted.values().forEach(each -> each.shareMemory(users > 1));
     hosted.values().forEach(each -> each.maintain(compaction, sessionIds, nodeQuotasAreSupported));
     leasesAreSupported = isUsed(Keyspace::hasUsedLeases) || isKnownToAll(Version.LEASES);
     usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);

@@ -55,6 +55,7 @@ final class CompactionPolicy {
 
   private Quota quota;
   private final Account resident;
+  private long residentReserve;
 
   /// Samples of the store's revision that cover the retention period, the oldest first.
   private final ArrayDeque<Long> sampledRevisions = new ArrayDeque<>();
@@ -85,6 +86,10 @@ final class CompactionPolicy {
     this.quota = quota;
     this.resident = resident;
     this.lastSampleNanos = nowNanos;
+  }
+
+  void setResidentReserve(long bytes) {
+    residentReserve = bytes;
   }
 
   void setQuota(Quota changed) {
@@ -213,7 +218,8 @@ final class CompactionPolicy {
   }
 
   private boolean isNearLimit(KvStore store) {
-    return quota.isReached(store.bytesInUse()) || KeyspaceSize.isNearlyFull(resident);
+    return quota.isReached(store.bytesInUse())
+        || KeyspaceSize.isNearlyFull(resident, residentReserve);
   }
 
   private boolean isHalfFullAndGrown(KvStore store) {
@@ -228,6 +234,6 @@ final class CompactionPolicy {
     long historyBytesMax = quota.bytes() / HISTORY_PART;
     return store.bytesInUse() - leastBytesInUse > Math.min(TREE_HISTORY_BYTES_MAX, historyBytesMax)
         || !quota.allows(historyBytesMax, store.bytesInUse())
-        || resident.room() < resident.bytesMax() / HISTORY_PART;
+        || resident.room() - residentReserve < resident.bytesMax() / HISTORY_PART;
   }
 }

@@ -36,6 +36,11 @@ public final class Compactor {
     this.policy = new CompactionPolicy(quota, resident, nowNanos);
   }
 
+  /// See [KeyspaceSize#residentReserve].
+  public void setResidentReserve(long bytes) {
+    policy.setResidentReserve(bytes);
+  }
+
   public void setQuota(Quota quota) {
     policy.setQuota(quota);
   }

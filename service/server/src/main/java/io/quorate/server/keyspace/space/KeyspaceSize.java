@@ -20,6 +20,7 @@ public final class KeyspaceSize {
   private final Account resident;
   private final SpaceRefusals refusals;
   private volatile Quota quota;
+  private volatile boolean sharesMemory;
 
   /// @param resident shared by all keyspaces of the server
   public KeyspaceSize(KeyspaceEntry entry, KvGroup keys, Account resident) {
@@ -36,6 +37,17 @@ public final class KeyspaceSize {
 
   public void setQuota(Quota changed) {
     quota = changed;
+  }
+
+  /// Sets whether the server has other keyspaces that need resident memory.
+  public void setSharesMemory(boolean shares) {
+    sharesMemory = shares;
+  }
+
+  /// What this keyspace leaves free of the resident memory: an eighth of what it holds. So the
+  /// largest keyspace is refused first, and smaller ones can still grow.
+  public long residentReserve() {
+    return sharesMemory ? keys.replica().residentBytes() / 8 : 0;
   }
 
   /// Bytes that count against the quota, as applied by this node.
@@ -60,7 +72,8 @@ public final class KeyspaceSize {
   }
 
   private boolean allows(long growth) {
-    return quota().allows(growth, bytesInUse()) && (growth == 0 || growth <= resident.room());
+    return quota().allows(growth, bytesInUse())
+        && (growth == 0 || growth <= resident.room() - residentReserve());
   }
 
   /// The reason to refuse a request without submitting it, if there is one. As in etcd, the quota
@@ -71,17 +84,27 @@ public final class KeyspaceSize {
 
   /// Whether the account for resident memory refuses requests of ordinary size, or will soon.
   public static boolean isNearlyFull(Account resident) {
-    return new Quota(resident.bytesMax()).isReached(resident.bytes());
+    return isNearlyFull(resident, 0);
+  }
+
+  /// The same for a keyspace with this [reserve][#residentReserve].
+  static boolean isNearlyFull(Account resident, long reserve) {
+    return new Quota(resident.bytesMax()).isReached(resident.bytes() + reserve);
   }
 
   /// Whether requests of ordinary size are refused now, or will be soon.
   public boolean isNearLimit() {
-    return quota().isReached(bytesInUse()) || isNearlyFull(resident);
+    return quota().isReached(bytesInUse()) || isNearlyFull(resident, residentReserve());
   }
 
-  /// If the keyspace's quota refuses requests of ordinary size, or will soon: the reason and a
-  /// remedy, for operators.
+  /// If the keyspace's quota or its part of the memory refuses requests of ordinary size, or will
+  /// soon: the reason and a remedy, for operators.
   public Optional<String> shortage() {
+    if (isNearlyFull(resident, residentReserve()) && !isNearlyFull(resident)) {
+      return Optional.of(
+          "keyspace %s takes %,d of %,d bytes of resident memory, and the rest is kept for other keyspaces; revoke leases, delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
+              .formatted(name, keys.replica().residentBytes(), resident.bytesMax()));
+    }
     long used = bytesInUse();
     return quota().isReached(used)
         ? Optional.of(

@@ -1,0 +1,75 @@
+package io.quorate.server.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.quorate.api.etcd.DeleteRangeRequest;
+import io.quorate.api.etcd.PutRequest;
+import io.quorate.api.etcd.RangeRequest;
+import io.quorate.api.etcd.RequestOp;
+import io.quorate.api.etcd.TxnRequest;
+import io.quorate.server.cluster.KeyspaceLimits;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RateLimitTest {
+  private static final long SECOND = 1_000_000_000;
+
+  private long now;
+
+  private RateLimit limit(long requests, long bytes) {
+    return new RateLimit("a", new KeyspaceLimits(Optional.empty(), requests, bytes), () -> now);
+  }
+
+  private static long admitted(RateLimit limit, int bytes) {
+    return IntStream.range(0, 100)
+        .filter(_ -> limit.admit(RequestKind.WRITE, bytes).isEmpty())
+        .count();
+  }
+
+  @Test
+  void a_burst_has_the_requests_of_one_second_and_refusals_cost_nothing() {
+    RateLimit limit = limit(10, 0);
+    now += 60 * SECOND;
+    assertThat(admitted(limit, 1000)).isEqualTo(10);
+    now += SECOND / 2;
+    assertThat(admitted(limit, 1000)).isEqualTo(5);
+    assertThat(limit.refusals()).isEqualTo(185);
+  }
+
+  @Test
+  void a_request_above_the_limit_passes_and_is_paid_for_afterwards() {
+    RateLimit limit = limit(0, 1000);
+    assertThat(admitted(limit, 3000)).isOne();
+    now += 2 * SECOND;
+    assertThat(admitted(limit, 100)).isZero();
+    now += SECOND;
+    assertThat(admitted(limit, 100)).isEqualTo(10);
+  }
+
+  @Test
+  void reads_get_the_code_that_clients_of_etcd_retry() {
+    RateLimit limit = limit(0, 1);
+    limit.countResponse(1);
+    assertThat(limit.admit(RequestKind.READ, 0).map(Status::getCode))
+        .contains(Status.Code.UNAVAILABLE);
+    assertThat(limit.admit(RequestKind.WRITE, 0).map(Status::getCode))
+        .contains(Status.Code.RESOURCE_EXHAUSTED);
+  }
+
+  @Test
+  void a_txn_is_exempt_only_if_it_deletes_and_puts_nothing() {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()));
+    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.READ);
+    txn.addSuccess(
+        RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.getDefaultInstance()));
+    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.RELEASE);
+    txn.addFailureBuilder()
+        .getRequestTxnBuilder()
+        .addSuccessBuilder()
+        .setRequestPut(PutRequest.getDefaultInstance());
+    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.WRITE);
+  }
+}
