@@ -57,10 +57,11 @@ final class ClientServices {
     this.streams = streams;
     List<ApiMethod> local = methods.stream().map(this::closeable).map(guard::guard).toList();
     var localProbe = KeyspaceProbe.method(selector, alarms);
+    this.forwarder = new Forwarder(forwarding);
+    ApiMethod leaseCheck = guard.routeLeaseChecks(forwarder::routeUnary);
     this.forwarded =
         new ForwardedService(
-            forwarding, Stream.concat(local.stream(), Stream.of(localProbe)).toList());
-    this.forwarder = new Forwarder(forwarding);
+            forwarding, Stream.concat(local.stream(), Stream.of(localProbe, leaseCheck)).toList());
     this.probe = new KeyspaceProbe(forwarder.routeUnary(localProbe));
     this.bindings = new Bindings(forwarding.users(), forwarding.logins());
     this.methods =

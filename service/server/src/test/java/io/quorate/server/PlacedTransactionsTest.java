@@ -6,6 +6,16 @@ import static io.quorate.server.TestServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.auth.Permission;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthRoleAddRequest;
+import io.quorate.api.etcd.AuthRoleGrantPermissionRequest;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.AuthenticateRequest;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RequestOp;
@@ -112,6 +122,57 @@ class PlacedTransactionsTest {
         .getKvs(0)
         .getValue()
         .toStringUtf8();
+  }
+
+  @Test
+  void a_replica_checks_the_rights_to_the_keys_of_a_lease(@TempDir Path folder) {
+    try (PlacedCluster own = new PlacedCluster(2, folder)) {
+      own.create("far", 1);
+      for (long lease : List.of(5L, 6L)) {
+        var _ =
+            LeaseGrpc.newBlockingStub(own.channel(0, "far"))
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
+      }
+      var _ =
+          own.kv(0, "far")
+              .put(PutRequest.newBuilder().setKey(bytes("foreign")).setLease(6).build());
+      String token = logInAsWriterOfKey(AuthGrpc.newBlockingStub(own.channel(0, "far")));
+      var service = TransactionsGrpc.newBlockingStub(own.channel(0, "default", "token", token));
+
+      var _ = service.commit(leasedPut(5));
+      assertThatThrownBy(() -> service.commit(leasedPut(6)))
+          .hasMessageContaining("permission denied");
+
+      var stored =
+          own.kv(1, "far", "token", token)
+              .range(RangeRequest.newBuilder().setKey(bytes("k")).build());
+      assertThat(stored.getKvs(0).getLease()).isEqualTo(5);
+    }
+  }
+
+  private static CommitRequest leasedPut(long lease) {
+    return CommitRequest.newBuilder()
+        .addParts(put("far", PutRequest.newBuilder().setLease(lease)))
+        .build();
+  }
+
+  private static String logInAsWriterOfKey(AuthGrpc.AuthBlockingStub auth) {
+    for (String name : List.of("root", "ann")) {
+      var _ = auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword("p").build());
+      var _ = auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+      var _ =
+          auth.userGrantRole(
+              AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+    }
+    var permission =
+        Permission.newBuilder().setPermType(Permission.Type.READWRITE).setKey(bytes("k"));
+    var _ =
+        auth.roleGrantPermission(
+            AuthRoleGrantPermissionRequest.newBuilder().setName("ann").setPerm(permission).build());
+    var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    return auth.authenticate(
+            AuthenticateRequest.newBuilder().setName("ann").setPassword("p").build())
+        .getToken();
   }
 
   @Test

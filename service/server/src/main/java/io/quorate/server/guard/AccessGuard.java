@@ -18,6 +18,7 @@ import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.transaction.CommitRequest;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome;
@@ -68,6 +69,8 @@ public final class AccessGuard {
   /// The length of all requests that wait for another member.
   private final Account waiting;
 
+  private volatile Optional<RemoteLeaseCheck> remoteLeases = Optional.empty();
+
   /// @param commands the account for the requests that wait for another member
   /// @param threads execute the requests that had to wait
   public AccessGuard(
@@ -100,6 +103,10 @@ public final class AccessGuard {
     } else {
       new Check(request, stream, reply, execution).begin();
     }
+  }
+
+  void useForRemoteLeases(RemoteLeaseCheck check) {
+    remoteLeases = Optional.of(check);
   }
 
   public void ended(StreamAccess stream) {
@@ -334,6 +341,15 @@ public final class AccessGuard {
         return;
       }
       AttachedKeys next = leases.next();
+      Runnable checkOthers =
+          () -> reply.answerBy(threads, call.wrap(() -> checkAttached(leases, rights)));
+      if (request instanceof CommitRequest && keyspaces.findPlaced(next.keyspace()).isPresent()) {
+        call.run(() ->
+            remoteLeases
+                .orElseThrow()
+                .run(next.keyspace(), next.lease().orElseThrow(), reply, checkOthers));
+        return;
+      }
       findKeyspace(
           next.keyspace(),
           keyspace ->
@@ -345,7 +361,7 @@ public final class AccessGuard {
                       reply,
                       isAllowed -> {
                         if (isAllowed) {
-                          reply.answerBy(threads, call.wrap(() -> checkAttached(leases, rights)));
+                          checkOthers.run();
                         } else if (isFinal) {
                           reply.fail(Errors.PERMISSION_DENIED);
                         } else {

@@ -1,6 +1,8 @@
 package io.quorate.server.guard;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.api.etcd.LeaseRevokeRequest;
+import io.quorate.api.etcd.LeaseRevokeResponse;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.StatusRequest;
@@ -13,6 +15,7 @@ import io.quorate.server.rpc.DeferredRequests;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.UnaryMethod;
+import java.util.function.UnaryOperator;
 
 /// Makes methods execute only the requests that this server may execute now, for this client. As in
 /// etcd, a learner only executes requests that it can answer from its own state.
@@ -25,6 +28,17 @@ public final class MethodGuard {
     this.membership = membership;
     this.access = access;
     this.alarms = new AlarmGuard(alarms);
+  }
+
+  /// Lets transactions use leases of keyspaces on other members. To be called before any request.
+  ///
+  /// @param route forwards a method to a replica
+  /// @return the method that this member has to serve for the others
+  public ApiMethod routeLeaseChecks(
+      UnaryOperator<UnaryMethod<LeaseRevokeRequest, LeaseRevokeResponse>> route) {
+    var local = guard(RemoteLeaseCheck.METHOD);
+    access.useForRemoteLeases(new RemoteLeaseCheck(route.apply(local)));
+    return local;
   }
 
   /// The method with all checks.
