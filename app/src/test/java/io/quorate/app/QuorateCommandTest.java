@@ -275,6 +275,8 @@ class QuorateCommandTest {
           bench compare --fail-on-regression --rounds 4 | --rounds 4 is too small for --fail-on-regression
           bench compare --fail-on-regression --workloads store | cannot judge the workload store
           bench groups --engine paxos          | --engine 'paxos' is invalid: expected raft, multi-paxos
+          bench scale --servers 3,2            | --servers 2 is too small: the minimum is 3
+          bench scale --any-member --clients 8 | --clients 8 is too small: the minimum is 9
           bench failover --kills 0             | --kills 0 is too small: the minimum is 1
           bench transfer --accounts 1          | --accounts 1 is too small: the minimum is 2
           bench coordinator-crash --downtime 0 | --downtime 0 is too small: the minimum is 1

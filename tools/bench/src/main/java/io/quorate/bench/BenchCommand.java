@@ -2,6 +2,8 @@ package io.quorate.bench;
 
 import io.quorate.bench.compare.CompareCommand;
 import io.quorate.bench.compare.FailoverCommand;
+import io.quorate.bench.compare.ScaleCommand;
+import io.quorate.bench.compare.TenantsCommand;
 import io.quorate.bench.experiment.CoordinatorCrashCommand;
 import io.quorate.bench.experiment.FairnessCommand;
 import io.quorate.bench.experiment.GroupsCommand;
@@ -33,6 +35,8 @@ import picocli.CommandLine.Command;
       WatchBenchCommand.class,
       LeaseBenchCommand.class,
       CompareCommand.class,
+      ScaleCommand.class,
+      TenantsCommand.class,
       FailoverCommand.class,
       FairnessCommand.class,
       GroupsCommand.class,

@@ -157,6 +157,41 @@ class BenchProcessTest {
     assertThat(report.get("joining").get("puts").asLong()).isPositive();
   }
 
+  @Test
+  @CampaignTest
+  void bench_scale_shows_that_a_server_of_a_larger_cluster_stores_less() throws Exception {
+    ScaleReport report =
+        Json.read(
+            run(
+                "bench scale --json --servers 3,4 --keyspaces 4 --clients 3 --warm-up 100 --requests 2000 --rounds 1 --dir "
+                    + folder),
+            ScaleReport.class);
+
+    assertThat(report.clusters())
+        .extracting(ScaleReport.Cluster::replicasMax)
+        .containsExactly(4L, 3L);
+    assertThat(report.clusters().getLast().busiest(ScaleReport.ServerCost::storedBytes))
+        .isPositive()
+        .isLessThan(report.clusters().getFirst().busiest(ScaleReport.ServerCost::storedBytes));
+    assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @CampaignTest
+  void bench_tenants_measures_both_servers() throws Exception {
+    requireEtcd();
+
+    TenantsCommand.TenantsReport report =
+        Json.read(
+            run("bench tenants --json --tenants 2 --seconds 1 --dir " + folder),
+            TenantsCommand.TenantsReport.class);
+
+    assertThat(report.ours().tenants()).isEqualTo(2);
+    assertThat(report.ours().memory().get(Metric.residentMegabytes)).isPositive();
+    assertThat(report.theirs().tenants()).isOne();
+    assertThatFolderIsEmpty();
+  }
+
   /// Clients must be able to write within the deadline, or the load never begins.
   private static String timing() {
     long election = ClusterTiming.ofThisMachine().electionTimeout().toMillis();

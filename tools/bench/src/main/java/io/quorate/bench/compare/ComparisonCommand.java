@@ -3,7 +3,6 @@ package io.quorate.bench.compare;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.process.EtcdBinary;
 import io.quorate.cli.process.Quorate;
-import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -15,7 +14,8 @@ import picocli.CommandLine.Option;
 
 /// The base of benchmarks that compare this server with etcd or with another build, or Multi-Paxos
 /// with Raft. It deletes all data and stops all processes at the end, also after an interrupt.
-abstract sealed class ComparisonCommand extends Subcommand permits CompareCommand, FailoverCommand {
+abstract sealed class ComparisonCommand extends Subcommand
+    permits CompareCommand, FailoverCommand, TenantsCommand {
   /// The options that choose the other side.
   private static final List<String> RIVALS = List.of("--baseline", "--engines", "--etcd");
 
@@ -79,9 +79,7 @@ abstract sealed class ComparisonCommand extends Subcommand permits CompareComman
     if (!Files.isDirectory(base)) {
       throw usageError("--dir %s is not a directory".formatted(base));
     }
-    Path folder = Files.createTempDirectory(base, "quorate-bench-");
-    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> clear(folder)));
-    Report report = compareIn(folder);
+    Report report = compareIn(ScratchDirectory.createIn(base));
     show(json, report, Report::print);
     return report.passes() ? 0 : 1;
   }
@@ -139,14 +137,6 @@ abstract sealed class ComparisonCommand extends Subcommand permits CompareComman
   /// Whether both clusters run on the JVM and need a warm-up.
   final boolean bothAreOurs() {
     return engines || hasBaseline();
-  }
-
-  /// Runs at each exit, also after Ctrl-C.
-  private static void clear(Path folder) {
-    List<ProcessHandle> children = ProcessHandle.current().descendants().toList();
-    children.forEach(ProcessHandle::destroyForcibly);
-    children.forEach(child -> child.onExit().join());
-    LocalCluster.delete(folder);
   }
 
   private String missingEtcd() {
