@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
@@ -15,29 +16,21 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the commands of `docs/tutorial.md` into one shell.
+/// Types the commands of a tutorial into one shell.
 @SystemTest
 class TutorialProcessTest {
   private static final Path ROOT = Checkout.ROOT;
 
-  /// The ports of the page. Others may use them here.
-  private static final List<String> PORTS = List.of("2379", "2380", "2479", "2480", "2579", "2580");
+  /// The ports of the pages. Others may use them here.
+  private static final List<String> PORTS =
+      List.of("2379", "2380", "2479", "2480", "2579", "2580", "2679", "2680");
 
   @TempDir private Path folder;
 
   @Test
   void the_commands_work_as_printed() throws Exception {
-    Child shell =
-        Child.of("bash", "-c", "trap 'echo FAILED: $BASH_COMMAND' ERR\n" + commands())
-            .variable("QUORATE_BUILD", "no");
-    String printed;
-    try {
-      printed = shell.in(folder).within(Duration.ofMinutes(3)).run().output();
-    } finally {
-      for (String name : List.of("n1", "n2", "n3")) {
-        end(folder.resolve("first-hour").resolve(name + ".pid"));
-      }
-    }
+    String printed = follow("tutorial.md", "first-hour", Duration.ofMinutes(3));
+
     assertThat(printed.lines().filter(line -> line.startsWith("FAILED")))
         .as(printed)
         .isNotEmpty()
@@ -55,6 +48,43 @@ class TutorialProcessTest {
             "Restored member");
   }
 
+  @Test
+  @CampaignTest
+  void scaling_out_works_as_printed() throws Exception {
+    String printed = follow("scaling-out.md", "scaling-out", Duration.ofMinutes(10));
+
+    assertThat(printed.lines().filter(line -> line.startsWith("FAILED")))
+        .as(printed)
+        .containsExactly("FAILED: ETCDCTL_USER=blue:secret quorate get owner --keyspace red");
+    assertThat(printed)
+        .containsSubsequence(
+            "team blue",
+            "PERMISSION_DENIED",
+            "n4",
+            "team blue",
+            "team green",
+            "team red",
+            "team white",
+            "under-replicated",
+            "team red");
+  }
+
+  /// Returns the output of a page's commands.
+  ///
+  /// @param directory where the page keeps the process ids of its servers
+  private String follow(String page, String directory, Duration timeout) throws Exception {
+    Child shell =
+        Child.of("bash", "-c", "trap 'echo FAILED: $BASH_COMMAND' ERR\n" + commands(page))
+            .variable("QUORATE_BUILD", "no");
+    try {
+      return shell.in(folder).within(timeout).run().output();
+    } finally {
+      for (String name : List.of("n1", "n2", "n3", "n4")) {
+        end(folder.resolve(directory).resolve(name + ".pid"));
+      }
+    }
+  }
+
   private static void end(Path pid) throws IOException {
     if (Files.exists(pid)) {
       ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
@@ -62,16 +92,16 @@ class TutorialProcessTest {
     }
   }
 
-  private String commands() throws IOException {
+  private String commands(String page) throws IOException {
     String commands =
-        Files.readAllLines(ROOT.resolve("docs/tutorial.md")).stream()
+        Files.readAllLines(ROOT.resolve("docs").resolve(page)).stream()
             .filter(line -> line.startsWith("    "))
             .map(line -> line.substring(4))
             .filter(line -> !line.startsWith("tar "))
             .collect(Collectors.joining("\n"))
             .replace("$PWD/quorate-VERSION/bin", ROOT.toAbsolutePath().normalize().toString());
     // A busy machine starts programs slowly.
-    commands = commands.replace("sleep 2", "sleep 6").replace("sleep 1", "sleep 3");
+    commands = commands.replace("sleep 2\n", "sleep 6\n").replace("sleep 1\n", "sleep 3\n");
     List<Integer> free = LocalCluster.freePorts(PORTS.size());
     for (int i = 0; i < PORTS.size(); i++) {
       commands = commands.replace(PORTS.get(i), "port" + i + "_");
