@@ -30,7 +30,8 @@ enum Stage {
       return DEFECTS;
     } else if (test.usesSeeds()) {
       return SEEDS;
-    } else if (name.matches("(Kubernetes|Kafka|Dubbo|Patroni|Projects)ProcessTest")
+    } else if (name.matches(
+            "(Kubernetes|KubernetesTenants|Kafka|Dubbo|Patroni|Projects)ProcessTest")
         || name.equals("OrdersApplicationTest")
         || test.name().startsWith("io.quorate.jta.bank.")) {
       return PROGRAMS;

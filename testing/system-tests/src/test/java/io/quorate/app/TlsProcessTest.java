@@ -6,8 +6,6 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
@@ -54,14 +52,10 @@ class TlsProcessTest {
 
   @Test
   void only_clients_with_a_certificate_of_the_authority_are_served() throws Exception {
-    X509Bundle authority =
-        new CertificateBuilder()
-            .subject("CN=authority")
-            .setIsCertificateAuthority(true)
-            .buildSelfSigned();
-    Path authorityFile = write("authority.pem", authority.getCertificatePEM());
-    KeyPairFiles node = certificate("node", authority);
-    KeyPairFiles client = certificate("client", authority);
+    CertificateAuthority authority = new CertificateAuthority(folder);
+    Path authorityFile = authority.file();
+    KeyPairFiles node = authority.issue("node");
+    KeyPairFiles client = authority.issue("client");
     Tls tls = ClientTls.load(Optional.of(authorityFile), Optional.of(client), Trust.VERIFIED);
     start(
         tls,
@@ -202,23 +196,6 @@ class TlsProcessTest {
 
   private Path log(int node) {
     return folder.resolve("node" + node + ".log");
-  }
-
-  private KeyPairFiles certificate(String name, X509Bundle authority) throws Exception {
-    X509Bundle bundle =
-        new CertificateBuilder()
-            .subject("CN=" + name)
-            .addSanIpAddress("127.0.0.1")
-            .addExtendedKeyUsageServerAuth()
-            .addExtendedKeyUsageClientAuth()
-            .buildIssuedBy(authority);
-    return new KeyPairFiles(
-        write(name + ".pem", bundle.getCertificatePEM()),
-        write(name + "-key.pem", bundle.getPrivateKeyPEM()));
-  }
-
-  private Path write(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text);
   }
 
   private static List<String> etcdctl(List<String> flags, String... arguments) {

@@ -1,0 +1,255 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.cli.process.Quorate;
+import io.quorate.client.ClientTls;
+import io.quorate.client.ClusterPlacement;
+import io.quorate.client.ClusterPlacement.ReplicaSet;
+import io.quorate.client.Credentials;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Keyspace;
+import io.quorate.client.Outcome;
+import io.quorate.client.PlacementOptions;
+import io.quorate.client.ReadLevel;
+import io.quorate.client.ReadOptions;
+import io.quorate.net.tls.KeyPairFiles;
+import io.quorate.net.tls.Tls;
+import io.quorate.net.tls.TlsOptions.Trust;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testsupport.CampaignTest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Several control planes in one cluster, as in `docs/scaling-out.md`. Their settings differ only
+/// in the client certificate. They know only the founders, which forward calls once replicas have
+/// moved.
+@CampaignTest
+class KubernetesTenantsProcessTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final List<String> NAMES = List.of("blue", "green", "red");
+  private static final String SECRETS = "/api/v1/namespaces/default/secrets";
+  private static final String SECRET_KEYS = "/registry/secrets/default/";
+  private static final String CONFIG_MAP_KEYS = "/registry/configmaps/default/";
+
+  private record Tenant(String name, Tls tls, ControlPlane plane, ControlPlaneClients clients) {}
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final Map<String, String> secureUrlsByMember = new TreeMap<>();
+  private final List<Tenant> tenants = new ArrayList<>();
+
+  @TempDir private Path folder;
+  private CertificateAuthority authority;
+  private LocalCluster cluster;
+  private EtcdClient root;
+
+  @BeforeEach
+  void startCluster() throws Exception {
+    authority = new CertificateAuthority(folder);
+    KeyPairFiles identity = authority.issue("member");
+    cluster = closeLater(Quorate.cluster(folder, 3, List.of()));
+    for (ServerProcess node : cluster.nodes()) {
+      String url = "https://127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
+      secureUrlsByMember.put(node.name(), url);
+      cluster.withFlags(
+          node,
+          "--listen-client-urls=http://%s,%s".formatted(node.endpoint(), url),
+          "--cert-file=" + identity.certificate(),
+          "--key-file=" + identity.key(),
+          "--trusted-ca-file=" + authority.file(),
+          "--client-cert-auth");
+    }
+    cluster.start();
+    Etcdctl.run(cluster.endpoints(), "user", "add", "root:secret");
+    Etcdctl.run(cluster.endpoints(), "auth", "enable");
+    Credentials user = new Credentials("root", "secret");
+    root =
+        closeLater(
+            EtcdClient.of(
+                cluster.nodes().stream()
+                    .map(node -> node.endpoint().withCredentials(user))
+                    .toList(),
+                TIMEOUT));
+    root.keyspaceAdmin()
+        .configurePlacement(
+            PlacementOptions.NONE.withDefaultReplicas(3).withReplaceAfter(Duration.ofSeconds(15)));
+  }
+
+  @AfterEach
+  void closeAll() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
+    }
+  }
+
+  @Test
+  void tenants_lose_nothing_and_stay_apart_while_the_cluster_grows_and_loses_a_member()
+      throws Exception {
+    for (String name : NAMES) {
+      tenants.add(startTenant(name));
+    }
+    checkTenants();
+
+    addMember();
+    addMember();
+    ClusterPlacement grown = awaitReplicasOn(5);
+    checkTenants();
+
+    killFounderWithMostLeaders(grown);
+    tenants.forEach(tenant -> tenant.clients.awaitWrites());
+    awaitReplicasOn(4);
+    checkTenants();
+
+    tenants.forEach(this::awaitCompaction);
+    assertThat(revisions(root, "/")).as("the keyspace default").isEmpty();
+  }
+
+  private Tenant startTenant(String name) throws Exception {
+    root.createKeyspace(name);
+    Etcdctl.run(cluster.endpoints(), "--user=root:secret", "user", "add", name, "--no-password");
+    root.keyspaceAdmin().bindUser(name, name);
+    KeyPairFiles identity = authority.issue(name);
+    ControlPlane plane = closeLater(new ControlPlane(folder.resolve(name)));
+    plane.startApiServer(
+        "--etcd-servers=" + String.join(",", secureUrlsByMember.values()),
+        "--etcd-cafile=" + authority.file(),
+        "--etcd-certfile=" + identity.certificate(),
+        "--etcd-keyfile=" + identity.key(),
+        "--etcd-compaction-interval=20s");
+    ControlPlaneClients clients = closeLater(new ControlPlaneClients(plane));
+    clients.awaitWrites();
+    plane.call("POST", SECRETS, "{\"metadata\":{\"name\":\"%s\"}}".formatted(name));
+    return new Tenant(
+        name,
+        ClientTls.load(Optional.of(authority.file()), Optional.of(identity), Trust.VERIFIED),
+        plane,
+        clients);
+  }
+
+  /// The cluster refuses a member until the previous one has been connected for a while.
+  private void addMember() {
+    ServerProcess node = cluster.newMember();
+    LocalCluster.await(
+        "the addition of " + node.name(),
+        () -> attempt(() -> root.addMember(List.of(node.peerUrl()))));
+    node.start();
+    awaitReplicasOn(cluster.nodes().size());
+  }
+
+  /// Waits until each tenant has three working replicas, on so many members in all.
+  private ClusterPlacement awaitReplicasOn(int members) {
+    return LocalCluster.await(
+        "replicas on %d members".formatted(members),
+        () -> attempt(root.keyspaceAdmin()::placement).filter(each -> isSettledOn(members, each)));
+  }
+
+  private static boolean isSettledOn(int members, ClusterPlacement placement) {
+    List<ReplicaSet> sets = ofTenants(placement);
+    return sets.stream()
+            .allMatch(set -> set.replicas().size() == 3 && !set.moving() && !set.underReplicated())
+        && sets.stream().flatMap(set -> set.replicas().stream()).distinct().count() == members;
+  }
+
+  private static List<ReplicaSet> ofTenants(ClusterPlacement placement) {
+    return placement.keyspaces().stream().filter(set -> NAMES.contains(set.name())).toList();
+  }
+
+  private void killFounderWithMostLeaders(ClusterPlacement placement) {
+    List<Long> leaders = ofTenants(placement).stream().map(ReplicaSet::leader).toList();
+    String name =
+        placement.members().stream()
+            .filter(member -> secureUrlsByMember.containsKey(member.name()))
+            .max(Comparator.comparing(member -> Collections.frequency(leaders, member.id())))
+            .orElseThrow()
+            .name();
+    secureUrlsByMember.remove(name);
+    cluster.nodes().stream().filter(node -> node.name().equals(name)).forEach(ServerProcess::kill);
+  }
+
+  /// Also reads the store at each founder, because kube-apiserver's cache could hide a loss.
+  private void checkTenants() {
+    for (Tenant tenant : tenants) {
+      tenant.clients.awaitWrites();
+      tenant.clients.check();
+      assertThat(ControlPlane.versions(tenant.plane.get(SECRETS))).containsOnlyKeys(tenant.name);
+      Map<String, Long> listed = ControlPlane.versions(tenant.plane.get(ControlPlaneClients.PATH));
+      for (String url : secureUrlsByMember.values()) {
+        try (EtcdClient client = EtcdClient.of(Endpoint.parse(url).withTls(tenant.tls), TIMEOUT)) {
+          assertThat(revisions(client, CONFIG_MAP_KEYS)).containsAllEntriesOf(listed);
+          assertConfined(client, tenant.name);
+        }
+      }
+    }
+  }
+
+  private static void assertConfined(EtcdClient client, String own) {
+    assertThat(revisions(client, SECRET_KEYS)).containsOnlyKeys(own);
+    assertThat(client.keyspaces()).extracting(Keyspace::name).containsExactly(own);
+    for (String other : NAMES) {
+      if (!other.equals(own)) {
+        assertThatThrownBy(() -> revisions(client.inKeyspace(other), SECRET_KEYS))
+            .hasMessageContaining("PERMISSION_DENIED");
+        assertThat(client.inKeyspace(other).deletePrefix(Bytes.utf8(SECRET_KEYS)))
+            .isInstanceOf(Outcome.Failed.class);
+      }
+    }
+  }
+
+  /// The revision of each key with this prefix, by the rest of the key.
+  private static Map<String, Long> revisions(EtcdClient client, String prefix) {
+    return client.getPrefix(Bytes.utf8(prefix), ReadLevel.LINEARIZABLE).keyValues().stream()
+        .collect(
+            Collectors.toMap(
+                each -> each.key().toUtf8().substring(prefix.length()), KeyValue::modRevision));
+  }
+
+  private void awaitCompaction(Tenant tenant) {
+    LocalCluster.await(
+        "a compaction by " + tenant.name,
+        () -> {
+          try {
+            var _ =
+                root.inKeyspace(tenant.name)
+                    .get(KeyRange.key(Bytes.utf8("k")), ReadOptions.DEFAULT.atRevision(1));
+            return Optional.empty();
+          } catch (EtcdException e) {
+            return Optional.of(e).filter(_ -> e.getMessage().contains("compacted"));
+          }
+        });
+  }
+
+  private static <T> Optional<T> attempt(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (EtcdException _) {
+      return Optional.empty();
+    }
+  }
+
+  private <T extends AutoCloseable> T closeLater(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+}
