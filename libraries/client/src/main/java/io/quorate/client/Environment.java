@@ -8,6 +8,7 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.quorate.bytes.system.Retry;
+import io.quorate.client.callback.CallerFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,11 @@ public interface Environment extends Retry.Clock, Retry.Timer {
   ///
   /// @return whether it is complete
   boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
+
+  /// Completes the futures that the program has got.
+  default Executor callbackThreads() {
+    return CallerFuture.THREADS;
+  }
 
   /// For the calling thread.
   RandomGenerator random();

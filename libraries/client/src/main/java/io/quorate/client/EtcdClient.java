@@ -155,7 +155,8 @@ public final class EtcdClient implements AutoCloseable {
   /// As [#put]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<Written>> putAsync(Bytes key, Bytes value) {
-    return CallerFuture.of(put(ProtoBytes.put(key, value, 0)));
+    return CallerFuture.of(
+        calls.environment().callbackThreads(), put(ProtoBytes.put(key, value, 0)));
   }
 
   /// Sets a key that exists until the lease ends. If the lease has ended, the put fails with
@@ -174,7 +175,8 @@ public final class EtcdClient implements AutoCloseable {
   /// As [#put]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<Written>> putAsync(Bytes key, Bytes value, Lease lease) {
-    return CallerFuture.of(put(ProtoBytes.put(key, value, lease.id())));
+    return CallerFuture.of(
+        calls.environment().callbackThreads(), put(ProtoBytes.put(key, value, lease.id())));
   }
 
   private CompletableFuture<Outcome<Written>> put(PutRequest request) {
@@ -232,7 +234,7 @@ public final class EtcdClient implements AutoCloseable {
   /// As [#delete(KeyRange)]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<Deleted>> deleteAsync(KeyRange keys) {
-    return CallerFuture.of(deletion(keys));
+    return CallerFuture.of(calls.environment().callbackThreads(), deletion(keys));
   }
 
   private CompletableFuture<Outcome<Deleted>> deletion(KeyRange keys) {
@@ -273,7 +275,7 @@ public final class EtcdClient implements AutoCloseable {
   /// As [#txn(Txn)]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<TxnResult>> txnAsync(Txn txn) {
-    return CallerFuture.of(execute(txn));
+    return CallerFuture.of(calls.environment().callbackThreads(), execute(txn));
   }
 
   /// As [#txnAsync(Txn)]. What is attached to the future runs in this executor. With
@@ -303,7 +305,9 @@ public final class EtcdClient implements AutoCloseable {
 
   /// As [#get]; the future fails with an [EtcdException].
   public CompletableFuture<Found> getAsync(Bytes key, ReadLevel level) {
-    return CallerFuture.of(range(KeyRange.key(key), ReadOptions.DEFAULT.withLevel(level)));
+    return CallerFuture.of(
+        calls.environment().callbackThreads(),
+        range(KeyRange.key(key), ReadOptions.DEFAULT.withLevel(level)));
   }
 
   /// All keys that start with this prefix; no bytes are a prefix of every key.
@@ -367,7 +371,8 @@ public final class EtcdClient implements AutoCloseable {
   /// As [#watch]; the future fails with an [EtcdException]. If the program cancels or completes it,
   /// the watch ends.
   public CompletableFuture<Watch> watchAsync(KeyRange keys, WatchOptions options) {
-    return CallerFuture.of(Watch.start(calls, keys, options), Watch::close);
+    return CallerFuture.of(
+        calls.environment().callbackThreads(), Watch.start(calls, keys, options), Watch::close);
   }
 
   /// Creates a lease, which the client renews until it is closed.
@@ -384,6 +389,7 @@ public final class EtcdClient implements AutoCloseable {
   /// the lease is revoked.
   public CompletableFuture<Lease> leaseAsync(Duration ttl) {
     return CallerFuture.of(
+        calls.environment().callbackThreads(),
         leases.grant(ttl),
         lease -> {
           var unused = lease.closeAsync();
@@ -665,7 +671,8 @@ public final class EtcdClient implements AutoCloseable {
 
   /// As [#call]; the future fails with an [EtcdException].
   public <Q, R> CompletableFuture<R> callAsync(MethodDescriptor<Q, R> method, Q request) {
-    return CallerFuture.of(calls.change(method, request, Function.identity()));
+    return CallerFuture.of(
+        calls.environment().callbackThreads(), calls.change(method, request, Function.identity()));
   }
 
   /// Writes a backup of all keyspaces, in which no transaction is half applied. Otherwise as

@@ -5,6 +5,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 import io.quorate.client.callback.CallerFuture;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apiguardian.api.API;
 
 /// A lease of this client. Keys that were put with it exist until it ends. The client renews it in
@@ -62,7 +63,7 @@ public final class Lease implements AutoCloseable {
   /// Ends when the lease is lost. If the lease is closed before, the future fails. Its tasks may
   /// block.
   public CompletableFuture<Void> lost() {
-    return CallerFuture.of(lost.copy());
+    return CallerFuture.of(callbackThreads(), lost.copy());
   }
 
   /// As [#lost], for tasks of the client, which do not block.
@@ -79,7 +80,7 @@ public final class Lease implements AutoCloseable {
 
   /// As [#close]. The future never fails.
   public CompletableFuture<Void> closeAsync() {
-    return CallerFuture.of(revoke().copy());
+    return CallerFuture.of(callbackThreads(), revoke().copy());
   }
 
   /// As [#closeAsync], for tasks of the client, which do not block.
@@ -107,5 +108,9 @@ public final class Lease implements AutoCloseable {
     ended = true;
     lost.complete(null);
     gone.complete(null);
+  }
+
+  Executor callbackThreads() {
+    return keeper.environment().callbackThreads();
   }
 }

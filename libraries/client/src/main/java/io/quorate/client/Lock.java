@@ -73,7 +73,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// As [#put]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<Written>> putAsync(Bytes key, Bytes value) {
-    return CallerFuture.of(put(ProtoBytes.put(key, value, 0)));
+    return CallerFuture.of(place.lease.callbackThreads(), put(ProtoBytes.put(key, value, 0)));
   }
 
   final CompletableFuture<Outcome<Written>> put(PutRequest put) {
@@ -91,7 +91,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// As [#delete]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<Deleted>> deleteAsync(Bytes key) {
-    return CallerFuture.of(deletion(key));
+    return CallerFuture.of(place.lease.callbackThreads(), deletion(key));
   }
 
   private CompletableFuture<Outcome<Deleted>> deletion(Bytes key) {
@@ -112,7 +112,7 @@ public sealed class Lock implements AutoCloseable permits Leadership {
   /// As [#txn(Txn)]. The future always ends with an outcome.
   @CheckReturnValue
   public CompletableFuture<Outcome<TxnResult>> txnAsync(Txn txn) {
-    return CallerFuture.of(execute(txn.request(), TxnResult::of));
+    return CallerFuture.of(place.lease.callbackThreads(), execute(txn.request(), TxnResult::of));
   }
 
   /// As [#txn(Txn)], for a message of etcd's API.

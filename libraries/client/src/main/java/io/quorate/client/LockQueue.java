@@ -131,6 +131,7 @@ final class LockQueue<L extends Lock> {
 
     CompletableFuture<L> future() {
       return CallerFuture.of(
+          calls.environment().callbackThreads(),
           acquired,
           lock -> {
             var unused = lock.closeAsync();

@@ -106,7 +106,7 @@ public final class Watch implements AutoCloseable {
   /// As [#next]; the future fails with an [EtcdException]. If it is cancelled, or has timed out,
   /// the next call returns what it would have returned.
   public CompletableFuture<WatchResult> nextAsync() {
-    return next(new CallerFuture<>());
+    return next(new CallerFuture<>(calls.environment().callbackThreads()));
   }
 
   /// @param caller gets the result

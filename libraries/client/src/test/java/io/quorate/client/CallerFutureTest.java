@@ -26,7 +26,9 @@ class CallerFutureTest {
     List<CompletableFuture<Integer>> waiting = new ArrayList<>();
     CompletableFuture<Integer> first = new CompletableFuture<>();
     for (int i = 0; i < 50; i++) {
-      waiting.add(CallerFuture.of(first).thenApply(one -> one + CallerFuture.of(second).join()));
+      waiting.add(
+          CallerFuture.of(CallerFuture.THREADS, first)
+              .thenApply(one -> one + CallerFuture.of(CallerFuture.THREADS, second).join()));
     }
     first.complete(1); // would not return if it ran a callback
     second.complete(2);
@@ -41,10 +43,10 @@ class CallerFutureTest {
     CountDownLatch ended = new CountDownLatch(50);
     for (int i = 0; i < 50; i++) {
       var outer =
-          CallerFuture.of(first)
+          CallerFuture.of(CallerFuture.THREADS, first)
               .thenRun(() -> {
                 CountDownLatch latch = new CountDownLatch(1);
-                var inner = CallerFuture.of(second).thenRun(latch::countDown);
+                var inner = CallerFuture.of(CallerFuture.THREADS, second).thenRun(latch::countDown);
                 assertThat(inner).isNotNull();
                 awaitUninterruptibly(latch);
                 ended.countDown();
@@ -76,7 +78,7 @@ class CallerFutureTest {
   /// Runs this when a request is answered, which is now.
   private static CompletableFuture<Void> callback(Runnable work) {
     CompletableFuture<Integer> request = new CompletableFuture<>();
-    CompletableFuture<Void> end = CallerFuture.of(request).thenRun(work);
+    CompletableFuture<Void> end = CallerFuture.of(CallerFuture.THREADS, request).thenRun(work);
     request.complete(1);
     return end;
   }
@@ -112,14 +114,14 @@ class CallerFutureTest {
           }
         };
     CompletableFuture<Integer> closed = new CompletableFuture<>();
-    CallerFuture.of(request, closed::complete).complete(2);
+    CallerFuture.of(CallerFuture.THREADS, request, closed::complete).complete(2);
     assertThat(closed.join()).isEqualTo(1);
   }
 
   @Test
   void a_request_is_cancelled_with_the_future_of_its_caller() {
     CompletableFuture<Integer> request = new CompletableFuture<>();
-    assertThat(CallerFuture.of(request).cancel(false)).isTrue();
+    assertThat(CallerFuture.of(CallerFuture.THREADS, request).cancel(false)).isTrue();
     assertThat(request).isCancelled();
   }
 

@@ -14,27 +14,35 @@ import java.util.function.Consumer;
 public final class CallerFuture<T> extends CompletableFuture<T> {
   public static final Executor THREADS = new CallerThreads();
 
+  private final Executor threads;
   private final Future<?> request;
   private final AtomicBoolean isDecided = new AtomicBoolean();
 
   /// For results that have to reach exactly one caller: the client completes this object itself,
   /// and learns whether the program has given up before.
   public CallerFuture() {
-    this(CompletableFuture.completedFuture(null));
+    this(THREADS);
   }
 
-  private CallerFuture(Future<?> request) {
+  /// @param threads completes this future, and so runs the program's callbacks
+  public CallerFuture(Executor threads) {
+    this(threads, CompletableFuture.completedFuture(null));
+  }
+
+  private CallerFuture(Executor threads, Future<?> request) {
+    this.threads = threads;
     this.request = request;
   }
 
   /// The result of a request, which is cancelled when the program gives up.
-  public static <T> CompletableFuture<T> of(CompletableFuture<T> request) {
+  public static <T> CompletableFuture<T> of(Executor threads, CompletableFuture<T> request) {
     // What is attached to a finished request runs at once, on the program's own thread.
-    return request.isDone() ? request : following(request);
+    return request.isDone() ? request : following(threads, request);
   }
 
-  private static <T> CompletableFuture<T> following(CompletableFuture<T> request) {
-    CallerFuture<T> caller = new CallerFuture<>(request);
+  private static <T> CompletableFuture<T> following(
+      Executor threads, CompletableFuture<T> request) {
+    CallerFuture<T> caller = new CallerFuture<>(threads, request);
     var unused =
         request.whenComplete((result, error) -> {
           if (error == null) {
@@ -46,12 +54,13 @@ public final class CallerFuture<T> extends CompletableFuture<T> {
     return caller;
   }
 
-  /// As [#of(CompletableFuture)], for a result that has to be closed. If the program has completed
-  /// the future in any way, it never gets the result, so this closes it.
+  /// As [#of(Executor, CompletableFuture)], for a result that has to be closed. If the program has
+  /// completed the future in any way, it never gets the result, so this closes it.
   ///
   /// @param request closes its result itself if it is cancelled first
-  public static <T> CompletableFuture<T> of(CompletableFuture<T> request, Consumer<T> close) {
-    CompletableFuture<T> caller = following(request);
+  public static <T> CompletableFuture<T> of(
+      Executor threads, CompletableFuture<T> request, Consumer<T> close) {
+    CompletableFuture<T> caller = following(threads, request);
     var unused =
         caller.whenComplete((received, error) -> {
           request.cancel(false);
@@ -89,9 +98,9 @@ public final class CallerFuture<T> extends CompletableFuture<T> {
     return isFirst;
   }
 
-  private static boolean run(Runnable end) {
+  private boolean run(Runnable end) {
     try {
-      THREADS.execute(end);
+      threads.execute(end);
     } catch (RuntimeException | Error e) { // no thread can be started
       end.run();
     }

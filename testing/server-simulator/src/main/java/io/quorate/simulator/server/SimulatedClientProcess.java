@@ -87,6 +87,12 @@ final class SimulatedClientProcess implements ClientProcess, Environment {
     return this;
   }
 
+  /// A real thread would race with the simulation.
+  @Override
+  public Executor callbackThreads() {
+    return Runnable::run;
+  }
+
   @Override
   public void startThread(Runnable work) {
     Coroutine thread = new Coroutine(work);
