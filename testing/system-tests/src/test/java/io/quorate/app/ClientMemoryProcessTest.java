@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
@@ -101,7 +103,15 @@ class ClientMemoryProcessTest {
 
   @Test
   void leases() throws Exception {
-    LeaseGrpc.LeaseStub leases = LeaseGrpc.newStub(channel());
+    fillWithLeases("default");
+  }
+
+  private void fillWithLeases(String keyspace) throws Exception {
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("quorate-keyspace", Metadata.ASCII_STRING_MARSHALLER), keyspace);
+    LeaseGrpc.LeaseStub leases =
+        LeaseGrpc.newStub(channel())
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     Calls calls = new Calls(200);
 
     for (int i = 0; i < 1_000_000 && calls.errors.isEmpty(); i++) {
@@ -172,11 +182,18 @@ class ClientMemoryProcessTest {
     }
   }
 
-  /// The sessions stay until they expire. Leases fill the memory first, which is quicker.
+  /// The sessions stay until they expire. Leases fill the memory first, which is quicker. That
+  /// takes several keyspaces, because each leaves some room for the others.
   @Test
   void sessions_that_are_never_closed() throws Exception {
     session().close();
-    leases();
+    List<String> keyspaces = List.of("a", "b", "c");
+    try (EtcdClient client = EtcdClient.of(server.endpoint(), Duration.ofSeconds(30))) {
+      keyspaces.forEach(client::createKeyspace);
+    }
+    for (String keyspace : keyspaces) {
+      fillWithLeases(keyspace);
+    }
     int refused = 0;
 
     for (int i = 0; i < 1000; i++) {
