@@ -1,4 +1,7 @@
 package io.quorate.server.cluster;
 
+import io.quorate.server.auth.AuthAnswer;
+
 /// The result of a command to [ClusterState].
-public interface ClusterAnswer {}
+public sealed interface ClusterAnswer
+    permits MemberAnswer, KeyspaceAnswer, AuthAnswer, AlarmAnswer, PlacementAnswer {}

@@ -7,7 +7,8 @@ import io.quorate.server.auth.AuthCommand;
 import java.io.IOException;
 
 /// A command to [ClusterState].
-public interface ClusterCommand {
+public sealed interface ClusterCommand
+    permits MemberCommand, KeyspaceCommand, AuthCommand, AlarmCommand, PlacementCommand {
   /// The command as stored in the log.
   Bytes encode();
 

@@ -163,8 +163,6 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         case AuthCommand about -> apply(index, about);
         case AlarmCommand about -> apply(about);
         case PlacementCommand about -> apply(about);
-        case ClusterCommand other ->
-            throw new IllegalStateException("no rule for " + other.getClass());
       };
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the command at index " + index, e);
