@@ -13,6 +13,7 @@ module io.quorate.api {
   requires transitive io.grpc.stub;
   requires io.grpc.protobuf;
 
+  exports io.quorate.api.activity;
   exports io.quorate.api.auth;
   exports io.quorate.api.election;
   exports io.quorate.api.etcd;
