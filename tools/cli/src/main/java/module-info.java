@@ -19,6 +19,8 @@ module io.quorate.cli {
       io.quorate.migrate,
       io.quorate.simulate,
       io.quorate.verify;
+  exports io.quorate.cli.activity to
+      io.quorate.app;
   exports io.quorate.cli.keys to
       io.quorate.app;
   exports io.quorate.cli.keyspace to
@@ -36,6 +38,9 @@ module io.quorate.cli {
       io.quorate.app;
 
   opens io.quorate.cli to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.activity to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.keys to

@@ -16,6 +16,7 @@ enum HelpGroup {
   CLUSTER(
       "Cluster operation",
       "status",
+      "top",
       "member",
       "endpoint",
       "keyspace",

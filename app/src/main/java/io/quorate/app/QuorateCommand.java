@@ -13,6 +13,7 @@ import io.quorate.cli.Advice;
 import io.quorate.cli.LineWriter;
 import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.Program;
+import io.quorate.cli.activity.TopCommand;
 import io.quorate.cli.keys.CompactCommand;
 import io.quorate.cli.keys.DeleteCommand;
 import io.quorate.cli.keys.GetCommand;
@@ -94,6 +95,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       StatusCommand.class,
       SupportCommand.class,
       EventsCommand.class,
+      TopCommand.class,
       EndpointCommand.class,
       MemberCommand.class,
       MoveLeaderCommand.class,

@@ -9,8 +9,9 @@ public final class CLibrary {
   private CLibrary() {}
 
   @SuppressWarnings("restricted") // the launcher enables native access
-  public static MethodHandle function(String name, FunctionDescriptor type) {
+  public static MethodHandle function(
+      String name, FunctionDescriptor type, Linker.Option... options) {
     Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
   }
 }

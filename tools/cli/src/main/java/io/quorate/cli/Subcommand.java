@@ -5,6 +5,7 @@ import io.quorate.net.tls.TlsFileException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -52,6 +53,13 @@ public abstract class Subcommand implements Callable<Integer> {
       return output;
     }
     throw new IllegalStateException("this output takes only text");
+  }
+
+  /// The screen, if standard output is a terminal.
+  protected final Optional<TerminalScreen> screen() {
+    return spec.commandLine().getOut() instanceof StandardOutput output && output.isTerminal()
+        ? Optional.of(new TerminalScreen(output))
+        : Optional.empty();
   }
 
   /// Standard output for bytes.

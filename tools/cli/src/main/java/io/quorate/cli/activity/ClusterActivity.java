@@ -1,0 +1,127 @@
+package io.quorate.cli.activity;
+
+import io.quorate.api.activity.ActivityGrpc;
+import io.quorate.api.activity.ActivityRequest;
+import io.quorate.api.activity.ActivityResponse;
+import io.quorate.cli.Concurrently;
+import io.quorate.client.ClusterMember;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Asks all members of a cluster for their recent activity, since each knows only its own clients.
+/// Members that the user has not named are asked at the addresses that they advertise.
+///
+/// Thread-safe. Connections stay open between reports.
+public final class ClusterActivity implements AutoCloseable {
+  public static final Duration DEFAULT_WINDOW = Duration.ofSeconds(10);
+
+  private record Answer(Endpoint endpoint, @Nullable ActivityResponse response, String error) {}
+
+  private final List<Endpoint> endpoints;
+  private final Duration timeout;
+  private final Map<Endpoint, EtcdClient> clients = new ConcurrentHashMap<>();
+
+  /// The last list that a member has sent, which still serves if the named members fail.
+  private volatile List<ClusterMember> members = List.of();
+
+  /// @param timeout for each request to a member
+  public ClusterActivity(List<Endpoint> endpoints, Duration timeout) {
+    this.endpoints = List.copyOf(endpoints);
+    this.timeout = timeout;
+  }
+
+  /// A member that does not answer has an error in the report.
+  ///
+  /// @param keyspace empty for all that the user may see
+  /// @param window how far to look back, from 1 to 60 seconds
+  public ActivityReport report(String keyspace, Duration window) {
+    ActivityRequest request =
+        ActivityRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setWindowSeconds((int) window.toSeconds())
+            .build();
+    ActivityMerger merger = new ActivityMerger();
+    refreshMembers(askAll(endpoints, request, merger), merger);
+    var _ = askAll(otherEndpoints(merger), request, merger);
+    return merger.report(window);
+  }
+
+  /// Returns the endpoints that have answered.
+  private List<Endpoint> askAll(
+      List<Endpoint> asked, ActivityRequest request, ActivityMerger merger) {
+    List<Endpoint> answered = new ArrayList<>();
+    for (Answer answer : Concurrently.map(asked, endpoint -> ask(endpoint, request))) {
+      if (answer.response == null) {
+        merger.addFailure(answer.endpoint.toString(), answer.error);
+      } else {
+        merger.add(answer.endpoint.toString(), answer.response);
+        answered.add(answer.endpoint);
+      }
+    }
+    return answered;
+  }
+
+  private Answer ask(Endpoint endpoint, ActivityRequest request) {
+    try {
+      return new Answer(
+          endpoint, client(endpoint).call(ActivityGrpc.getRecentMethod(), request), "");
+    } catch (EtcdException e) {
+      boolean isOld = e.failure().reason() == Failure.Reason.UNSUPPORTED;
+      return new Answer(
+          endpoint,
+          null,
+          isOld ? "only Quorate 0.5 and later report their activity" : e.failure().message());
+    } catch (IllegalArgumentException e) {
+      return new Answer(endpoint, null, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void refreshMembers(List<Endpoint> answered, ActivityMerger merger) {
+    for (Endpoint endpoint : answered) {
+      try {
+        members = client(endpoint).members();
+        return;
+      } catch (EtcdException e) {
+        if (members.isEmpty() && endpoint.equals(answered.getLast())) {
+          merger.addFailure("other members", "cannot list them: " + e.failure().message());
+        }
+      }
+    }
+  }
+
+  /// A member without an address has never started, so it has no clients.
+  private List<Endpoint> otherEndpoints(ActivityMerger merger) {
+    Endpoint first = endpoints.getFirst();
+    List<Endpoint> others = new ArrayList<>();
+    for (ClusterMember member : members) {
+      if (!merger.hasMember(member.id()) && !member.clientUrls().isEmpty()) {
+        String url = member.clientUrls().getFirst();
+        try {
+          Endpoint parsed = Endpoint.parse(url);
+          others.add(new Endpoint(parsed.host(), parsed.port(), first.tls(), first.credentials()));
+        } catch (IllegalArgumentException e) {
+          merger.addFailure(url, String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    others.removeAll(endpoints);
+    return others;
+  }
+
+  private EtcdClient client(Endpoint endpoint) {
+    return clients.computeIfAbsent(endpoint, _ -> EtcdClient.of(endpoint, timeout));
+  }
+
+  @Override
+  public void close() {
+    clients.values().forEach(EtcdClient::close);
+  }
+}
