@@ -127,7 +127,7 @@ class DocumentedCommandsTest {
   @ValueSource(
       strings = {
         "README.md",
-        "docs/server.md docs/commands.md docs/keyspaces.md docs/watches.md docs/locks.md docs/reads.md docs/transactions.md docs/tls.md"
+        "docs/commands.md docs/keyspaces.md docs/watches.md docs/locks.md docs/reads.md docs/transactions.md docs/tls.md"
       })
   @Timeout(120)
   void the_commands_work_as_printed(String pages) throws Exception {

@@ -90,7 +90,7 @@ class DocumentsTest {
 
   @Test
   void mechanisms_name_existing_code_and_tests() {
-    List<String> words = Project.quotedWords(rows(Project.text("docs/mechanisms.md")));
+    List<String> words = Project.quotedWords(rows(Project.text("docs/internals/mechanisms.md")));
     assertThat(CodeNames.ofProject().unknown(words)).isEmpty();
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Carries out the commands of a scenario. `docs/scenarios.md` lists them.
+/// Carries out the commands of a scenario. `docs/internals/scenarios.md` lists them.
 final class Director {
   private static final int NODES_MOST = 16;
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 /// `-Dquorate.rewrite=true` it is written; otherwise it must be there.
 public record GeneratedPart(Path page) {
   public static GeneratedPart ofExperiments() {
-    return new GeneratedPart(Checkout.ROOT.resolve("docs/experiments.md"));
+    return new GeneratedPart(Checkout.ROOT.resolve("docs/internals/experiments.md"));
   }
 
   public void check(String name, String text) throws IOException {

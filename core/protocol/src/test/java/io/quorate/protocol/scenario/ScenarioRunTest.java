@@ -117,7 +117,7 @@ class ScenarioRunTest {
 
   @Test
   void the_page_lists_commands_that_exist() throws IOException {
-    String page = Files.readString(Checkout.ROOT.resolve("docs/scenarios.md"));
+    String page = Files.readString(Checkout.ROOT.resolve("docs/internals/scenarios.md"));
     List<String> commands =
         page.substring(page.indexOf("| `expire"), page.indexOf("Commands that choose"))
             .lines()

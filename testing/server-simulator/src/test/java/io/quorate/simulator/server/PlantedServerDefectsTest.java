@@ -9,7 +9,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The planted defects that need whole servers, or the Java client (`docs/planted-defects.md`).
+/// The planted defects that need whole servers, or the Java client
+/// (`docs/internals/planted-defects.md`).
 class PlantedServerDefectsTest {
   private static final List<String> SAMPLE =
       List.of("watch-resumed-at-last-event", "reads-not-validated");

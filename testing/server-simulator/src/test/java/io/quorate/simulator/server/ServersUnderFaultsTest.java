@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The workloads of whole servers under faults. `docs/testing.md` says what each of them checks.
+/// The workloads of whole servers under faults. `docs/internals/tests.md` describes them.
 class ServersUnderFaultsTest {
   private static final List<Workload.Kind> WORKLOADS = Workload.Kind.ofServers();
   private static final List<EngineName> ENGINES = List.of(EngineName.values());

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// A scenario that comes with the program. The beginning of its id names the protocol.
 ///
 /// @param section the id of the section that it is shown in
-/// @param mechanism an id of `docs/mechanisms.md`
+/// @param mechanism an id of `docs/internals/mechanisms.md`
 /// @param figure whether it plays a figure of the survey
 /// @param title in English and Chinese
 /// @param story likewise, if the text itself has none

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// A run as lines of JSON, which the console plays. `docs/scenarios.md` describes them.
+/// A run as lines of JSON, which the console plays. `docs/internals/scenarios.md` describes them.
 public final class Recording {
   /// Names this format and its version.
   private static final String FORMAT = "quorate-recording-1";

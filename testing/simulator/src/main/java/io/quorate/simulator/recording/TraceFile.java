@@ -33,7 +33,7 @@ import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The trace file of a run, as lines of JSON. The first line contains the scenario, which
-/// determines the run; the others list its events. `docs/testing.md` describes them.
+/// determines the run; the others list its events. `docs/internals/tests.md` describes them.
 public final class TraceFile {
   private static final String FORMAT = "quorate-trace-1";
   private static final JsonMapper MAPPER = mapper();

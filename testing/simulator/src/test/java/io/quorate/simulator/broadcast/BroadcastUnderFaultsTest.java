@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees in docs/zab.md.
+/// The guarantees in docs/internals/zab.md.
 class BroadcastUnderFaultsTest {
   private static final Seeds SEEDS = Seeds.of(60, 60, 3);
 

@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Checks the formulas of `docs/experiments.md` for `n` participants that all vote Yes, without
-/// faults, and with three acceptors for Paxos Commit.
+/// Checks the formulas of `docs/internals/experiments.md` for `n` participants that all vote Yes,
+/// without faults, and with three acceptors for Paxos Commit.
 class CommitCostsTest {
   /// A number that is linear in the number of participants: `each * n + once`.
   private record Linear(int each, int once) {

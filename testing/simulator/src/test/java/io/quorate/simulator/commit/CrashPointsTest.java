@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// before every pair of steps. The second step is one of the run after the first crash, so it may
 /// hit a process that takes over, or the restarted one.
 ///
-/// `-Dquorate.rewrite=true` writes the counts into `docs/experiments.md`.
+/// `-Dquorate.rewrite=true` writes the counts into `docs/internals/experiments.md`.
 class CrashPointsTest {
-  private static final Path PAGE = Checkout.ROOT.resolve("docs/experiments.md");
+  private static final Path PAGE = Checkout.ROOT.resolve("docs/internals/experiments.md");
   private static final boolean REWRITE = Boolean.getBoolean("quorate.rewrite");
 
   private static final Duration FOR_GOOD = Duration.ZERO;

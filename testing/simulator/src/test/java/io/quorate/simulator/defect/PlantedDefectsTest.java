@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Shows that the simulator finds bugs: each planted defect is compiled into a copy of the product,
 /// and a simulation of that copy must break a rule.
 ///
-/// A quick build runs some, CI a sample, and the campaign all of them. `docs/planted-defects.md`
-/// has the commands that run single defects.
+/// A quick build runs some, CI a sample, and the campaign all of them.
+/// `docs/internals/planted-defects.md` has the commands that run single defects.
 class PlantedDefectsTest {
   /// One for each area: elections, votes on disk, log replication, disk faults, reads, leases,
   /// members, sessions, transactions of one group, Multi-Paxos, atomic commit, Zab.
@@ -38,7 +38,7 @@ class PlantedDefectsTest {
           "e3pc-half-is-a-quorum",
           "zab-proposal-accepted-after-gap");
 
-  private static final Path PAGE = Checkout.ROOT.resolve("docs/planted-defects.md");
+  private static final Path PAGE = Checkout.ROOT.resolve("docs/internals/planted-defects.md");
   private static final String TABLE_HEAD =
       """
       | defect | rule | under | found by |
