@@ -33,6 +33,11 @@ public interface CallConnection {
     return true;
   }
 
+  /// See [ClientAddress].
+  default String address() {
+    return ClientAddress.LOCAL;
+  }
+
   /// The same object for all calls of a connection.
   default Object identity() {
     return this;

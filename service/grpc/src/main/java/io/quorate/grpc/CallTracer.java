@@ -28,6 +28,7 @@ final class CallTracer implements CallConnection {
   private static final int UNREAD_BYTES = 1 << 20;
 
   private final CallCounter counts;
+  private final String address;
 
   /// Thread-safe, because the answer may be sent by another thread while the call is being
   /// cancelled.
@@ -65,10 +66,12 @@ final class CallTracer implements CallConnection {
   CallTracer(
       CallCounter counts,
       MethodDescriptor<?, ?> method,
+      String address,
       Account connection,
       Account unsentAnswers,
       int headerBytes) {
     this.counts = counts;
+    this.address = address;
     this.method = counts.started(method);
     this.unary = method.getType() == MethodType.UNARY;
     this.memory = connection.part();
@@ -111,6 +114,11 @@ final class CallTracer implements CallConnection {
 
   void answeredPart(long bytes) {
     counts.sent(bytes);
+  }
+
+  @Override
+  public String address() {
+    return address;
   }
 
   @Override

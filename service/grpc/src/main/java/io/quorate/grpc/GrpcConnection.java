@@ -72,6 +72,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   private KeepAliveManager keepAlive;
 
   private Attributes attributes = Attributes.EMPTY;
+  private String address = ClientAddress.LOCAL;
   private boolean isFlushDue;
 
   /// Whether it has carried pages or JSON, whose clients do not know gRPC's rule for pings.
@@ -101,6 +102,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
     attributes = server.attributes(added.channel());
+    address = ClientAddress.of(added.channel());
     session =
         new Http2Session(
             added, server.limits().streamsMax(), server.limits().headerBytesMax(), this);
@@ -281,7 +283,12 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     Long timeoutNanos = metadata.get(GrpcUtil.TIMEOUT_KEY);
     CallTracer tracer =
         new CallTracer(
-            server.counts(), method.getMethodDescriptor(), memory, unsentAnswers, headerBytes);
+            server.counts(),
+            method.getMethodDescriptor(),
+            address,
+            memory,
+            unsentAnswers,
+            headerBytes);
     GrpcCall<Q, A> call =
         new GrpcCall<>(
             this,

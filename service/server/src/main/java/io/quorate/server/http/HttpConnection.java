@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.ClientHeadroom;
 import io.quorate.grpc.HttpStream;
 import io.quorate.grpc.LongAnswer;
@@ -390,6 +391,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public boolean hold(long bytes) {
       return ClientHeadroom.hold(reservation, bytes);
+    }
+
+    @Override
+    public String clientAddress() {
+      return ClientAddress.of(context.channel());
     }
 
     @Override

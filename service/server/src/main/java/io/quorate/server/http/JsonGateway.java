@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.metadata.CallScope;
@@ -170,14 +171,15 @@ public final class JsonGateway {
     }
     @SuppressWarnings("unchecked") // the prototype has the type of the request
     Q message = (Q) builder.build();
-    context(request).run(() -> method.handler().accept(message, replyTo(reply)));
+    context(request, reply).run(() -> method.handler().accept(message, replyTo(reply)));
   }
 
-  private Context context(Request request) {
+  private Context context(Request request, Responder reply) {
     Context context =
         request.keyspace().isEmpty()
             ? Context.current()
             : KeyspaceSelector.context(request.keyspace());
+    context = ClientAddress.context(context, reply.clientAddress());
     if (request.address().isPresent()) {
       context = CallScope.ofAddress(request.address().get()).context(context);
     }
@@ -205,7 +207,7 @@ public final class JsonGateway {
       fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), reply);
       return;
     }
-    context(request)
+    context(request, reply)
         .run(() -> {
           JsonStream<A> answers = new JsonStream<>(reply, method.message());
           Requests<Q> call = method.call().apply(answers);

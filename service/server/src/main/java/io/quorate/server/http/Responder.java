@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.LongAnswer;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,6 +42,11 @@ public interface Responder extends Consumer<Response> {
   /// See [io.quorate.grpc.CallConnection#hold].
   default boolean hold(long bytes) {
     return true;
+  }
+
+  /// See [ClientAddress].
+  default String clientAddress() {
+    return ClientAddress.LOCAL;
   }
 
   /// The same object for all requests of a connection.
