@@ -31,6 +31,8 @@ module io.quorate.server {
       io.quorate.app,
       io.quorate.serversimulator,
       io.quorate.testkit;
+  exports io.quorate.server.activity to
+      io.quorate.zookeeper;
   exports io.quorate.server.backup to
       io.quorate.app,
       io.quorate.cli,

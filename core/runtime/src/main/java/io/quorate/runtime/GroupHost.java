@@ -1,5 +1,7 @@
 package io.quorate.runtime;
 
+import io.quorate.wal.WriteStatistics;
+import java.util.Optional;
 import static org.apiguardian.api.API.Status.INTERNAL;
 
 import io.quorate.net.HostPort;
@@ -66,4 +68,14 @@ public interface GroupHost {
 
   /// The node's time in nanoseconds, which the status of a replica refers to.
   long now();
+
+  /// See [io.quorate.wal.RecentSyncs#nanosBetween], here in the node's time. 0 without a real disk.
+  default long syncNanosBetween(long from, long to) {
+    return 0;
+  }
+
+  /// The writes to the log until now. Empty without a real disk.
+  default Optional<WriteStatistics> logStatistics() {
+    return Optional.empty();
+  }
 }

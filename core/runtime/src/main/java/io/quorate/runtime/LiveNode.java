@@ -603,6 +603,18 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return driver.task.now();
   }
 
+  @Override
+  @API(status = INTERNAL)
+  public long syncNanosBetween(long from, long to) {
+    return driver.log.recentSyncs().nanosBetween(driver.task.toNanoTime(from), driver.task.toNanoTime(to));
+  }
+
+  @Override
+  @API(status = INTERNAL)
+  public Optional<WriteStatistics> logStatistics() {
+    return Optional.of(driver.log.writes());
+  }
+
   /// For Quorate's own modules.
   @API(status = INTERNAL)
   @SuppressWarnings("exports") // only they can use it

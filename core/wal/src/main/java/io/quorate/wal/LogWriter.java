@@ -24,6 +24,7 @@ public final class LogWriter implements AutoCloseable {
   private final Thread thread;
   private final List<LogRecord> batch = new ArrayList<>();
   private final WriteMeter meter = new WriteMeter();
+  private final RecentSyncs syncs = new RecentSyncs();
 
   /// Submitted bytes that are not durable yet.
   private final AtomicLong pendingBytes = new AtomicLong();
@@ -83,6 +84,10 @@ public final class LogWriter implements AutoCloseable {
   /// See [Wal#position].
   public Position position() {
     return wal.position();
+  }
+
+  public RecentSyncs recentSyncs() {
+    return syncs;
   }
 
   /// What has been written so far. May be called by any thread.
@@ -190,8 +195,11 @@ public final class LogWriter implements AutoCloseable {
       queue.remove();
     }
     long begun = System.nanoTime();
+    syncs.begin(begun);
     wal.append(batch, this::waitForSpace);
-    meter.wrote(bytes, System.nanoTime() - begun);
+    long ended = System.nanoTime();
+    syncs.end(ended);
+    meter.wrote(bytes, ended - begun);
     batch.clear();
     pendingBytes.addAndGet(-bytes);
     durability.durable(ticket);

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.server.activity.CallRecorder;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.grpc.ServerServiceDefinition;
@@ -52,6 +53,7 @@ final class ClientServices {
       ForwardingParts forwarding,
       NodeEventService events,
       WatchService watches,
+      CallRecorder recorder,
       int requestBytesMax,
       WorkerThreads workers) {
     this.streams = streams;
@@ -67,6 +69,7 @@ final class ClientServices {
     this.methods =
         local.stream()
             .map(method -> selector.needsReplica(method) ? forwarder.route(method) : method)
+            .map(method -> recorder.around(method, selector.needsReplica(method)))
             .map(method -> Boundary.around(method, bindings))
             .toList();
     this.events = events;

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.server.activity.RequestActivity;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -181,6 +182,7 @@ public final class EtcdServer implements AutoCloseable {
     stopIfLoopEnds(clientLoops);
     stopIfLoopEnds(handle.loop().eventLoopGroup());
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
+    repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(workers.large()));
     // As in etcd, streams whose clients require a leader end after a while without one.
     repeat(
         options.timing().electionTimeout(),
@@ -400,6 +402,7 @@ public final class EtcdServer implements AutoCloseable {
     node.live().close();
     workers.stopReads();
     ports.close();
+    core.activity().flushLog(Runnable::run);
     stopThreads();
   }
 

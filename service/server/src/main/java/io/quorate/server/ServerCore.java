@@ -1,5 +1,8 @@
 package io.quorate.server;
 
+import io.quorate.server.activity.ActivityService;
+import io.quorate.server.activity.CallRecorder;
+import io.quorate.server.activity.RequestActivity;
 import io.grpc.Attributes;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -119,6 +122,7 @@ public final class ServerCore {
   private final HostedKeyspaces keyspaces;
   private final KeyspaceRoutes routes;
   private final Admission admission;
+  private final RequestActivity activity;
   private final OpenStreams streams = new OpenStreams();
   private final RemovedReplicas removedReplicas;
   private final Duration requestTimeout;
@@ -178,6 +182,7 @@ public final class ServerCore {
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.removedReplicas = new RemovedReplicas(routes, streams);
     this.requestTimeout = requestTimeout;
+    this.activity = new RequestActivity(options.slowThresholds(), node::now, node::syncNanosBetween, this::groupOf);
     this.admission = new Admission(accounts.of(Share.COMMANDS), scheduler::nanoTime);
     admission.reconcile(state.catalogue(), keyspaces.all());
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
@@ -274,6 +279,7 @@ public final class ServerCore {
     planning.reconcile();
     leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
     admission.reconcile(state.catalogue(), keyspaces.all());
+    activity.forgetDropped();
     users.maintain();
     zone.reconcile(node.clusterVersion());
   }
@@ -407,6 +413,8 @@ public final class ServerCore {
     methods.addAll(new PlacementService(keyspaces, state, poll).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
+    CallRecorder recorder = new CallRecorder(activity, users, logins);
+    methods.add(new ActivityService(options.name(), recorder, keyspaces::all, etcd.watches(), node, accounts, workers).method());
     methods.replaceAll(admission::limit);
     return new ClientServices(
         methods,
@@ -429,6 +437,7 @@ public final class ServerCore {
             accounts.of(Share.CLIENTS)),
         new NodeEventService(events, access, workers.answers()),
         etcd.watches(),
+        recorder,
         limits.requestBytesMax(),
         workers);
   }
@@ -439,7 +448,7 @@ public final class ServerCore {
   @SuppressWarnings("exports") // for our own modules
   public ProtocolPort.Host portHost(ServerLimits bounds, Executor readers) {
     return new ProtocolPort.Host(
-        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers);
+        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers, activity);
   }
 
   /// The interceptors that process each call before the services. The last one does so first.
@@ -492,6 +501,18 @@ public final class ServerCore {
     return name.equals(Keyspaces.DEFAULT) || state.catalogue().byName().containsKey(name);
   }
 
+  private long groupOf(String name) {
+    if (name.equals(Keyspaces.DEFAULT)) {
+      return Keyspaces.DEFAULT_GROUP;
+    }
+    KeyspaceEntry entry = state.catalogue().byName().get(name);
+    return entry == null ? RequestActivity.NO_GROUP : entry.group();
+  }
+
+  RequestActivity activity() {
+    return activity;
+  }
+
   /// @param shortages why this server's disk refuses writes; empty if it does not
   Alarms alarms(Supplier<List<String>> shortages) {
     return new Alarms(state, cluster, keyspaces, shortages, this::summary);
@@ -510,6 +531,7 @@ public final class ServerCore {
                 .sample(1, "version", node.clusterVersion().toString()),
         keyspaces.metrics(),
         admission,
+        activity,
         text ->
             text.gauge(
                 "quorate_transactions_in_doubt",

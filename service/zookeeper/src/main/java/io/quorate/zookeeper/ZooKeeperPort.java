@@ -52,7 +52,8 @@ public final class ZooKeeperPort implements ProtocolPort {
             new PortCounters(),
             new ConnectionLog(LOG, System::nanoTime),
             server.scheduler(),
-            server.readers());
+            server.readers(),
+            server.activity());
     this.connections = new OpenConnections(options.connectionsPerHostMax());
     this.figures = new PortFigures(context.counters(), connections);
     this.pages = new StatusPages(context, server.options(), connections, figures);

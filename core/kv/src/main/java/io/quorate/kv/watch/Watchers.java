@@ -1,5 +1,6 @@
 package io.quorate.kv.watch;
 
+import java.util.Comparator;
 import io.quorate.kv.Changes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -415,14 +416,31 @@ public final class Watchers<E> {
     for (WatchStream<E> stream : streams) {
       for (Watcher<E> watcher : stream.watchers.values()) {
         if (watcher.group != current) {
-          long received =
-              Math.max(watcher.next - 1, watcher.group == null ? 0 : watcher.group.position);
           slow++;
-          revisions += Math.max(0, current.position - received);
+          revisions += lagOf(watcher);
         }
       }
     }
     return new Backlog(slow, revisions);
+  }
+
+  /// A watcher that lacks so many revisions, whether these concern its keys or not.
+  public record Lag(WatchOutput<?> output, WatchRequest request, long revisions) {}
+
+  /// The watchers that are furthest behind. Takes time for each watcher.
+  public List<Lag> lagging(int countMax) {
+    return streams.stream()
+        .flatMap(stream -> stream.watchers.values().stream())
+        .filter(watcher -> lagOf(watcher) > 0)
+        .sorted(Comparator.comparingLong(this::lagOf).reversed())
+        .limit(countMax)
+        .map(watcher -> new Lag(watcher.stream.output, watcher.request, lagOf(watcher)))
+        .toList();
+  }
+
+  private long lagOf(Watcher<E> watcher) {
+    long received = Math.max(watcher.next - 1, watcher.group == null ? 0 : watcher.group.position);
+    return Math.max(0, current.position - received);
   }
 
   private boolean isCurrent(Watcher<E> watcher) {

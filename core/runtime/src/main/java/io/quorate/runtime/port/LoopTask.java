@@ -45,6 +45,11 @@ public final class LoopTask {
     return System.nanoTime() - startedAt;
   }
 
+  /// Converts a time of [#now] to that of [System#nanoTime].
+  public long toNanoTime(long time) {
+    return time + startedAt;
+  }
+
   /// The run that has not ended yet, if there is one. May be called by any thread.
   @Nullable Run presentRun() {
     return present;

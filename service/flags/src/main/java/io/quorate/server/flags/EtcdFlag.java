@@ -359,14 +359,14 @@ public enum EtcdFlag {
       duration(),
       "300ms",
       "Requests that take longer are logged.",
-      noEffect("slow requests are not logged yet")),
+      works()),
   EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION(WARNING_UNARY_REQUEST_DURATION),
   WARNING_APPLY_DURATION(
       MONITORING,
       duration(),
       "100ms",
-      "Log entries that take longer to apply are logged.",
-      noEffect("slow entries are not logged yet")),
+      "Requests that take longer to apply or to read are logged.",
+      works()),
   EXPERIMENTAL_WARNING_APPLY_DURATION(WARNING_APPLY_DURATION),
   LOGGER(
       LOGGING,

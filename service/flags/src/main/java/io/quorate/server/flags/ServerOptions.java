@@ -57,6 +57,7 @@ public record ServerOptions(
     Security security,
     LoginOptions logins,
     LogOptions log,
+    SlowThresholds slowThresholds,
     Optional<ZooKeeperOptions> zooKeeper) {
   private static final Duration WATCH_PROGRESS_MIN = Duration.ofMillis(100);
 
@@ -202,6 +203,7 @@ public record ServerOptions(
         Security.from(flags, addresses, dataFolder),
         LoginOptions.from(flags),
         LogOptions.from(flags),
+        SlowThresholds.from(flags),
         ZooKeeperOptions.from(flags));
   }
 
@@ -238,6 +240,7 @@ public record ServerOptions(
         security,
         logins,
         log,
+        slowThresholds,
         zooKeeper);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.admission;
 
+import io.quorate.server.rpc.RequestTimer;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.quorate.grpc.LongAnswer;
@@ -59,7 +60,12 @@ final class AdmittedReply<A> implements Reply<A> {
   }
 
   @Override
-  public Object client() {
+  public @Nullable RequestTimer timer() {
+return reply.timer();
+}
+
+@Override
+public Object client() {
     return reply.client();
   }
 

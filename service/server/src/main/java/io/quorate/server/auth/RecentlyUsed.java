@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A map that forgets the entry which was not used for the longest time when it is full. Used by
 /// many threads.
-final class RecentlyUsed<K, V> {
+public final class RecentlyUsed<K, V> {
   private final Map<K, V> entries;
 
-  RecentlyUsed(int entriesMax) {
+  public RecentlyUsed(int entriesMax) {
     this.entries =
         new LinkedHashMap<>(16, 0.75f, true) {
           private static final long serialVersionUID = 1;
@@ -21,11 +21,11 @@ final class RecentlyUsed<K, V> {
         };
   }
 
-  synchronized @Nullable V get(K key) {
+  public synchronized @Nullable V get(K key) {
     return entries.get(key);
   }
 
-  synchronized void put(K key, V value) {
+  public synchronized void put(K key, V value) {
     entries.put(key, value);
   }
 }

@@ -56,6 +56,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   private final int fragmentBytesMax;
   private final long knownHistory;
   private final WatchCounts counts;
+  final WatchService.Origin origin;
 
   /// The memory that is counted for each watcher.
   private final Map<Long, Integer> held = new HashMap<>();
@@ -90,7 +91,9 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       Answers<WatchMessage> client,
       int fragmentBytesMax,
       long knownHistory,
-      WatchCounts counts) {
+      WatchCounts counts,
+      WatchService.Origin origin) {
+    this.origin = origin;
     this.counts = counts;
     this.keyspace = keyspace;
     this.dispatcher = dispatcher;

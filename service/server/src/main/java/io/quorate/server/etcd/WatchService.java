@@ -1,5 +1,11 @@
 package io.quorate.server.etcd;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.quorate.bytes.Bytes;
+import io.quorate.server.auth.Credentials;
+import io.quorate.server.metadata.CredentialsMetadata;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.kv.watch.WatchLimits;
@@ -92,6 +98,32 @@ public final class WatchService {
     return sum;
   }
 
+  /// The client of a call.
+  @SuppressWarnings("exports") // only the server uses it
+  public record Origin(String address, Credentials credentials) {}
+
+  /// A watcher that lacks so many of the revisions that this member has applied.
+  public record Lagging(Origin origin, Bytes key, Bytes rangeEnd, long revisions) {}
+
+  /// The watchers of a keyspace that are furthest behind.
+  public CompletableFuture<List<Lagging>> lagging(Keyspace keyspace, int countMax) {
+    WatchDispatcher<byte[]> dispatcher = dispatchers.get(keyspace.changes());
+    if (dispatcher == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    CompletableFuture<List<Lagging>> result = new CompletableFuture<>();
+    dispatcher.submit(watchers -> {
+      List<Lagging> found = new ArrayList<>();
+      for (Watchers.Lag each : watchers.lagging(countMax)) {
+        if (each.output() instanceof WatchCall call) {
+          found.add(new Lagging(call.origin, each.request().key(), each.request().rangeEnd(), each.revisions()));
+        }
+      }
+      result.complete(found);
+    });
+    return result;
+  }
+
   /// The watchers of a keyspace.
   WatchDispatcher<byte[]> dispatcher(Keyspace keyspace) {
     WatchDispatcher<byte[]> dispatcher =
@@ -108,11 +140,12 @@ public final class WatchService {
 
   private Requests<WatchRequest> begin(Answers<WatchMessage> client) {
     long knownHistory = StreamGroup.KEY.get().knownHistory().orElse(0);
+    Origin origin = new Origin(ClientAddress.current(), CredentialsMetadata.current());
     return selector.currentStream(
         client,
         keyspace ->
             new WatchCall(
-                keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory, counts));
+                keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory, counts, origin));
   }
 
   /// Tells quiet watchers that want it how far they are, and forgets dropped keyspaces. To be

@@ -1,5 +1,6 @@
 package io.quorate.server.extension;
 
+import io.quorate.server.activity.RequestActivity;
 import io.netty.channel.Channel;
 import io.quorate.memory.Account;
 import io.quorate.server.flags.ServerOptions;
@@ -40,7 +41,8 @@ public interface ProtocolPort extends MetricSource {
       HostedKeyspaces keyspaces,
       Duration leaderTimeout,
       Scheduler scheduler,
-      Executor readers) {}
+      Executor readers,
+      RequestActivity activity) {}
 
   /// Creates the port for ZooKeeper's clients. The server finds it with [java.util.ServiceLoader].
   interface ZooKeeperProvider {

@@ -1,5 +1,6 @@
 package io.quorate.server.forward;
 
+import io.quorate.grpc.ClientAddress;
 import io.grpc.Context;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
 ///   expires when a member has not seen it for a while, and only that member sees all its uses
 record CallContext(
     String keyspace,
+    String clientAddress,
     CallScope scope,
     Credentials credentials,
     boolean isAuthenticated,
@@ -39,6 +41,7 @@ record CallContext(
     Credentials credentials = CredentialsMetadata.current();
     return new CallContext(
         KeyspaceSelector.selected(),
+        ClientAddress.current(),
         CallScope.current(),
         credentials,
         isAuthenticated.test(credentials),
@@ -54,7 +57,7 @@ record CallContext(
       Context context =
           read.context(KeyspaceSelector.context(keyspace)).withValue(StreamGroup.KEY, stream);
       return RequireLeader.context(
-          CredentialsMetadata.context(scope.context(context), credentials), requiresLeader);
+          CredentialsMetadata.context(scope.context(ClientAddress.context(context, clientAddress)), credentials), requiresLeader);
     } finally {
       Context.ROOT.detach(outer);
     }
@@ -62,6 +65,7 @@ record CallContext(
 
   void writeTo(Encoder out) {
     Wire.writeText(keyspace, out);
+    Wire.writeText(clientAddress, out);
     Wire.writeText(scope.address().orElse(""), out);
     KeyspaceBinding.write(scope.binding(), out);
     switch (credentials) {
@@ -85,6 +89,7 @@ record CallContext(
   /// @param results receives the metadata of the responses
   static CallContext read(Decoder<IllegalArgumentException> in, ResponseMetadata results) {
     return new CallContext(
+        Wire.readText(in),
         Wire.readText(in),
         new CallScope(
             Optional.of(Wire.readText(in)).filter(name -> !name.isEmpty()),

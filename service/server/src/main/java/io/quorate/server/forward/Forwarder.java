@@ -1,5 +1,6 @@
 package io.quorate.server.forward;
 
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -80,6 +81,7 @@ public final class Forwarder {
       reply.fail(mayHaveEffect ? Errors.STOPPED : Errors.withoutEffect(Errors.STOPPED));
       return;
     }
+    reply.enter(Stage.FORWARDING, parts.nodeClock().getAsLong());
     PartEncoder encoder = reply.newPartEncoder();
     ForwardedRequest.Body body =
         new ForwardedRequest.Body(

@@ -1,5 +1,6 @@
 package io.quorate.server.forward;
 
+import io.quorate.server.rpc.RequestTimer;
 import io.grpc.Status;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.rpc.Errors;
@@ -45,7 +46,12 @@ record LocalAttempt<A>(Object request, Reply<A> reply, Consumer<Status> forward)
   }
 
   @Override
-  public Object client() {
+  public @Nullable RequestTimer timer() {
+return reply.timer();
+}
+
+@Override
+public Object client() {
     return reply.client();
   }
 

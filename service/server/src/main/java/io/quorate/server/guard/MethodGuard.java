@@ -1,5 +1,6 @@
 package io.quorate.server.guard;
 
+import io.quorate.api.activity.ActivityRequest;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.LeaseRevokeResponse;
@@ -80,6 +81,7 @@ public final class MethodGuard {
 
   private static boolean isForLearners(Object request) {
     return request instanceof StatusRequest
+        || request instanceof ActivityRequest
         || request instanceof DescribeRequest
         || request instanceof PlacementRequest
         || (request instanceof RangeRequest range

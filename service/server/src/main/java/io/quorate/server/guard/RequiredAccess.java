@@ -1,5 +1,6 @@
 package io.quorate.server.guard;
 
+import io.quorate.api.activity.ActivityRequest;
 import com.google.protobuf.ByteString;
 import io.quorate.api.election.CampaignRequest;
 import io.quorate.api.election.LeaderKey;
@@ -159,6 +160,7 @@ public final class RequiredAccess {
           keys(keyspace, RequiredAccess::writeAll);
       case AlarmRequest _, DefragmentRequest _, HashRequest _, HashKVRequest _, SnapshotRequest _ ->
           General.TENANT;
+      case ActivityRequest _ -> General.TENANT;
       case AuthEnableRequest _,
           AuthDisableRequest _,
           AuthUserAddRequest _,
@@ -231,7 +233,7 @@ public final class RequiredAccess {
   /// Whether the server decides with the users that it knows if there is no leader. Backups, events
   /// and watchers must be possible then, but show too much to rely on old users while there is one.
   static boolean worksWithoutLeader(Object request) {
-    return request instanceof SnapshotRequest || isLasting(request) || acceptsOldUsers(request);
+    return request instanceof SnapshotRequest || request instanceof ActivityRequest || isLasting(request) || acceptsOldUsers(request);
   }
 
   /// Whether the client gets changes for as long as it wants, also such that come later.

@@ -75,7 +75,7 @@ public final class Keyspace {
             entry.name(), new NodeId(entry.group()), keys, size::hasRoomFor, reservations);
     this.leases = new KeyspaceLeases(keys, now, nodeThread);
     this.history = new KeyspaceHistory(keys, nodeThread);
-    this.requests = new KeyspaceRequests(clusterId, entry, keys, reservations, history, now);
+    this.requests = new KeyspaceRequests(clusterId, entry, keys, reservations, history, now, local::applyingSince);
     this.now = now;
     this.leaderKnownAt = now.getAsLong();
     keys.group()
@@ -202,6 +202,11 @@ public final class Keyspace {
 
   public ReplicaStatus status() {
     return keys.group().status();
+  }
+
+  /// When this node began to apply the latest command, in its nanoseconds. For the node's thread.
+  public long applyingSince() {
+    return local.applyingSince();
   }
 
   public KvCounters counts() {

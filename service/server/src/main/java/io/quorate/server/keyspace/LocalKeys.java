@@ -29,6 +29,10 @@ final class LocalKeys implements KvStateMachine.Listener {
     return counts;
   }
 
+  long applyingSince() {
+    return applyingSince;
+  }
+
   ChangeFeed changes() {
     return changes;
   }

@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace;
 
+import io.quorate.server.rpc.RequestTimer;
 import io.grpc.Status;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
@@ -56,7 +57,12 @@ public final class LongRead implements HeldView {
       }
 
       @Override
-      public Object client() {
+      public @Nullable RequestTimer timer() {
+return call.timer();
+}
+
+@Override
+public Object client() {
         return call.client();
       }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import org.jspecify.annotations.Nullable;
 import io.grpc.Status;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
@@ -35,6 +36,21 @@ public interface OpenCall {
   /// connection.
   default Object client() {
     return this;
+  }
+
+  /// Measures the stages of the call; null if this member does not have the client's connection.
+  default @Nullable RequestTimer timer() {
+    return null;
+  }
+
+  /// Tells the call's [#timer] that a stage begins.
+  ///
+  /// @param now in the node's nanoseconds
+  default void enter(RequestTimer.Stage stage, long now) {
+    RequestTimer timer = timer();
+    if (timer != null) {
+      timer.enter(stage, now);
+    }
   }
 
   /// Whether the client has cancelled the call, as far as known, so that no answer is needed.

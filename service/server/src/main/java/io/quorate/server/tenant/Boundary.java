@@ -1,5 +1,6 @@
 package io.quorate.server.tenant;
 
+import io.quorate.api.activity.ActivityRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.AuthenticateRequest;
@@ -110,6 +111,8 @@ public final class Boundary {
       case ReadAgainRequest again -> again.getPartsList().stream().map(Part::getKeyspace);
       case PlacementRequest placement when !placement.getKeyspace().isEmpty() ->
           Stream.of(placement.getKeyspace());
+      case ActivityRequest activity when !activity.getKeyspace().isEmpty() ->
+          Stream.of(activity.getKeyspace());
       default -> Stream.empty();
     };
   }

@@ -20,6 +20,7 @@ public enum MethodReach {
       Cluster: MemberList
       Auth: AuthStatus Authenticate UserGet
       Health: Check Watch
+      Activity: Recent
       Session: Open Execute Close
       Transactions: Commit ReadAgain
       Keyspaces: List Placement

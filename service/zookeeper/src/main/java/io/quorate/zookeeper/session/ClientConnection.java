@@ -1,5 +1,9 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.server.activity.Requester;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.Keyspace;
+import io.netty.util.NetUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -58,6 +62,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final Outbox outbox;
   private final RequestQueue waiting = new RequestQueue();
   private final InetAddress host;
+  private final String address;
   private final ClientIdentities identities;
   private final ConnectionCounters counters = new ConnectionCounters();
   private final long established;
@@ -67,9 +72,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private volatile Optional<TreeSession> session = Optional.empty();
   private @Nullable TreeRequests requests;
+  private @Nullable RecordedBatch executing;
 
   private boolean hasBegun;
-  private boolean isBusy;
   private boolean isClosing;
   private boolean isReading;
 
@@ -92,6 +97,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.heard = port.scheduler().nanoTime();
     this.memory = memory;
+    this.address = channel.remoteAddress() instanceof InetSocketAddress socket ? NetUtil.toSocketAddressString(socket) : "";
     this.outbox = new Outbox(channel, memory);
     this.host =
         channel.remoteAddress() instanceof InetSocketAddress remote
@@ -257,6 +263,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     requests = new TreeRequests(clients, this, attached, port);
     session = Optional.of(attached);
+    port.activity().noteLease(port.activity().keyspace(Keyspaces.OF_TREES), attached.id(), new Requester(address, ""));
     outbox.begin(attached.zxid(), out -> handshake.accept(attached, out));
     counters.sent();
     early.forEach(message -> {
@@ -425,23 +432,28 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void executeNext() {
-    if (isBusy || isClosing || requests == null || !channel.isWritable()) {
+    if (executing != null || isClosing || requests == null || !channel.isWritable()) {
       return;
     }
     List<Received> batch = waiting.take();
     if (!batch.isEmpty()) {
-      isBusy = true;
+      RecordedBatch recorded = new RecordedBatch(port.activity(), address, batch);
+      executing = recorded;
       isReading = batch.getFirst().request() instanceof Request.Local;
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
       outbox.hold();
-      requests.execute(batch, answers -> eventLoop().execute(() -> answer(batch, answers)));
+      Keyspace keyspace = requests.keyspace();
+      requests.execute(batch, answers -> {
+        recorded.executed(keyspace);
+        eventLoop().execute(() -> answer(batch, answers, recorded));
+      });
     } else if (hasInputEnded) {
       isClosing = true;
       closeAfterAnswers();
     }
   }
 
-  private void answer(List<Received> batch, List<Answer> answers) {
+  private void answer(List<Received> batch, List<Answer> answers, RecordedBatch recorded) {
     if (!channel.isOpen()) {
       return;
     }
@@ -449,8 +461,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     waiting.putBack(batch.subList(answered.size(), batch.size()));
     answered.forEach(request -> memory.add(-request.bytes()));
 
-    outbox.answer(answers);
+    int[] sizes = outbox.answer(answers);
     long now = port.scheduler().nanoTime();
+    recorded.answered(answers, sizes, now);
+    executing = null;
     port.counters().answered(answered, now);
     counters.answered(answered, outbox.zxid(), now);
     if (isEnding) {
@@ -461,7 +475,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       closeAfterAnswers("it has sent an unknown request");
       return;
     }
-    isBusy = false;
     isReading = false;
     readWhatFits();
     executeNext();
@@ -525,6 +538,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     cancelStallTimeout();
+    if (executing != null) {
+      executing.lost(port.scheduler().nanoTime());
+    }
     port.counters().abandoned(counters.unanswered());
     context.fireChannelInactive();
   }

@@ -72,16 +72,21 @@ final class Outbox {
   }
 
   /// Sends answers that were prepared, with the events between them and after them.
-  void answer(List<Answer> answers) {
+  ///
+  /// @return the length of each answer
+  int[] answer(List<Answer> answers) {
+    int[] sizes = new int[answers.size()];
     isHolding = false;
     send(out -> {
-      for (Answer answer : answers) {
+      for (int i = 0; i < sizes.length; i++) {
+        Answer answer = answers.get(i);
         writeEvents(answer.zxid(), out);
-        answer.writeTo(out);
+        sizes[i] = answer.writeTo(out);
         zxid = Math.max(zxid, answer.zxid());
       }
       writeEvents(Long.MAX_VALUE, out);
     });
+    return sizes;
   }
 
   /// Sends an answer whose order does not matter.

@@ -1,5 +1,6 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.server.activity.RequestActivity;
 import io.quorate.memory.Share;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -21,7 +22,8 @@ public record PortContext(
     PortCounters counters,
     ConnectionLog refusals,
     Scheduler scheduler,
-    Executor readers) {
+    Executor readers,
+    RequestActivity activity) {
   /// The length of the longest answer to a read: the account for responses.
   public long answerBytesMax() {
     return Math.min(bounds.bytes(Share.RESPONSES), 1 << 30);

@@ -1,5 +1,6 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.tree.TreeAnswer;
@@ -40,6 +41,10 @@ final class TreeRequests {
     this.connection = connection;
     this.session = session;
     this.local = new LocalRequests(clients, connection, session.id(), port);
+  }
+
+  Keyspace keyspace() {
+    return clients.keyspace();
   }
 
   /// Executes requests of the same kind that follow each other.

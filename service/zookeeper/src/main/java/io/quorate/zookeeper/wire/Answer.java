@@ -32,13 +32,13 @@ public record Answer(
     this(xid, zxid, error, Body.EMPTY, 0, List.of());
   }
 
-  /// Writes the frame.
-  public void writeTo(RecordWriter out) {
+  /// Writes the frame, and returns its length.
+  public int writeTo(RecordWriter out) {
     missed.forEach(event -> out.raw(event.encode()));
     out.begin().int32(xid).int64(zxid).int32(error.code());
     if (error == TreeError.OK) {
       body.writeTo(out);
     }
-    var _ = out.end();
+    return out.end();
   }
 }

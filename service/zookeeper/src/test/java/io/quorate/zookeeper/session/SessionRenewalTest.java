@@ -1,5 +1,7 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.server.flags.SlowThresholds;
+import io.quorate.server.activity.RequestActivity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -70,7 +72,8 @@ class SessionRenewalTest {
             new PortCounters(),
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),
             scheduler,
-            Runnable::run);
+            Runnable::run,
+ new RequestActivity(new SlowThresholds(Duration.ZERO, Duration.ZERO), () -> now, (_, _) -> 0, _ -> 1));
     return new ClientConnection(port, channel, new Account(Long.MAX_VALUE));
   }
 

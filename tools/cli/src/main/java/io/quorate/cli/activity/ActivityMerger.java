@@ -1,5 +1,6 @@
 package io.quorate.cli.activity;
 
+import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.quorate.api.activity.ActivityResponse;
 import io.quorate.api.activity.ClientActivity;
@@ -47,6 +48,7 @@ final class ActivityMerger {
   private final List<Member> members = new ArrayList<>();
   private final Map<InKeyspace<String>, Rates> methods = new LinkedHashMap<>();
   private final Map<InKeyspace<String>, List<LatencyBucket>> latencies = new HashMap<>();
+  private final Set<String> omissions = new LinkedHashSet<>();
   private final List<Client> clients = new ArrayList<>();
   private final Map<InKeyspace<ByteString>, Rates> prefixes = new LinkedHashMap<>();
   private final List<Request> slowest = new ArrayList<>();
@@ -71,6 +73,7 @@ final class ActivityMerger {
     members.add(
         new Member(endpoint, member, null, response.hasLoad() ? load(response.getLoad()) : null));
     addTraffic(response);
+    omissions.addAll(response.getOmissionsList());
     response.getSlowestList().forEach(each -> slowest.add(request(member, each)));
     response.getLaggingWatchersList().forEach(each -> watchers.add(watcher(member, each)));
     response.getLocksList().forEach(this::addLock);
@@ -130,7 +133,8 @@ final class ActivityMerger {
         largest(prefixRows, each -> each.rates().shareOf(total)),
         largest(slowest, Request::durationMicros),
         largest(watchers, Watcher::lagRevisions),
-        largest(locks.values().stream().map(this::lock).toList(), Lock::waiterCount));
+        largest(locks.values().stream().map(this::lock).toList(), Lock::waiterCount),
+ List.copyOf(omissions));
   }
 
   private static <T> List<T> largest(List<T> rows, ToDoubleFunction<T> size) {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods, clients and prefixes are ordered by their share of the requests or of the bytes,
 /// whichever is larger, so that a few large requests stand out as much as many small ones.
+///
+/// @param omissions the locks and watchers that a member could not examine, and why
 public record ActivityReport(
     long windowSeconds,
     List<Member> members,
@@ -19,7 +21,8 @@ public record ActivityReport(
     List<Prefix> prefixes,
     List<Request> slowest,
     List<Watcher> laggingWatchers,
-    List<Lock> locks) {
+    List<Lock> locks,
+    List<String> omissions) {
 
   /// @param error why the report lacks the clients of this member; null if it has answered
   /// @param load null after an error, and for a caller that is confined to a keyspace

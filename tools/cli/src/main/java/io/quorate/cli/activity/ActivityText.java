@@ -64,6 +64,7 @@ final class ActivityText {
                 rate(total.failures()),
                 size(total.receivedBytes()),
                 size(total.sentBytes())));
+    report.omissions().forEach(each -> out.println("Incomplete " + ControlCharacters.escape(each)));
     missing.forEach(each ->
         out.println(
             ControlCharacters.escape("Missing %s: %s".formatted(each.endpoint(), each.error()))));

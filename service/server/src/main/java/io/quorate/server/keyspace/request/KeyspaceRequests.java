@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace.request;
 
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
@@ -52,14 +53,15 @@ public final class KeyspaceRequests {
       KvGroup keys,
       ReadReservations reservations,
       KeyspaceHistory history,
-      LongSupplier now) {
+      LongSupplier now,
+      LongSupplier applyingSince) {
     this.clusterId = clusterId;
     this.entry = entry;
     this.keys = keys;
     this.reservations = reservations;
     this.history = history;
     this.writes =
-        new PendingWrite.Shared(keys, now, new LongAdder(), new LongAdder(), new LongAdder());
+        new PendingWrite.Shared(keys, now, applyingSince, new LongAdder(), new LongAdder(), new LongAdder());
   }
 
   /// Number of commands without an outcome.
@@ -141,6 +143,7 @@ public final class KeyspaceRequests {
       Function<KvStore, A> question,
       OpenCall reply,
       Consumer<A> done) {
+    reply.enter(Stage.READ_INDEX, writes.now().getAsLong());
     Consistency consistency = options.consistency(serializable);
     boolean isNew = consistency.equals(Consistency.LINEARIZABLE);
     long sessionRevision = options.sessionRevision(request);
@@ -156,6 +159,7 @@ public final class KeyspaceRequests {
           if (!isNew) {
             options.staleness().accept(staleness);
           }
+          reply.enter(Stage.READ, writes.now().getAsLong());
           return Optional.of(question.apply(store));
         };
     Consumer<Outcome<Optional<A>>> end =

@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace.request;
 
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Conflict;
@@ -49,9 +50,10 @@ final class PendingWrite implements Consumer<Outcome<SessionResult<KvResult>>> {
 
   /// What the writes of a keyspace share.
   ///
+  /// @param applyingSince when the replica began to apply its latest command
   /// @param proposals counts each submission, which then counts as succeeded or failed
   record Shared(
-      KvGroup keys, LongSupplier now, LongAdder proposals, LongAdder succeeded, LongAdder failed) {}
+      KvGroup keys, LongSupplier now, LongSupplier applyingSince, LongAdder proposals, LongAdder succeeded, LongAdder failed) {}
 
   private final Shared shared;
   private final Kind kind;
@@ -77,6 +79,7 @@ final class PendingWrite implements Consumer<Outcome<SessionResult<KvResult>>> {
     if (command.length() > shared.keys.group().commandBytesMax()) {
       reply.fail(Errors.of(KvError.REQUEST_TOO_LARGE));
     } else {
+      reply.enter(Stage.COMMIT, begun);
       submit();
     }
   }
@@ -99,6 +102,7 @@ final class PendingWrite implements Consumer<Outcome<SessionResult<KvResult>>> {
   public void accept(Outcome<SessionResult<KvResult>> outcome) {
     (outcome instanceof Outcome.Done ? shared.succeeded : shared.failed).increment();
     if (outcome instanceof Outcome.Done(SessionResult.Executed(KvResponse response), _)) {
+      reply.enter(Stage.APPLY, shared.applyingSince.getAsLong());
       done.accept(response);
     } else {
       retryOrFail(outcome);

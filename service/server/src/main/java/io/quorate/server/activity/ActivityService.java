@@ -1,0 +1,157 @@
+package io.quorate.server.activity;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.api.activity.ActivityGrpc;
+import io.quorate.api.activity.ActivityRequest;
+import io.quorate.api.activity.ActivityResponse;
+import io.quorate.api.activity.HeldLock;
+import io.quorate.api.activity.LaggingWatcher;
+import io.quorate.api.activity.MemberLoad;
+import io.quorate.memory.Account;
+import io.quorate.memory.MemoryAccounts;
+import io.quorate.memory.Share;
+import io.quorate.runtime.GroupHost;
+import io.quorate.server.etcd.WatchService;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CallScope;
+import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.WorkerThreads;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.function.LongPredicate;
+
+/// Quorate's `Activity` service, used by `quorate top` and the console. Answers from local state,
+/// and also while the node's thread is stuck: then the response says what it lacks.
+///
+/// @param hosted the keyspaces of which this member has a replica, the default one first
+@SuppressWarnings("exports") // only the server uses it
+public record ActivityService(
+    String memberName,
+    CallRecorder recorder,
+    Supplier<List<Keyspace>> hosted,
+    WatchService watches,
+    GroupHost node,
+    MemoryAccounts accounts,
+    WorkerThreads workers) {
+  private static final int DEFAULT_WINDOW_SECONDS = 10;
+  private static final int WATCHERS_MAX = 20;
+  private static final int OMISSIONS_MAX = 5;
+  private static final long SEARCH_TIMEOUT_MILLIS = 1000;
+
+  public UnaryMethod<ActivityRequest, ActivityResponse> method() {
+    return new UnaryMethod<>(ActivityGrpc.getRecentMethod(), this::recent);
+  }
+
+  private void recent(ActivityRequest request, Reply<ActivityResponse> reply) {
+    CallScope scope = CallScope.current();
+    String name = scope.isConfined() ? scope.keyspace() : request.getKeyspace();
+    long group = scope.group(recorder.activity().keyspace(name).group);
+    int seconds = request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
+    if (seconds < 0 || seconds > RequestActivity.WINDOW_SECONDS_MAX) {
+      reply.fail(Status.INVALID_ARGUMENT.withDescription("quorate: window_seconds must be at most " + RequestActivity.WINDOW_SECONDS_MAX));
+      return;
+    }
+    if (!name.isEmpty() && group == RequestActivity.NO_GROUP) {
+      reply.fail(KeyspaceSelector.unknown(name));
+      return;
+    }
+    LongPredicate isShown = each -> name.isEmpty() || each == group;
+    List<CompletableFuture<ActivityResponse>> searches =
+        hosted.get().stream()
+            .filter(keyspace -> isShown.test(keyspace.entry().group()))
+            .flatMap(keyspace -> Stream.of(findLocks(keyspace), findWatchers(keyspace)))
+            .toList();
+    Runnable respond =
+        () -> {
+          ActivityResponse.Builder response = traffic(seconds, isShown);
+          addFindings(searches, response);
+          reply.answer((scope.isConfined() ? response : response.setLoad(load())).build());
+        };
+    var _ =
+        CompletableFuture.allOf(searches.toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> reply.answerBy(workers.monitoring(), respond));
+  }
+
+  private ActivityResponse.Builder traffic(int seconds, LongPredicate isShown) {
+    RequestActivity.Window window = recorder.activity().recent(seconds);
+    ActivityResponse.Builder response =
+        ActivityResponse.newBuilder()
+            .setMemberId(hosted.get().getFirst().header().getMemberId())
+            .setMemberName(memberName)
+            .setWindowMs(TimeUnit.NANOSECONDS.toMillis(window.nanos()));
+    new TrafficSummary(window.samples().stream().filter(each -> isShown.test(each.sample().group())).toList())
+        .writeTo(response, window.end());
+    return response;
+  }
+
+  private CompletableFuture<ActivityResponse> findLocks(Keyspace keyspace) {
+    return new LockSearch(keyspace, recorder.activity())
+        .begin(workers.hashes())
+        .orTimeout(SEARCH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .thenApply(locks -> ActivityResponse.newBuilder().addAllLocks(locks).build())
+        .exceptionally(cause -> omission("locks", keyspace, cause));
+  }
+
+  private CompletableFuture<ActivityResponse> findWatchers(Keyspace keyspace) {
+    return watches
+        .lagging(keyspace, WATCHERS_MAX)
+        .orTimeout(SEARCH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .thenApply(watchers -> message(keyspace, watchers))
+        .exceptionally(cause -> omission("watchers", keyspace, cause));
+  }
+
+  private ActivityResponse message(Keyspace keyspace, List<WatchService.Lagging> watchers) {
+    ActivityResponse.Builder found = ActivityResponse.newBuilder();
+    for (WatchService.Lagging each : watchers) {
+      found
+          .addLaggingWatchersBuilder()
+          .setKeyspace(keyspace.entry().name())
+          .setClient(recorder.streamClient(each.origin().address(), each.origin().credentials()).toMessage())
+          .setKey(RequestKeys.truncated(ByteString.copyFrom(each.key().asBuffer())))
+          .setRangeEnd(RequestKeys.truncated(ByteString.copyFrom(each.rangeEnd().asBuffer())))
+          .setLagRevisions(each.revisions());
+    }
+    return found.build();
+  }
+
+  private static ActivityResponse omission(String subject, Keyspace keyspace, Throwable cause) {
+    String reason = Objects.requireNonNullElse(Status.fromThrowable(cause).getDescription(), "the member is busy");
+    return ActivityResponse.newBuilder()
+        .addOmissions("%s of keyspace %s: %s".formatted(subject, keyspace.entry().name(), reason))
+        .build();
+  }
+
+  private static void addFindings(List<CompletableFuture<ActivityResponse>> searches, ActivityResponse.Builder response) {
+    ActivityResponse.Builder found = ActivityResponse.newBuilder();
+    searches.forEach(search -> found.mergeFrom(search.join()));
+    found.getLocksList().stream()
+        .sorted(Comparator.comparingInt(HeldLock::getWaiters).reversed())
+        .limit(LockSearch.LOCKS_MAX)
+        .forEach(response::addLocks);
+    found.getLaggingWatchersList().stream()
+        .sorted(Comparator.comparingLong(LaggingWatcher::getLagRevisions).reversed())
+        .limit(WATCHERS_MAX)
+        .forEach(response::addLaggingWatchers);
+    found.getOmissionsList().stream().limit(OMISSIONS_MAX).forEach(response::addOmissions);
+  }
+
+  private MemberLoad load() {
+    MemberLoad.Builder load =
+        MemberLoad.newBuilder()
+            .setLagEntries(hosted.get().stream().mapToLong(each -> each.status().lagEntries()).max().orElse(0));
+    node.logStatistics().ifPresent(log -> load.setSyncs(log.batches()).setSyncUs(TimeUnit.NANOSECONDS.toMicros(log.nanoTime())));
+    for (Share share : Share.values()) {
+      Account account = accounts.of(share);
+      load.addMemoryBuilder().setName(share.word()).setBytes(account.bytes()).setBytesMax(account.bytesMax());
+    }
+    return load.build();
+  }
+}
