@@ -1,5 +1,6 @@
 package io.quorate.server.etcd;
 
+import io.quorate.server.auth.Credentials;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -96,7 +97,7 @@ class WatchCallTest {
     node.start();
     WatchDispatcher<byte[]> dispatcher =
         new WatchDispatcher<>(keyspace.changes(), this::later, EventMessage::encode);
-    call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts());
+    call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts(), new WatchService.Origin("", new Credentials.None()));
     watch(1);
     assertThat(client.received).hasSize(1);
   }
