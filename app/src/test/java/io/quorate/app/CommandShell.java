@@ -33,7 +33,8 @@ import picocli.CommandLine.ParseResult;
 /// `quorate server` only checks its flags, and a command that runs until a signal ends it returns
 /// after a moment. Commands cannot read the standard input of the shell.
 final class CommandShell implements AutoCloseable {
-  private static final Set<String> ENDLESS = Set.of("watch", "events", "top", "elect", "keep-alive");
+  private static final Set<String> ENDLESS =
+      Set.of("watch", "events", "top", "elect", "keep-alive");
   private static final long MOMENT_MILLIS = 700;
 
   /// Sends its arguments, and receives the output and the exit code.

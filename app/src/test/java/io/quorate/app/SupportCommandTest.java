@@ -33,6 +33,8 @@ class SupportCommandTest {
         Files.writeString(
             folder.resolve("server.log"),
             """
+            {"msg":"slow request","key":"a\\"hunter2","range-end":"hunter2","status":"OK"}
+            slow request method=KV/Range key=a",hunter2 range-end=hunter2 status=OK
             {"level":"WARN","message":"keyspace shop has lost values of the keys hunter2, a; write them again, then compact"}
             {"level":"WARN","message":"keyspace shop lacks values of the keys hunter2, a; write them again hunter2, and commands that need them wait; start the members c, which may have them, or remove them"}
             cannot reach http://ann:hunter2@10.0.0.1:2379/

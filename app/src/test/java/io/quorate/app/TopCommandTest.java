@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,15 +8,20 @@ import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.cli.Json;
 import io.quorate.cli.activity.ActivityReport;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.kv.tree.Acl;
+import io.quorate.kv.tree.TreeChange.Mode;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
+import io.quorate.zookeeper.client.NodeRequest;
+import io.quorate.zookeeper.client.ZooKeeperClient;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -27,10 +31,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import io.quorate.cli.Json;
-import io.quorate.client.Lease;
-import io.quorate.kv.tree.TreeChange.Mode;
-import java.net.http.HttpRequest;
 
 @SlowTest
 @Timeout(120)
@@ -50,7 +50,8 @@ class TopCommandTest {
   }
 
   private static CommandRun top(String options) {
-    return CommandRun.of("top --once --command-timeout 30s --endpoints " + cluster.endpoint() + options);
+    return CommandRun.of(
+        "top --once --command-timeout 30s --endpoints " + cluster.endpoint() + options);
   }
 
   private static ActivityReport report() {
@@ -61,10 +62,13 @@ class TopCommandTest {
   private static ActivityReport.Lock awaitLock(String name) {
     return LocalCluster.await(
         "a waiter and the clients of " + name,
-        () -> report().locks().stream()
-            .filter(lock -> lock.name().equals(name) && lock.waiterCount() == 1)
-            .filter(lock -> !lock.holder().address().isEmpty() && !lock.waiters().getFirst().address().isEmpty())
-            .findFirst());
+        () ->
+            report().locks().stream()
+                .filter(lock -> lock.name().equals(name) && lock.waiterCount() == 1)
+                .filter(lock ->
+                    !lock.holder().address().isEmpty()
+                        && !lock.waiters().getFirst().address().isEmpty())
+                .findFirst());
   }
 
   @Test
@@ -80,8 +84,12 @@ class TopCommandTest {
     ActivityReport report = report();
     assertThat(report.prefixes()).filteredOn(each -> each.prefix().equals("ab/")).hasSize(1);
     assertThat(report.clients())
-        .anyMatch(each -> each.prefix().equals("ab/") && each.member().equals(cluster.nodes().getLast().name()) && each.address().startsWith("127.0.0.1:"));
-    assertThat(top("," + cluster.endpoint() + " --window 1m --keyspace default --limit 100").result())
+        .anyMatch(each ->
+            each.prefix().equals("ab/")
+                && each.member().equals(cluster.nodes().getLast().name())
+                && each.address().startsWith("127.0.0.1:"));
+    assertThat(
+            top("," + cluster.endpoint() + " --window 1m --keyspace default --limit 100").result())
         .contains("2 of 2 members", "KV/Put", "ab/\\u001b[2J")
         .doesNotContain("\033", "MemberList");
   }
@@ -102,11 +110,15 @@ class TopCommandTest {
   }
 
   private static long grantLease(EtcdClient client) {
-    return client.call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(600).build()).getID();
+    return client
+        .call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(600).build())
+        .getID();
   }
 
   private static void putLeased(EtcdClient client, String key, long lease) {
-    client.call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build());
+    client.call(
+        KVGrpc.getPutMethod(),
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build());
   }
 
   @Test
@@ -118,16 +130,20 @@ class TopCommandTest {
       client.call(NodeRequest.getData("/jobs"));
       client.call(NodeRequest.exists("/none"));
       for (String name : List.of("/jobs/b-lock-", "/jobs/a-lock-")) {
-        client.call(NodeRequest.create(name, Optional.empty(), List.of(Acl.OPEN), Mode.EPHEMERAL_SEQUENTIAL));
+        client.call(
+            NodeRequest.create(
+                name, Optional.empty(), List.of(Acl.OPEN), Mode.EPHEMERAL_SEQUENTIAL));
       }
       assertThat(awaitLock("/jobs").keyspace()).isEqualTo("zookeeper");
     }
-    ActivityReport report = Json.read(top(" --json --window 1m --keyspace zookeeper").result(), ActivityReport.class);
+    ActivityReport report =
+        Json.read(top(" --json --window 1m --keyspace zookeeper").result(), ActivityReport.class);
     assertThat(report.slowest())
         .allMatch(each -> each.user().equals("ann"))
         .anyMatch(each -> each.method().equals("ZooKeeper/getData") && each.sentBytes() > 5000)
         .anyMatch(each -> each.key().equals("/jobs") && each.stageMicros().containsKey("apply"));
-    assertThat(report.methods()).anyMatch(each -> each.method().equals("ZooKeeper/exists") && each.rates().failures() == 0);
+    assertThat(report.methods())
+        .anyMatch(each -> each.method().equals("ZooKeeper/exists") && each.rates().failures() == 0);
   }
 
   @Test

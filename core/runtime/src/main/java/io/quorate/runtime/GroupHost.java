@@ -1,7 +1,5 @@
 package io.quorate.runtime;
 
-import io.quorate.wal.WriteStatistics;
-import java.util.Optional;
 import static org.apiguardian.api.API.Status.INTERNAL;
 
 import io.quorate.net.HostPort;
@@ -10,9 +8,11 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.wal.WriteStatistics;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import org.apiguardian.api.API;
 

@@ -606,7 +606,10 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   @Override
   @API(status = INTERNAL)
   public long syncNanosBetween(long from, long to) {
-    return driver.log.recentSyncs().nanosBetween(driver.task.toNanoTime(from), driver.task.toNanoTime(to));
+    return driver
+        .log
+        .recentSyncs()
+        .nanosBetween(driver.task.toNanoTime(from), driver.task.toNanoTime(to));
   }
 
   @Override

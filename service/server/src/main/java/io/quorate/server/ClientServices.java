@@ -1,10 +1,10 @@
 package io.quorate.server;
 
-import io.quorate.server.activity.CallRecorder;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.server.activity.CallRecorder;
 import io.quorate.server.etcd.HealthService;
 import io.quorate.server.etcd.WatchService;
 import io.quorate.server.forward.ForwardedService;

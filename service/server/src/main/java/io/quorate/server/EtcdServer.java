@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.server.activity.RequestActivity;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -14,6 +13,7 @@ import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeHandle;
+import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Tokens;
 import io.quorate.server.backup.KeyspaceBackup;

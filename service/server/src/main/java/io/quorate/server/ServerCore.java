@@ -1,8 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.server.activity.ActivityService;
-import io.quorate.server.activity.CallRecorder;
-import io.quorate.server.activity.RequestActivity;
 import io.grpc.Attributes;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -18,6 +15,9 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.NodeEvents;
+import io.quorate.server.activity.ActivityService;
+import io.quorate.server.activity.CallRecorder;
+import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.admission.Admission;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
@@ -182,7 +182,9 @@ public final class ServerCore {
     this.routes = new KeyspaceRoutes(state, keyspaces, memberCalls);
     this.removedReplicas = new RemovedReplicas(routes, streams);
     this.requestTimeout = requestTimeout;
-    this.activity = new RequestActivity(options.slowThresholds(), node::now, node::syncNanosBetween, this::groupOf);
+    this.activity =
+        new RequestActivity(
+            options.slowThresholds(), node::now, node::syncNanosBetween, this::groupOf);
     this.admission = new Admission(accounts.of(Share.COMMANDS), scheduler::nanoTime);
     admission.reconcile(state.catalogue(), keyspaces.all());
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
@@ -414,7 +416,10 @@ public final class ServerCore {
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     CallRecorder recorder = new CallRecorder(activity, users, logins);
-    methods.add(new ActivityService(options.name(), recorder, keyspaces::all, etcd.watches(), node, accounts, workers).method());
+    methods.add(
+        new ActivityService(
+                options.name(), recorder, keyspaces::all, etcd.watches(), node, accounts, workers)
+            .method());
     methods.replaceAll(admission::limit);
     return new ClientServices(
         methods,

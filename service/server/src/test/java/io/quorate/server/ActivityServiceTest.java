@@ -5,6 +5,7 @@ import static io.quorate.server.TestServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Channel;
 import io.quorate.api.activity.ActivityGrpc;
 import io.quorate.api.activity.ActivityRequest;
 import io.quorate.api.activity.ActivityResponse;
@@ -23,7 +24,9 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.etcd.WatchRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.client.Credentials;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Lock;
 import io.quorate.server.rpc.OpenCall;
@@ -37,9 +40,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import io.grpc.Channel;
-import io.quorate.api.etcd.WatchRequest;
-import io.quorate.client.Credentials;
 
 /// Each test has its own keyspace, whose only replica is on member 1.
 @SlowTest
@@ -57,9 +57,12 @@ class ActivityServiceTest {
     for (String user : List.of("root", "tenant", "plain")) {
       auth.userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword(user).build());
     }
-    auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+    auth.userGrantRole(
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
     auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    root = EtcdClient.of(cluster.endpoint(0).withCredentials(new Credentials("root", "root")), TIMEOUT);
+    root =
+        EtcdClient.of(
+            cluster.endpoint(0).withCredentials(new Credentials("root", "root")), TIMEOUT);
   }
 
   @AfterAll
@@ -78,7 +81,11 @@ class ActivityServiceTest {
 
   private static void put(Channel channel, String key, int valueBytes) {
     KVGrpc.newBlockingStub(channel)
-        .put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes("v".repeat(valueBytes))).build());
+        .put(
+            PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes("v".repeat(valueBytes)))
+                .build());
   }
 
   private static ActivityResponse recent(Channel channel, String keyspace) {
@@ -96,7 +103,8 @@ class ActivityServiceTest {
     Channel channel = as("root", 1, "staged");
     put(channel, "a/1", 700_000);
     put(channel, "a/2", 700_000);
-    KVGrpc.newBlockingStub(channel).range(RangeRequest.newBuilder().setKey(bytes("a/")).setRangeEnd(bytes("a0")).build());
+    KVGrpc.newBlockingStub(channel)
+        .range(RangeRequest.newBuilder().setKey(bytes("a/")).setRangeEnd(bytes("a0")).build());
 
     ActivityResponse activity = recent(channel, "staged");
     assertThat(activity.getSlowestList()).hasSize(3);
@@ -139,26 +147,37 @@ class ActivityServiceTest {
     put(tenant, "mine/k", 1);
 
     try (Lock _ = root.lock(Bytes.utf8("secret"), TIMEOUT)) {
-      assertThat(recent(tenant, "").toString()).contains("mine/k").doesNotContain("secret", "root", "load");
+      assertThat(recent(tenant, "").toString())
+          .contains("mine/k")
+          .doesNotContain("secret", "root", "load");
     }
     assertThatThrownBy(() -> recent(tenant, "default")).hasMessageStartingWith("PERMISSION_DENIED");
-    assertThatThrownBy(() -> recent(as("plain", 0, "default"), "")).hasMessageStartingWith("PERMISSION_DENIED");
+    assertThatThrownBy(() -> recent(as("plain", 0, "default"), ""))
+        .hasMessageStartingWith("PERMISSION_DENIED");
   }
 
   @Test
   void a_forwarded_watcher_that_does_not_read_lags_under_the_name_of_its_client() throws Exception {
     cluster.create("watched", 1);
     var watch = WatchGrpc.newBlockingV2Stub(as("root", 0, "watched")).watch();
-    watch.write(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k"))).build());
+    watch.write(
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
+            .build());
     assertThat(watch.read().getCreated()).isTrue();
     Channel replica = as("root", 1, "watched");
-    List<LaggingWatcher> lagging = new ArrayList<>(recent(replica, "watched").getLaggingWatchersList());
+    List<LaggingWatcher> lagging =
+        new ArrayList<>(recent(replica, "watched").getLaggingWatchersList());
     assertThat(lagging).isEmpty();
 
-    cluster.server(1).await("a lagging watcher", () -> {
-      put(replica, "k", 300_000);
-      return lagging.addAll(recent(replica, "watched").getLaggingWatchersList());
-    });
+    cluster
+        .server(1)
+        .await(
+            "a lagging watcher",
+            () -> {
+              put(replica, "k", 300_000);
+              return lagging.addAll(recent(replica, "watched").getLaggingWatchersList());
+            });
     watch.cancel("done", null);
     assertThat(lagging.getFirst().getKey()).isEqualTo(bytes("k"));
     assertThat(lagging.getFirst().getClient().getAddress()).matches(ADDRESS);
@@ -169,12 +188,14 @@ class ActivityServiceTest {
   void a_member_that_cannot_search_for_locks_answers_and_says_so() {
     cluster.create("busy", 1);
     Channel channel = as("root", 1, "busy");
-    LeaseGrpc.newBlockingStub(channel).leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+    LeaseGrpc.newBlockingStub(channel)
+        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     OpenCall other = _ -> {};
     other.answerBy(cluster.server(1).server().workers().hashes(), released::join);
     try {
-      assertThat(recent(channel, "busy").getOmissionsList()).containsExactly("locks of keyspace busy: the member is busy");
+      assertThat(recent(channel, "busy").getOmissionsList())
+          .containsExactly("locks of keyspace busy: the member is busy");
     } finally {
       released.complete(true);
     }

@@ -1,9 +1,9 @@
 package io.quorate.kv.watch;
 
-import java.util.Comparator;
 import io.quorate.kv.Changes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -355,11 +355,7 @@ public enum EtcdFlag {
       noEffect("all metrics are always provided")),
   LISTEN_METRICS_URLS(MONITORING, urls(), "", "Additional addresses for metrics and health."),
   WARNING_UNARY_REQUEST_DURATION(
-      MONITORING,
-      duration(),
-      "300ms",
-      "Requests that take longer are logged.",
-      works()),
+      MONITORING, duration(), "300ms", "Requests that take longer are logged.", works()),
   EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION(WARNING_UNARY_REQUEST_DURATION),
   WARNING_APPLY_DURATION(
       MONITORING,

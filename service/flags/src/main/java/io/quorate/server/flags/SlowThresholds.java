@@ -13,6 +13,7 @@ public record SlowThresholds(Duration request, Duration execution) {
   static SlowThresholds from(ServerFlags flags) {
     Duration request = flags.duration(EtcdFlag.WARNING_UNARY_REQUEST_DURATION);
     return new SlowThresholds(
-        request.isZero() ? DEFAULT_REQUEST : request, flags.duration(EtcdFlag.WARNING_APPLY_DURATION));
+        request.isZero() ? DEFAULT_REQUEST : request,
+        flags.duration(EtcdFlag.WARNING_APPLY_DURATION));
   }
 }

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.function.LongPredicate;
 
 /// Quorate's `Activity` service, used by `quorate top` and the console. Answers from local state,
 /// and also while the node's thread is stuck: then the response says what it lacks.
@@ -54,9 +54,12 @@ public record ActivityService(
     CallScope scope = CallScope.current();
     String name = scope.isConfined() ? scope.keyspace() : request.getKeyspace();
     long group = scope.group(recorder.activity().keyspace(name).group);
-    int seconds = request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
+    int seconds =
+        request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
     if (seconds < 0 || seconds > RequestActivity.WINDOW_SECONDS_MAX) {
-      reply.fail(Status.INVALID_ARGUMENT.withDescription("quorate: window_seconds must be at most " + RequestActivity.WINDOW_SECONDS_MAX));
+      reply.fail(
+          Status.INVALID_ARGUMENT.withDescription(
+              "quorate: window_seconds must be at most " + RequestActivity.WINDOW_SECONDS_MAX));
       return;
     }
     if (!name.isEmpty() && group == RequestActivity.NO_GROUP) {
@@ -87,7 +90,8 @@ public record ActivityService(
             .setMemberId(hosted.get().getFirst().header().getMemberId())
             .setMemberName(memberName)
             .setWindowMs(TimeUnit.NANOSECONDS.toMillis(window.nanos()));
-    new TrafficSummary(window.samples().stream().filter(each -> isShown.test(each.sample().group())).toList())
+    new TrafficSummary(
+            window.samples().stream().filter(each -> isShown.test(each.sample().group())).toList())
         .writeTo(response, window.end());
     return response;
   }
@@ -114,7 +118,10 @@ public record ActivityService(
       found
           .addLaggingWatchersBuilder()
           .setKeyspace(keyspace.entry().name())
-          .setClient(recorder.streamClient(each.origin().address(), each.origin().credentials()).toMessage())
+          .setClient(
+              recorder
+                  .streamClient(each.origin().address(), each.origin().credentials())
+                  .toMessage())
           .setKey(RequestKeys.truncated(ByteString.copyFrom(each.key().asBuffer())))
           .setRangeEnd(RequestKeys.truncated(ByteString.copyFrom(each.rangeEnd().asBuffer())))
           .setLagRevisions(each.revisions());
@@ -123,13 +130,16 @@ public record ActivityService(
   }
 
   private static ActivityResponse omission(String subject, Keyspace keyspace, Throwable cause) {
-    String reason = Objects.requireNonNullElse(Status.fromThrowable(cause).getDescription(), "the member is busy");
+    String reason =
+        Objects.requireNonNullElse(
+            Status.fromThrowable(cause).getDescription(), "the member is busy");
     return ActivityResponse.newBuilder()
         .addOmissions("%s of keyspace %s: %s".formatted(subject, keyspace.entry().name(), reason))
         .build();
   }
 
-  private static void addFindings(List<CompletableFuture<ActivityResponse>> searches, ActivityResponse.Builder response) {
+  private static void addFindings(
+      List<CompletableFuture<ActivityResponse>> searches, ActivityResponse.Builder response) {
     ActivityResponse.Builder found = ActivityResponse.newBuilder();
     searches.forEach(search -> found.mergeFrom(search.join()));
     found.getLocksList().stream()
@@ -146,11 +156,20 @@ public record ActivityService(
   private MemberLoad load() {
     MemberLoad.Builder load =
         MemberLoad.newBuilder()
-            .setLagEntries(hosted.get().stream().mapToLong(each -> each.status().lagEntries()).max().orElse(0));
-    node.logStatistics().ifPresent(log -> load.setSyncs(log.batches()).setSyncUs(TimeUnit.NANOSECONDS.toMicros(log.nanoTime())));
+            .setLagEntries(
+                hosted.get().stream()
+                    .mapToLong(each -> each.status().lagEntries())
+                    .max()
+                    .orElse(0));
+    node.logStatistics()
+        .ifPresent(log ->
+            load.setSyncs(log.batches()).setSyncUs(TimeUnit.NANOSECONDS.toMicros(log.nanoTime())));
     for (Share share : Share.values()) {
       Account account = accounts.of(share);
-      load.addMemoryBuilder().setName(share.word()).setBytes(account.bytes()).setBytesMax(account.bytesMax());
+      load.addMemoryBuilder()
+          .setName(share.word())
+          .setBytes(account.bytes())
+          .setBytesMax(account.bytesMax());
     }
     return load.build();
   }

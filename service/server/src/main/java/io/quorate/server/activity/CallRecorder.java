@@ -19,7 +19,10 @@ import io.quorate.api.session.CloseRequest;
 import io.quorate.api.session.ExecuteRequest;
 import io.quorate.api.session.OpenRequest;
 import io.quorate.api.transaction.CommitRequest;
+import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.ReadAgainRequest;
+import io.quorate.grpc.ClientAddress;
+import io.quorate.server.activity.FinishedRequest.Kind;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Caller;
 import io.quorate.server.auth.Credentials;
@@ -30,9 +33,6 @@ import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.UnaryMethod;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.quorate.grpc.ClientAddress;
-import io.quorate.api.transaction.Part;
-import io.quorate.server.activity.FinishedRequest.Kind;
 
 /// Reports the unary calls of gRPC and of the JSON gateway to the [RequestActivity].
 @SuppressWarnings("exports") // only the server uses it
@@ -40,7 +40,8 @@ public record CallRecorder(RequestActivity activity, AuthStore users, Logins log
 
   /// @param isOfKeyspace whether the method concerns the keyspace that its call selects
   public ApiMethod around(ApiMethod method, boolean isOfKeyspace) {
-    return method instanceof UnaryMethod<?, ?> unary && !ActivityGrpc.SERVICE_NAME.equals(method.method().getServiceName())
+    return method instanceof UnaryMethod<?, ?> unary
+            && !ActivityGrpc.SERVICE_NAME.equals(method.method().getServiceName())
         ? recording(unary, isOfKeyspace)
         : method;
   }
@@ -90,7 +91,8 @@ public record CallRecorder(RequestActivity activity, AuthStore users, Logins log
 
   /// The client of a stream, whose token may have expired since the stream began.
   Requester streamClient(String address, Credentials credentials) {
-    return new Requester(address, logins.renewer(credentials, users.latest().state()).map(Caller::user).orElse(""));
+    return new Requester(
+        address, logins.renewer(credentials, users.latest().state()).map(Caller::user).orElse(""));
   }
 
   private static Kind kind(Object request) {
@@ -98,8 +100,18 @@ public record CallRecorder(RequestActivity activity, AuthStore users, Logins log
       case PutRequest _ -> Kind.WRITE;
       case RangeRequest _ -> Kind.READ;
       case TxnRequest txn -> writes(txn) ? Kind.WRITE : Kind.READ;
-      case DeleteRangeRequest _, CompactionRequest _, LeaseGrantRequest _, LeaseRevokeRequest _, UnlockRequest _,
-          ProclaimRequest _, ResignRequest _, OpenRequest _, ExecuteRequest _, CloseRequest _, CommitRequest _ -> Kind.WRITE;
+      case DeleteRangeRequest _,
+          CompactionRequest _,
+          LeaseGrantRequest _,
+          LeaseRevokeRequest _,
+          UnlockRequest _,
+          ProclaimRequest _,
+          ResignRequest _,
+          OpenRequest _,
+          ExecuteRequest _,
+          CloseRequest _,
+          CommitRequest _ ->
+          Kind.WRITE;
       case LockRequest _, CampaignRequest _ -> Kind.WAIT;
       default -> Kind.READ;
     };

@@ -1,5 +1,6 @@
 package io.quorate.server.activity;
 
+import io.quorate.server.activity.FinishedRequest.Kind;
 import io.quorate.server.metrics.MetricsText;
 import java.util.EnumMap;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
-import io.quorate.server.activity.FinishedRequest.Kind;
 
 /// The exact counts of one keyspace's requests at this member, for metrics. Thread-safe.
 public final class KeyspaceTraffic {
@@ -65,13 +65,25 @@ public final class KeyspaceTraffic {
       each.requests.forEach((kind, count) ->
           text.sample(count.sum(), LABEL, each.name, "kind", kind.name().toLowerCase(Locale.ROOT)));
     }
-    text.family("quorate_keyspace_request_failures_total", MetricsText.Kind.COUNTER, "Requests that have failed or were cancelled.");
+    text.family(
+        "quorate_keyspace_request_failures_total",
+        MetricsText.Kind.COUNTER,
+        "Requests that have failed or were cancelled.");
     all.forEach(each -> text.sample(each.failures.sum(), LABEL, each.name));
-    text.family("quorate_keyspace_received_bytes_total", MetricsText.Kind.COUNTER, "Bytes of requests, without streams.");
+    text.family(
+        "quorate_keyspace_received_bytes_total",
+        MetricsText.Kind.COUNTER,
+        "Bytes of requests, without streams.");
     all.forEach(each -> text.sample(each.receivedBytes.sum(), LABEL, each.name));
-    text.family("quorate_keyspace_sent_bytes_total", MetricsText.Kind.COUNTER, "Bytes of responses, without streams.");
+    text.family(
+        "quorate_keyspace_sent_bytes_total",
+        MetricsText.Kind.COUNTER,
+        "Bytes of responses, without streams.");
     all.forEach(each -> text.sample(each.sentBytes.sum(), LABEL, each.name));
-    text.family("quorate_keyspace_request_duration_seconds", MetricsText.Kind.HISTOGRAM, "Duration of reads and writes.");
+    text.family(
+        "quorate_keyspace_request_duration_seconds",
+        MetricsText.Kind.HISTOGRAM,
+        "Duration of reads and writes.");
     for (KeyspaceTraffic each : all) {
       List<Long> counts = each.durations.stream().map(LongAdder::sum).toList();
       text.durations(counts, KeyspaceTraffic::boundNanos, each.totalNanos.sum(), LABEL, each.name);

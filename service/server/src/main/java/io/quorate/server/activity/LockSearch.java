@@ -6,9 +6,12 @@ import io.quorate.api.activity.HeldLock;
 import io.quorate.api.activity.LockContender;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
+import io.quorate.kv.Lease;
 import io.quorate.kv.state.KvStore;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.rpc.OpenCall;
@@ -23,9 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import io.quorate.kv.KeyValue;
-import io.quorate.kv.Lease;
-import io.quorate.server.keyspace.Keyspace;
 
 /// Finds the locks and elections of a keyspace among the keys of its leases. Most clients implement
 /// locks themselves, so only the names of the keys show them: `NAME/LEASE` for etcd's clients, and
@@ -38,9 +38,11 @@ final class LockSearch {
   static final int LOCKS_MAX = 100;
 
   private static final int QUEUE_MAX = 10;
-  private static final Pattern LOCK_ZNODE = Pattern.compile("(lock-|lock__|latch-|__READ__|__WRIT__)\\d{10}$");
+  private static final Pattern LOCK_ZNODE =
+      Pattern.compile("(lock-|lock__|latch-|__READ__|__WRIT__)\\d{10}$");
   private static final Status TOO_MANY =
-      Status.RESOURCE_EXHAUSTED.withDescription("it has more than %d leases or %d keys with leases".formatted(LEASES_MAX, KEYS_MAX));
+      Status.RESOURCE_EXHAUSTED.withDescription(
+          "it has more than %d leases or %d keys with leases".formatted(LEASES_MAX, KEYS_MAX));
 
   private record Contender(long lease, long createRevision) {}
 
@@ -59,15 +61,21 @@ final class LockSearch {
   /// Searches this member's replica. Completing the future cancels the search.
   CompletableFuture<List<HeldLock>> begin(Executor readers) {
     OpenCall call = status -> result.completeExceptionally(status.asRuntimeException());
-    keyspace.requests().read(Consistency.SERIALIZABLE, this::capture, call, isCaptured -> {
-      if (!isCaptured) {
-        call.fail(TOO_MANY);
-      } else if (keysByLease.isEmpty()) {
-        result.complete(List.of());
-      } else {
-        call.answerBy(readers, () -> search(call));
-      }
-    });
+    keyspace
+        .requests()
+        .read(
+            Consistency.SERIALIZABLE,
+            this::capture,
+            call,
+            isCaptured -> {
+              if (!isCaptured) {
+                call.fail(TOO_MANY);
+              } else if (keysByLease.isEmpty()) {
+                result.complete(List.of());
+              } else {
+                call.answerBy(readers, () -> search(call));
+              }
+            });
     var _ = result.whenComplete((_, _) -> read.end());
     return result;
   }
@@ -98,8 +106,11 @@ final class LockSearch {
           call.fail(TOO_MANY);
           return;
         }
-        lockName(key, lease).ifPresent(name ->
-            queues.computeIfAbsent(name, _ -> new ArrayList<>()).add(new Contender(lease, createRevision(key))));
+        lockName(key, lease)
+            .ifPresent(name ->
+                queues
+                    .computeIfAbsent(name, _ -> new ArrayList<>())
+                    .add(new Contender(lease, createRevision(key))));
       }
     }
     result.complete(longestQueues(queues));
@@ -119,27 +130,42 @@ final class LockSearch {
         keyspace.entry().name().equals(Keyspaces.OF_TREES)
             ? text.startsWith("/") && LOCK_ZNODE.matcher(text).find()
             : text.endsWith("/" + Long.toString(lease, 16));
-    return isQueued ? Optional.of(shortened(key.slice(0, text.lastIndexOf('/')))) : Optional.empty();
+    return isQueued
+        ? Optional.of(shortened(key.slice(0, text.lastIndexOf('/'))))
+        : Optional.empty();
   }
 
   /// A checksum keeps long names apart that begin alike.
   private static ByteString shortened(Bytes name) {
     ByteString start = RequestKeys.truncated(ByteString.copyFrom(name.asBuffer()));
-    return start.size() == name.length() ? start : start.concat(ByteString.copyFromUtf8("...%08x".formatted(name.crc32c())));
+    return start.size() == name.length()
+        ? start
+        : start.concat(ByteString.copyFromUtf8("...%08x".formatted(name.crc32c())));
   }
 
   private long createRevision(Bytes key) {
-    RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFrom(key.asBuffer())).setKeysOnly(true).build();
-    KeyValue found = ((KvResponse.Range) read.view().range(RequestMapper.range(request))).kvs().getFirst();
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(key.asBuffer()))
+            .setKeysOnly(true)
+            .build();
+    KeyValue found =
+        ((KvResponse.Range) read.view().range(RequestMapper.range(request))).kvs().getFirst();
     return found.createRevision();
   }
 
   private HeldLock message(ByteString name, List<Contender> queue) {
-    HeldLock.Builder lock = HeldLock.newBuilder().setKeyspace(keyspace.entry().name()).setName(name).setWaiters(queue.size() - 1);
+    HeldLock.Builder lock =
+        HeldLock.newBuilder()
+            .setKeyspace(keyspace.entry().name())
+            .setName(name)
+            .setWaiters(queue.size() - 1);
     queue.sort(Comparator.comparingLong(Contender::createRevision));
     for (Contender each : queue.subList(0, Math.min(QUEUE_MAX, queue.size()))) {
       LockContender.Builder contender = lock.addQueueBuilder().setLease(each.lease);
-      activity.leaseOwner(keyspace.entry().group(), each.lease).ifPresent(owner -> contender.setClient(owner.toMessage()));
+      activity
+          .leaseOwner(keyspace.entry().group(), each.lease)
+          .ifPresent(owner -> contender.setClient(owner.toMessage()));
     }
     return lock.build();
   }

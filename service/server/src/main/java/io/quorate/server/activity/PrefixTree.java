@@ -57,7 +57,9 @@ final class PrefixTree {
   }
 
   private boolean absorbs(PrefixTree child) {
-    return children.size() > CHILDREN_MAX && child.requests < MAJOR_SHARE * requests && child.bytes < MAJOR_SHARE * bytes;
+    return children.size() > CHILDREN_MAX
+        && child.requests < MAJOR_SHARE * requests
+        && child.bytes < MAJOR_SHARE * bytes;
   }
 
   /// The prefixes of a request, the shortest first.
@@ -93,7 +95,8 @@ final class PrefixTree {
     while (shared < Math.min(key.size(), last) && key.byteAt(shared) == end.byteAt(shared)) {
       shared++;
     }
-    boolean isEndOfPrefix = shared == last && key.size() > last && (byte) (key.byteAt(last) + 1) == end.byteAt(last);
+    boolean isEndOfPrefix =
+        shared == last && key.size() > last && (byte) (key.byteAt(last) + 1) == end.byteAt(last);
     return isEndOfPrefix ? shared + 1 : shared;
   }
 

@@ -1,10 +1,12 @@
 package io.quorate.server.activity;
 
+import io.quorate.server.auth.RecentlyUsed;
 import io.quorate.server.flags.SlowThresholds;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.RequestTimer;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +16,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongBinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import io.quorate.server.auth.RecentlyUsed;
-import io.quorate.server.rpc.RequestTimer.Stage;
-import java.util.function.LongBinaryOperator;
 
 /// Receives the finished requests of all ports: counts each one, keeps a sample of the last minute,
 /// and logs the slow ones. A request that is neither sampled nor logged only updates counters.
@@ -52,7 +52,8 @@ public final class RequestActivity implements MetricSource {
 
   private final Map<String, KeyspaceTraffic> keyspaces = new ConcurrentHashMap<>();
   private final KeyspaceTraffic cluster = new KeyspaceTraffic("", NO_GROUP);
-  private final AtomicReferenceArray<@Nullable SampledSecond> seconds = new AtomicReferenceArray<>(WINDOW_SECONDS_MAX + 1);
+  private final AtomicReferenceArray<@Nullable SampledSecond> seconds =
+      new AtomicReferenceArray<>(WINDOW_SECONDS_MAX + 1);
   private final SlowLog slowLog = new SlowLog();
   private final RecentlyUsed<LeaseId, Requester> leaseOwners = new RecentlyUsed<>(LEASES_MAX);
 
@@ -60,7 +61,10 @@ public final class RequestActivity implements MetricSource {
   /// @param syncNanos see [io.quorate.runtime.GroupHost#syncNanosBetween]
   /// @param groups returns the group of a keyspace, or [#NO_GROUP]
   public RequestActivity(
-      SlowThresholds thresholds, LongSupplier clock, LongBinaryOperator syncNanos, ToLongFunction<String> groups) {
+      SlowThresholds thresholds,
+      LongSupplier clock,
+      LongBinaryOperator syncNanos,
+      ToLongFunction<String> groups) {
     this.slowNanos = thresholds.request().toNanos();
     this.slowExecutionNanos = thresholds.execution().toNanos();
     this.clock = clock;
@@ -85,7 +89,10 @@ public final class RequestActivity implements MetricSource {
     KeyspaceTraffic known = keyspaces.get(name);
     return known != null && known.group == group
         ? known
-        : keyspaces.merge(name, new KeyspaceTraffic(name, group), (old, fresh) -> old.group == group ? old : fresh);
+        : keyspaces.merge(
+            name,
+            new KeyspaceTraffic(name, group),
+            (old, fresh) -> old.group == group ? old : fresh);
   }
 
   /// Where requests count that concern no keyspace.
@@ -94,7 +101,12 @@ public final class RequestActivity implements MetricSource {
   }
 
   /// Records a request that ends `now`, and stops its timer.
-  public void record(KeyspaceTraffic keyspace, FinishedRequest request, RequestTimer timer, long durationNanos, long now) {
+  public void record(
+      KeyspaceTraffic keyspace,
+      FinishedRequest request,
+      RequestTimer timer,
+      long durationNanos,
+      long now) {
     timer.stop(now);
     keyspace.count(request, durationNanos);
     boolean hasLatency = request.kind() != FinishedRequest.Kind.WAIT;
@@ -121,12 +133,21 @@ public final class RequestActivity implements MetricSource {
   }
 
   private boolean isSlow(RequestTimer timer, long durationNanos) {
-    return durationNanos > slowNanos || timer.nanosIn(Stage.APPLY) + timer.nanosIn(Stage.READ) > slowExecutionNanos;
+    return durationNanos > slowNanos
+        || timer.nanosIn(Stage.APPLY) + timer.nanosIn(Stage.READ) > slowExecutionNanos;
   }
 
-  private Sample sample(KeyspaceTraffic keyspace, FinishedRequest request, RequestTimer timer, long durationNanos, long now) {
+  private Sample sample(
+      KeyspaceTraffic keyspace,
+      FinishedRequest request,
+      RequestTimer timer,
+      long durationNanos,
+      long now) {
     long commitNanos = timer.nanosIn(Stage.COMMIT);
-    long diskNanos = commitNanos == 0 ? 0 : syncNanos.applyAsLong(timer.commitSince(), timer.commitSince() + commitNanos);
+    long diskNanos =
+        commitNanos == 0
+            ? 0
+            : syncNanos.applyAsLong(timer.commitSince(), timer.commitSince() + commitNanos);
     return new Sample(
         keyspace.name,
         keyspace.group,

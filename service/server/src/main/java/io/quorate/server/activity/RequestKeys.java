@@ -31,7 +31,9 @@ public record RequestKeys(ByteString key, ByteString rangeEnd) {
 
   /// Copies, because a substring would keep the whole key in memory.
   static ByteString truncated(ByteString key) {
-    return key.size() <= BYTES_MAX ? key : ByteString.copyFrom(key.substring(0, BYTES_MAX).toByteArray());
+    return key.size() <= BYTES_MAX
+        ? key
+        : ByteString.copyFrom(key.substring(0, BYTES_MAX).toByteArray());
   }
 
   public static RequestKeys ofPath(String path) {
@@ -78,6 +80,7 @@ public record RequestKeys(ByteString key, ByteString rangeEnd) {
   }
 
   private static RequestKeys below(ByteString name) {
-    return new RequestKeys(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
+    return new RequestKeys(
+        name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
   }
 }

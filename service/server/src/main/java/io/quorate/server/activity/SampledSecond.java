@@ -1,9 +1,9 @@
 package io.quorate.server.activity;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /// A stratified sample of the requests that have ended in one second. Large, slow and rare requests
 /// have reservoirs of their own, so a flood of small requests cannot hide them. Lock-free.
@@ -33,7 +33,9 @@ final class SampledSecond {
       return isLarge ? large : slow;
     }
     int cell = Math.floorMod(group + method.hashCode(), rareCounts.length());
-    return rareCounts.get(cell) < RARE_MAX && rareCounts.incrementAndGet(cell) <= RARE_MAX ? rare : ordinary;
+    return rareCounts.get(cell) < RARE_MAX && rareCounts.incrementAndGet(cell) <= RARE_MAX
+        ? rare
+        : ordinary;
   }
 
   boolean isSlowest(long durationNanos) {
@@ -42,7 +44,8 @@ final class SampledSecond {
   }
 
   void offerSlowest(Sample sample) {
-    slowest.updateAndGet(known -> known == null || sample.durationNanos() > known.durationNanos() ? sample : known);
+    slowest.updateAndGet(
+        known -> known == null || sample.durationNanos() > known.durationNanos() ? sample : known);
   }
 
   /// The slowest request has the weight 0, since a reservoir has counted it already.

@@ -30,7 +30,9 @@ final class SlowLog {
 
   /// Counts a slow request, and returns whether it may be [added][#add].
   boolean offer(boolean isLarge) {
-    return isLarge ? largeCount.incrementAndGet() <= LARGE_LINES_MAX : count.incrementAndGet() <= LINES_MAX;
+    return isLarge
+        ? largeCount.incrementAndGet() <= LARGE_LINES_MAX
+        : count.incrementAndGet() <= LINES_MAX;
   }
 
   void add(Sample request) {
@@ -56,7 +58,8 @@ final class SlowLog {
       write(next);
     }
     long omitted =
-        Math.max(0, count.getAndSet(0) - LINES_MAX) + Math.max(0, largeCount.getAndSet(0) - LARGE_LINES_MAX);
+        Math.max(0, count.getAndSet(0) - LINES_MAX)
+            + Math.max(0, largeCount.getAndSet(0) - LARGE_LINES_MAX);
     if (omitted > 0) {
       LOG.atWarn().addKeyValue("omitted", omitted).log("further slow requests were not logged");
     }

@@ -1,13 +1,19 @@
 package io.quorate.server.activity;
 
 import io.quorate.server.rpc.RequestTimer;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import io.quorate.server.rpc.RequestTimer.Stage;
 
 /// Where a request has spent its time, in nanoseconds. A stage that was not measured has 0.
 record StageTimes(
-    long admission, long forwarding, long consensus, long disk, long apply, long read, long sending) {
+    long admission,
+    long forwarding,
+    long consensus,
+    long disk,
+    long apply,
+    long read,
+    long sending) {
 
   /// Admission is the time before the timer's first stage.
   ///

@@ -5,6 +5,7 @@ import io.quorate.api.activity.ActivityResponse;
 import io.quorate.api.activity.LatencyBucket;
 import io.quorate.api.activity.SlowRequest;
 import io.quorate.api.activity.Traffic;
+import io.quorate.server.activity.Sample.Weighted;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import io.quorate.server.activity.Sample.Weighted;
 
 /// Turns samples into the tables of methods, clients, prefixes and slowest requests.
 final class TrafficSummary {
@@ -41,7 +41,12 @@ final class TrafficSummary {
   /// @param now in the node's nanoseconds
   void writeTo(ActivityResponse.Builder response, long now) {
     for (Row<String> row : busiest(counted, Sample::method)) {
-      response.addMethodsBuilder().setKeyspace(row.keyspace).setMethod(row.name).setTraffic(row.traffic).addAllLatencies(latencies(row.samples));
+      response
+          .addMethodsBuilder()
+          .setKeyspace(row.keyspace)
+          .setMethod(row.name)
+          .setTraffic(row.traffic)
+          .addAllLatencies(latencies(row.samples));
     }
     for (Row<Requester> row : busiest(counted, Sample::requester)) {
       Row<String> method = busiest(row.samples, Sample::method).getFirst();
@@ -55,7 +60,11 @@ final class TrafficSummary {
           .setPrefix(used.isEmpty() ? ByteString.EMPTY : used.getFirst().name);
     }
     for (Row<ByteString> row : busiest(withKeys(counted), this::prefix)) {
-      response.addPrefixesBuilder().setKeyspace(row.keyspace).setPrefix(row.name).setTraffic(row.traffic);
+      response
+          .addPrefixesBuilder()
+          .setKeyspace(row.keyspace)
+          .setPrefix(row.name)
+          .setTraffic(row.traffic);
     }
     all.stream()
         .map(Weighted::sample)
@@ -86,10 +95,13 @@ final class TrafficSummary {
       groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(each);
     }
     List<Row<T>> rows = new ArrayList<>();
-    groups.forEach((key, group) -> rows.add(new Row<>(key.keyspace, key.name, group, traffic(group))));
+    groups.forEach(
+        (key, group) -> rows.add(new Row<>(key.keyspace, key.name, group, traffic(group))));
     rows.sort(Comparator.comparingLong(row -> -row.traffic.getRequests()));
     rows.subList(Math.min(ROWS_MAX, rows.size()), rows.size())
-        .sort(Comparator.comparingLong(row -> -row.traffic.getReceivedBytes() - row.traffic.getSentBytes()));
+        .sort(
+            Comparator.comparingLong(
+                row -> -row.traffic.getReceivedBytes() - row.traffic.getSentBytes()));
     return rows.subList(0, Math.min(2 * ROWS_MAX, rows.size()));
   }
 
@@ -114,11 +126,16 @@ final class TrafficSummary {
     Map<Long, Double> buckets = new TreeMap<>();
     for (Weighted each : samples) {
       if (each.sample().hasLatency()) {
-        buckets.merge(upperBound(micros(each.sample().durationNanos())), each.weight(), Double::sum);
+        buckets.merge(
+            upperBound(micros(each.sample().durationNanos())), each.weight(), Double::sum);
       }
     }
     return buckets.entrySet().stream()
-        .map(each -> LatencyBucket.newBuilder().setUpperBoundUs(each.getKey()).setRequests(Math.round(each.getValue())).build())
+        .map(each ->
+            LatencyBucket.newBuilder()
+                .setUpperBoundUs(each.getKey())
+                .setRequests(Math.round(each.getValue()))
+                .build())
         .toList();
   }
 
@@ -140,7 +157,11 @@ final class TrafficSummary {
             .setStatus(sample.status())
             .setDurationUs(micros(sample.durationNanos()))
             .setAgeMs(TimeUnit.NANOSECONDS.toMillis(Math.max(0, now - sample.endedAt())));
-    sample.stages().byName().forEach((stage, nanos) -> message.addStagesBuilder().setStage(stage).setDurationUs(micros(nanos)));
+    sample
+        .stages()
+        .byName()
+        .forEach((stage, nanos) ->
+            message.addStagesBuilder().setStage(stage).setDurationUs(micros(nanos)));
     return message.build();
   }
 

@@ -1,11 +1,11 @@
 package io.quorate.server.admission;
 
-import io.quorate.server.rpc.RequestTimer;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestTimer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,11 +61,11 @@ final class AdmittedReply<A> implements Reply<A> {
 
   @Override
   public @Nullable RequestTimer timer() {
-return reply.timer();
-}
+    return reply.timer();
+  }
 
-@Override
-public Object client() {
+  @Override
+  public Object client() {
     return reply.client();
   }
 

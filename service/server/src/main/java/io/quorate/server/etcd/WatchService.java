@@ -1,17 +1,15 @@
 package io.quorate.server.etcd;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.quorate.bytes.Bytes;
-import io.quorate.server.auth.Credentials;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.grpc.ClientAddress;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.bytes.Bytes;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.Watchers;
 import io.quorate.memory.Account;
+import io.quorate.server.auth.Credentials;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metadata.StreamGroup;
 import io.quorate.server.metrics.MetricSource;
@@ -22,6 +20,8 @@ import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.server.watch.WatchDispatcher;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -116,7 +116,9 @@ public final class WatchService {
       List<Lagging> found = new ArrayList<>();
       for (Watchers.Lag each : watchers.lagging(countMax)) {
         if (each.output() instanceof WatchCall call) {
-          found.add(new Lagging(call.origin, each.request().key(), each.request().rangeEnd(), each.revisions()));
+          found.add(
+              new Lagging(
+                  call.origin, each.request().key(), each.request().rangeEnd(), each.revisions()));
         }
       }
       result.complete(found);
@@ -145,7 +147,13 @@ public final class WatchService {
         client,
         keyspace ->
             new WatchCall(
-                keyspace, dispatcher(keyspace), client, fragmentBytesMax, knownHistory, counts, origin));
+                keyspace,
+                dispatcher(keyspace),
+                client,
+                fragmentBytesMax,
+                knownHistory,
+                counts,
+                origin));
   }
 
   /// Tells quiet watchers that want it how far they are, and forgets dropped keyspaces. To be

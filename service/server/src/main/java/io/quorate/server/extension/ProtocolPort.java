@@ -1,8 +1,8 @@
 package io.quorate.server.extension;
 
-import io.quorate.server.activity.RequestActivity;
 import io.netty.channel.Channel;
 import io.quorate.memory.Account;
+import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;

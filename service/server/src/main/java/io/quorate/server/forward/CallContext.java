@@ -1,9 +1,9 @@
 package io.quorate.server.forward;
 
-import io.quorate.grpc.ClientAddress;
 import io.grpc.Context;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.grpc.ClientAddress;
 import io.quorate.kv.session.SessionLevel;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.KeyspaceBinding;
@@ -57,7 +57,9 @@ record CallContext(
       Context context =
           read.context(KeyspaceSelector.context(keyspace)).withValue(StreamGroup.KEY, stream);
       return RequireLeader.context(
-          CredentialsMetadata.context(scope.context(ClientAddress.context(context, clientAddress)), credentials), requiresLeader);
+          CredentialsMetadata.context(
+              scope.context(ClientAddress.context(context, clientAddress)), credentials),
+          requiresLeader);
     } finally {
       Context.ROOT.detach(outer);
     }

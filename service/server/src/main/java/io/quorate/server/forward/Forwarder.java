@@ -1,6 +1,5 @@
 package io.quorate.server.forward;
 
-import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -14,6 +13,7 @@ import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.ReplyTask;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;

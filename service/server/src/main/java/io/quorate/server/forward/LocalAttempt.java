@@ -1,11 +1,11 @@
 package io.quorate.server.forward;
 
-import io.quorate.server.rpc.RequestTimer;
 import io.grpc.Status;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestTimer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,11 +47,11 @@ record LocalAttempt<A>(Object request, Reply<A> reply, Consumer<Status> forward)
 
   @Override
   public @Nullable RequestTimer timer() {
-return reply.timer();
-}
+    return reply.timer();
+  }
 
-@Override
-public Object client() {
+  @Override
+  public Object client() {
     return reply.client();
   }
 

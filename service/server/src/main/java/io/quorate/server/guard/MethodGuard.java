@@ -1,7 +1,7 @@
 package io.quorate.server.guard;
 
-import io.quorate.api.activity.ActivityRequest;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.activity.ActivityRequest;
 import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.LeaseRevokeResponse;
 import io.quorate.api.etcd.MaintenanceGrpc;

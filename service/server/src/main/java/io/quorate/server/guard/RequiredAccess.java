@@ -1,7 +1,7 @@
 package io.quorate.server.guard;
 
-import io.quorate.api.activity.ActivityRequest;
 import com.google.protobuf.ByteString;
+import io.quorate.api.activity.ActivityRequest;
 import io.quorate.api.election.CampaignRequest;
 import io.quorate.api.election.LeaderKey;
 import io.quorate.api.election.LeaderRequest;
@@ -233,7 +233,10 @@ public final class RequiredAccess {
   /// Whether the server decides with the users that it knows if there is no leader. Backups, events
   /// and watchers must be possible then, but show too much to rely on old users while there is one.
   static boolean worksWithoutLeader(Object request) {
-    return request instanceof SnapshotRequest || request instanceof ActivityRequest || isLasting(request) || acceptsOldUsers(request);
+    return request instanceof SnapshotRequest
+        || request instanceof ActivityRequest
+        || isLasting(request)
+        || acceptsOldUsers(request);
   }
 
   /// Whether the client gets changes for as long as it wants, also such that come later.

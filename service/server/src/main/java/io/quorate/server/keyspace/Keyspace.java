@@ -75,7 +75,9 @@ public final class Keyspace {
             entry.name(), new NodeId(entry.group()), keys, size::hasRoomFor, reservations);
     this.leases = new KeyspaceLeases(keys, now, nodeThread);
     this.history = new KeyspaceHistory(keys, nodeThread);
-    this.requests = new KeyspaceRequests(clusterId, entry, keys, reservations, history, now, local::applyingSince);
+    this.requests =
+        new KeyspaceRequests(
+            clusterId, entry, keys, reservations, history, now, local::applyingSince);
     this.now = now;
     this.leaderKnownAt = now.getAsLong();
     keys.group()

@@ -1,12 +1,12 @@
 package io.quorate.server.keyspace;
 
-import io.quorate.server.rpc.RequestTimer;
 import io.grpc.Status;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.server.rpc.HeldView;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.ReadEndedException;
+import io.quorate.server.rpc.RequestTimer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +58,11 @@ public final class LongRead implements HeldView {
 
       @Override
       public @Nullable RequestTimer timer() {
-return call.timer();
-}
+        return call.timer();
+      }
 
-@Override
-public Object client() {
+      @Override
+      public Object client() {
         return call.client();
       }
 

@@ -1,12 +1,12 @@
 package io.quorate.server.rpc;
 
-import org.jspecify.annotations.Nullable;
 import io.grpc.Status;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A client's call that has not been answered. What helps to answer it can make it fail.
 @FunctionalInterface

@@ -1,8 +1,8 @@
 package io.quorate.server.tenant;
 
-import io.quorate.api.activity.ActivityRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.activity.ActivityRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.keyspace.PlacementRequest;
 import io.quorate.api.transaction.CommitRequest;

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.api.activity.ActivityResponse;
 import io.quorate.api.etcd.PutResponse;
+import io.quorate.server.activity.FinishedRequest.Kind;
 import io.quorate.server.flags.SlowThresholds;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +25,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.core.AppenderBase;
-import io.quorate.server.activity.FinishedRequest.Kind;
-import io.quorate.server.rpc.RequestTimer.Stage;
 
 class RequestActivityTest {
   private static final long MILLI = 1_000_000;
@@ -53,8 +53,17 @@ class RequestActivityTest {
         }
       };
 
-  private RecordedCall<PutResponse> begin(String keyspace, Kind kind, String address, RequestKeys keys, int bytes) {
-    return new RecordedCall<>(activity, activity.keyspace(keyspace), "KV/Put", kind, new Requester(address, "ann"), keys, bytes, client);
+  private RecordedCall<PutResponse> begin(
+      String keyspace, Kind kind, String address, RequestKeys keys, int bytes) {
+    return new RecordedCall<>(
+        activity,
+        activity.keyspace(keyspace),
+        "KV/Put",
+        kind,
+        new Requester(address, "ann"),
+        keys,
+        bytes,
+        client);
   }
 
   private RecordedCall<PutResponse> begin(String address, String key, int bytes) {
@@ -87,7 +96,10 @@ class RequestActivityTest {
           @Override
           protected void append(ILoggingEvent event) {
             if (Thread.currentThread().equals(own)) {
-              lines.add(event.getKeyValuePairs().stream().map(each -> each.key + "=" + each.value).collect(Collectors.joining(" ")));
+              lines.add(
+                  event.getKeyValuePairs().stream()
+                      .map(each -> each.key + "=" + each.value)
+                      .collect(Collectors.joining(" ")));
             }
           }
         };
@@ -112,7 +124,10 @@ class RequestActivityTest {
     }
     ActivityResponse report = report();
     Map<String, Long> requests = new HashMap<>();
-    report.getClientsList().forEach(each -> requests.put(each.getClient().getAddress(), each.getTraffic().getRequests()));
+    report
+        .getClientsList()
+        .forEach(
+            each -> requests.put(each.getClient().getAddress(), each.getTraffic().getRequests()));
     assertThat(requests).containsEntry("large", 9L).containsEntry("rare", 9L);
     assertThat(requests.get("major")).isCloseTo(67_500, withinPercentage(10));
     assertThat(report.getMethods(0).getTraffic().getRequests()).isEqualTo(90_018);
@@ -129,11 +144,25 @@ class RequestActivityTest {
       finish(begin("c", "/users/" + i + "/name", 10), 1);
     }
     List.of("/app/config/a", "job-1", "job-22").forEach(key -> finish(begin("c", key, 10), 1));
-    Map.of("/pods/x/next-page", "/pods0", "\0", "\0").forEach((key, end) ->
-        finish(begin("default", Kind.READ, "c", new RequestKeys(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(end)), 10), 1));
+    Map.of("/pods/x/next-page", "/pods0", "\0", "\0")
+        .forEach((key, end) ->
+            finish(
+                begin(
+                    "default",
+                    Kind.READ,
+                    "c",
+                    new RequestKeys(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(end)),
+                    10),
+                1));
     assertThat(report().getPrefixesList())
-        .extracting(each -> each.getPrefix().toStringUtf8(), each -> each.getTraffic().getRequests())
-        .containsExactlyInAnyOrder(tuple("/users/", 30L), tuple("/app/config/", 1L), tuple("job-", 2L), tuple("/pods/", 1L), tuple("", 1L));
+        .extracting(
+            each -> each.getPrefix().toStringUtf8(), each -> each.getTraffic().getRequests())
+        .containsExactlyInAnyOrder(
+            tuple("/users/", 30L),
+            tuple("/app/config/", 1L),
+            tuple("job-", 2L),
+            tuple("/pods/", 1L),
+            tuple("", 1L));
   }
 
   @Test
@@ -191,7 +220,9 @@ class RequestActivityTest {
   void only_existing_keyspaces_have_metrics() {
     finish(begin("invented", Kind.READ, "c", RequestKeys.NONE, 1), 1);
     finish(begin("quiet", Kind.READ, "c", RequestKeys.NONE, 7), 1);
-    assertThat(metrics()).contains("received_bytes_total{keyspace=\"quiet\"} 7\n").doesNotContain("invented");
+    assertThat(metrics())
+        .contains("received_bytes_total{keyspace=\"quiet\"} 7\n")
+        .doesNotContain("invented");
     groups.remove("quiet");
     activity.forgetDropped();
     assertThat(metrics()).doesNotContain("quiet");

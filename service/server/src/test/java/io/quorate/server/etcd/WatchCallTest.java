@@ -1,6 +1,5 @@
 package io.quorate.server.etcd;
 
-import io.quorate.server.auth.Credentials;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.auth.Credentials;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
@@ -97,7 +97,15 @@ class WatchCallTest {
     node.start();
     WatchDispatcher<byte[]> dispatcher =
         new WatchDispatcher<>(keyspace.changes(), this::later, EventMessage::encode);
-    call = new WatchCall(keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts(), new WatchService.Origin("", new Credentials.None()));
+    call =
+        new WatchCall(
+            keyspace,
+            dispatcher,
+            client,
+            Integer.MAX_VALUE,
+            0,
+            new WatchCounts(),
+            new WatchService.Origin("", new Credentials.None()));
     watch(1);
     assertThat(client.received).hasSize(1);
   }

@@ -1,9 +1,5 @@
 package io.quorate.zookeeper.session;
 
-import io.quorate.server.activity.Requester;
-import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.keyspace.Keyspace;
-import io.netty.util.NetUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -13,10 +9,14 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.NetUtil;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.memory.Account;
+import io.quorate.server.activity.Requester;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.zookeeper.login.ClientIdentities;
 import io.quorate.zookeeper.wire.Answer;
 import io.quorate.zookeeper.wire.FrameDecoder;
@@ -97,7 +97,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.heard = port.scheduler().nanoTime();
     this.memory = memory;
-    this.address = channel.remoteAddress() instanceof InetSocketAddress socket ? NetUtil.toSocketAddressString(socket) : "";
+    this.address =
+        channel.remoteAddress() instanceof InetSocketAddress socket
+            ? NetUtil.toSocketAddressString(socket)
+            : "";
     this.outbox = new Outbox(channel, memory);
     this.host =
         channel.remoteAddress() instanceof InetSocketAddress remote
@@ -263,7 +266,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     requests = new TreeRequests(clients, this, attached, port);
     session = Optional.of(attached);
-    port.activity().noteLease(port.activity().keyspace(Keyspaces.OF_TREES), attached.id(), new Requester(address, ""));
+    port.activity()
+        .noteLease(
+            port.activity().keyspace(Keyspaces.OF_TREES),
+            attached.id(),
+            new Requester(address, ""));
     outbox.begin(attached.zxid(), out -> handshake.accept(attached, out));
     counters.sent();
     early.forEach(message -> {
@@ -443,10 +450,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
       outbox.hold();
       Keyspace keyspace = requests.keyspace();
-      requests.execute(batch, answers -> {
-        recorded.executed(keyspace);
-        eventLoop().execute(() -> answer(batch, answers, recorded));
-      });
+      requests.execute(
+          batch,
+          answers -> {
+            recorded.executed(keyspace);
+            eventLoop().execute(() -> answer(batch, answers, recorded));
+          });
     } else if (hasInputEnded) {
       isClosing = true;
       closeAfterAnswers();

@@ -1,8 +1,8 @@
 package io.quorate.zookeeper.session;
 
-import io.quorate.server.activity.RequestActivity;
 import io.quorate.memory.Share;
 import io.quorate.net.ConnectionLog;
+import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.transaction.Scheduler;

@@ -1,15 +1,21 @@
 package io.quorate.zookeeper.session;
 
+import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.server.activity.FinishedRequest;
 import io.quorate.server.activity.KeyspaceTraffic;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.activity.RequestKeys;
 import io.quorate.server.activity.Requester;
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.RequestTimer;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.quorate.zookeeper.login.ClientIdentities;
+import io.quorate.zookeeper.wire.Answer;
+import io.quorate.zookeeper.wire.Operation;
 import io.quorate.zookeeper.wire.Received;
+import io.quorate.zookeeper.wire.Request;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -18,21 +24,21 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.quorate.server.rpc.RequestTimer.Stage;
-import io.quorate.zookeeper.wire.Answer;
-import io.quorate.zookeeper.wire.Operation;
-import io.quorate.zookeeper.wire.Request;
-import io.quorate.kv.tree.Identity;
-import io.quorate.server.keyspace.Keyspace;
 
 /// Measures requests that are executed together, and reports each to the server's activity.
 final class RecordedBatch {
   private static final Map<Operation, String> METHODS =
-      Stream.of(Operation.values()).collect(Collectors.toMap(each -> each, RecordedBatch::methodName));
+      Stream.of(Operation.values())
+          .collect(Collectors.toMap(each -> each, RecordedBatch::methodName));
 
   /// Results that recipes such as locks rely on. Like a failed comparison, they are not failures.
   private static final Set<TreeError> EXPECTED =
-      EnumSet.of(TreeError.OK, TreeError.NO_NODE, TreeError.NODE_EXISTS, TreeError.BAD_VERSION, TreeError.NOT_EMPTY);
+      EnumSet.of(
+          TreeError.OK,
+          TreeError.NO_NODE,
+          TreeError.NODE_EXISTS,
+          TreeError.BAD_VERSION,
+          TreeError.NOT_EMPTY);
 
   private final RequestActivity activity;
   private final String address;
@@ -76,7 +82,8 @@ final class RecordedBatch {
     long now = activity.now();
     for (int i = 0; i < answers.size(); i++) {
       TreeError error = answers.get(i).error();
-      var request = new Finished(batch.get(i), address, sizes[i], error.name(), !EXPECTED.contains(error));
+      var request =
+          new Finished(batch.get(i), address, sizes[i], error.name(), !EXPECTED.contains(error));
       activity.record(keyspace, request, timer, portNanos - batch.get(i).time(), now);
     }
   }
@@ -91,7 +98,8 @@ final class RecordedBatch {
     }
   }
 
-  private record Finished(Received received, String address, long sentBytes, String status, boolean hasFailed)
+  private record Finished(
+      Received received, String address, long sentBytes, String status, boolean hasFailed)
       implements FinishedRequest {
     @Override
     public String method() {
@@ -100,7 +108,8 @@ final class RecordedBatch {
 
     @Override
     public FinishedRequest.Kind kind() {
-      return received.request() instanceof Request.Write || received.request() instanceof Request.CloseSession
+      return received.request() instanceof Request.Write
+              || received.request() instanceof Request.CloseSession
           ? FinishedRequest.Kind.WRITE
           : FinishedRequest.Kind.READ;
     }

@@ -1,6 +1,5 @@
 package io.quorate.zookeeper.session;
 
-import io.quorate.server.keyspace.Keyspace;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.tree.TreeAnswer;
@@ -10,6 +9,7 @@ import io.quorate.kv.tree.TreeRequest;
 import io.quorate.kv.tree.TreeResult;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.keyspace.Keyspace;
 import io.quorate.zookeeper.login.AuditLog;
 import io.quorate.zookeeper.wire.Answer;
 import io.quorate.zookeeper.wire.Received;

@@ -1,7 +1,5 @@
 package io.quorate.zookeeper.session;
 
-import io.quorate.server.flags.SlowThresholds;
-import io.quorate.server.activity.RequestActivity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -9,6 +7,8 @@ import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.TestServer;
+import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.flags.SlowThresholds;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.transaction.Scheduler;
 import io.quorate.zookeeper.wire.FrameDecoder;
@@ -73,7 +73,8 @@ class SessionRenewalTest {
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),
             scheduler,
             Runnable::run,
- new RequestActivity(new SlowThresholds(Duration.ZERO, Duration.ZERO), () -> now, (_, _) -> 0, _ -> 1));
+            new RequestActivity(
+                new SlowThresholds(Duration.ZERO, Duration.ZERO), () -> now, (_, _) -> 0, _ -> 1));
     return new ClientConnection(port, channel, new Account(Long.MAX_VALUE));
   }
 

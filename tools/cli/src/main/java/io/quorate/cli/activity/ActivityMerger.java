@@ -1,6 +1,5 @@
 package io.quorate.cli.activity;
 
-import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.quorate.api.activity.ActivityResponse;
 import io.quorate.api.activity.ClientActivity;
@@ -32,6 +31,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -134,7 +134,7 @@ final class ActivityMerger {
         largest(slowest, Request::durationMicros),
         largest(watchers, Watcher::lagRevisions),
         largest(locks.values().stream().map(this::lock).toList(), Lock::waiterCount),
- List.copyOf(omissions));
+        List.copyOf(omissions));
   }
 
   private static <T> List<T> largest(List<T> rows, ToDoubleFunction<T> size) {

@@ -1,6 +1,5 @@
 package io.quorate.server.keyspace.request;
 
-import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
@@ -20,6 +19,7 @@ import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.request.PendingWrite.Kind;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.quorate.store.KvGroup;
 import io.quorate.transaction.ReadReservations;
 import java.util.Optional;
@@ -61,7 +61,8 @@ public final class KeyspaceRequests {
     this.reservations = reservations;
     this.history = history;
     this.writes =
-        new PendingWrite.Shared(keys, now, applyingSince, new LongAdder(), new LongAdder(), new LongAdder());
+        new PendingWrite.Shared(
+            keys, now, applyingSince, new LongAdder(), new LongAdder(), new LongAdder());
   }
 
   /// Number of commands without an outcome.

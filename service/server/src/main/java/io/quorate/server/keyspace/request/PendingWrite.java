@@ -1,6 +1,5 @@
 package io.quorate.server.keyspace.request;
 
-import io.quorate.server.rpc.RequestTimer.Stage;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Conflict;
@@ -15,6 +14,7 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.rpc.RequestTimer.Stage;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,12 @@ final class PendingWrite implements Consumer<Outcome<SessionResult<KvResult>>> {
   /// @param applyingSince when the replica began to apply its latest command
   /// @param proposals counts each submission, which then counts as succeeded or failed
   record Shared(
-      KvGroup keys, LongSupplier now, LongSupplier applyingSince, LongAdder proposals, LongAdder succeeded, LongAdder failed) {}
+      KvGroup keys,
+      LongSupplier now,
+      LongSupplier applyingSince,
+      LongAdder proposals,
+      LongAdder succeeded,
+      LongAdder failed) {}
 
   private final Shared shared;
   private final Kind kind;
