@@ -6,7 +6,12 @@ import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Checks that `docs/etcd-flags.md` matches the table of flags, or generates it if
@@ -28,50 +33,75 @@ class FlagDocumentTest {
     var text = new StringBuilder();
     text.append(
         """
-        <!-- Generated from EtcdFlag.java by FlagDocumentTest: change the table, then run the test with -Dquorate.rewrite=true. -->
+        <!-- Generated from EtcdFlag.java: run the tests of its module with -Dquorate.rewrite=true. -->
         # Flags of `quorate server`
 
         The server knows all flags of etcd 3.4 to 3.6 and their environment variables, such as
         `ETCD_DATA_DIR` for `--data-dir`. A flag overrides its variable. Alternatively, a
         [file](configuration.md#configuration-file) contains all settings.
-
-        - **works**: the flag has the same effect as in etcd.
-        - **no effect**: the server ignores the flag, and logs a warning if the value differs from the default.
-        - **refused**: the server does not start if the value differs from the default.
         """);
     for (FlagGroup group : FlagGroup.values()) {
-      text.append("\n## ").append(group.title()).append("\n\n");
-      text.append("| flag | default | support | note |\n| --- | --- | --- | --- |\n");
-      Arrays.stream(EtcdFlag.values())
-          .filter(flag -> flag.group() == group)
-          .forEach(flag ->
-              text.append(
-                  row("--" + flag.flagName(), flag.defaultText(), flag.support(), flag.help())));
+      String rows =
+          Arrays.stream(EtcdFlag.values())
+              .filter(flag -> flag.group() == group && flag.support() instanceof Support.Works)
+              .map(FlagDocumentTest::row)
+              .collect(Collectors.joining());
+      if (!rows.isEmpty()) {
+        text.append("\n## ").append(group.title()).append("\n\n");
+        text.append("| flag and default | meaning |\n| --- | --- |\n").append(rows);
+      }
     }
-    text.append("\n## Feature gates\n\n");
-    text.append("| gate | default | support | note |\n| --- | --- | --- | --- |\n");
-    for (FeatureGate gate : FeatureGate.values()) {
-      text.append(
-          row(gate.title(), Boolean.toString(gate.byDefault()), gate.support(), gate.help()));
-    }
-    return text.toString();
+    return text + unsupported();
   }
 
-  private static String row(String name, String defaultText, Support support, String help) {
-    String shown = defaultText.isEmpty() ? "" : "`" + defaultText + "`";
-    String mark =
-        switch (support) {
-          case Support.Works() -> "works";
-          case Support.NoEffect(_) -> "no effect";
-          case Support.Refused(_) -> "refused";
-        };
-    String reason =
-        switch (support) {
-          case Support.Works() -> "";
-          case Support.NoEffect(var why) -> " *" + capitalized(why) + ".*";
-          case Support.Refused(var why) -> " *" + capitalized(why) + ".*";
-        };
-    return "| `%s` | %s | %s | %s%s |\n".formatted(name, shown, mark, help, reason);
+  private static String row(EtcdFlag flag) {
+    String value = flag.defaultText().isEmpty() ? "" : "=" + flag.defaultText();
+    return "| `--%s%s` | %s |\n".formatted(flag.flagName(), value, flag.help());
+  }
+
+  /// Lists the flags and feature gates that do not work, with one row for each reason.
+  private static String unsupported() {
+    Map<Support, List<String>> names = new LinkedHashMap<>();
+    for (EtcdFlag flag : EtcdFlag.values()) {
+      names.computeIfAbsent(flag.support(), _ -> new ArrayList<>()).add("--" + flag.flagName());
+    }
+    for (FeatureGate gate : FeatureGate.values()) {
+      assertThat(gate.support())
+          .as("the page has no table for working gates")
+          .isNotInstanceOf(Support.Works.class);
+      names.computeIfAbsent(gate.support(), _ -> new ArrayList<>()).add(gate.title());
+    }
+    var refused = new StringBuilder();
+    var ignored = new StringBuilder();
+    names.forEach((support, flags) -> {
+      switch (support) {
+        case Support.Works() -> {}
+        case Support.NoEffect(var reason) -> ignored.append(reasonRow(flags, reason));
+        case Support.Refused(var reason) -> refused.append(reasonRow(flags, reason));
+      }
+    });
+    return """
+
+    ## Refused
+
+    The server does not start if one of these differs from its default.
+
+    | flag | reason |
+    | --- | --- |
+    %s
+    ## Ignored
+
+    The server logs a warning if one of these differs from its default.
+
+    | flags and feature gates | reason |
+    | --- | --- |
+    %s\
+    """
+        .formatted(refused, ignored);
+  }
+
+  private static String reasonRow(List<String> names, String reason) {
+    return "| `%s` | %s. |\n".formatted(String.join("`, `", names), capitalized(reason));
   }
 
   private static String capitalized(String text) {
