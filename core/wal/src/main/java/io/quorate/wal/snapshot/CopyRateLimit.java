@@ -32,6 +32,10 @@ public final class CopyRateLimit {
   /// Each rest costs two context switches, and what the processor has cached.
   private static final long SHORTEST_REST_NANOS = 5_000_000;
 
+  /// A copy with a low rate gets this far ahead of it before it waits. Waking up for each page
+  /// would cost as much as reading the page.
+  private static final long LEAD_NANOS_MAX = 100_000_000;
+
   /// One page takes less work. If more time has passed, the disk or the process has stalled.
   private static final long PAGE_WORK_NANOS_MAX = 10_000_000;
 
@@ -142,10 +146,12 @@ public final class CopyRateLimit {
       if (kind.computes()) {
         workNanosSinceRest += Math.min(now - pageBeganAt, PAGE_WORK_NANOS_MAX);
       }
-      long restNanos =
-          Math.max(charge(bytes, beganAt, now) - now, REST_PER_WORK * workNanosSinceRest);
-      if (restNanos >= (kind.computes() ? SHORTEST_REST_NANOS : 1)) {
-        sleep.accept(restNanos);
+      long leadNanos = charge(bytes, beganAt, now) - now;
+      long restNanos = REST_PER_WORK * workNanosSinceRest;
+      boolean endsTurn = bytesOfTurn == 0; // the wait for the disk's rate is not reported again
+      if (restNanos >= SHORTEST_REST_NANOS
+          || leadNanos > (kind.computes() && !endsTurn ? LEAD_NANOS_MAX : 0)) {
+        sleep.accept(Math.max(leadNanos, restNanos));
         now = clock.getAsLong();
         workNanosSinceRest = 0;
       }

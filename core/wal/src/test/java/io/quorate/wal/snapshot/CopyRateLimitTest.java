@@ -86,6 +86,20 @@ class CopyRateLimitTest {
   }
 
   @Test
+  void a_slow_scrub_keeps_its_rate_with_few_sleeps() {
+    Copy scrub = disk.begin(Kind.MAINTENANCE, 2 * MIB);
+    int sleeps = 0;
+    for (long bytes = 0; bytes < 2 * MIB; bytes += PAGE) {
+      long before = now;
+      scrub.await(PAGE);
+      sleeps += now > before ? 1 : 0;
+    }
+
+    assertThat(now).isEqualTo(1000 * MILLISECOND);
+    assertThat(sleeps).isEqualTo(10);
+  }
+
+  @Test
   void a_background_thread_rests_three_times_as_long_as_it_works() {
     assertThat(restMillisAfter(Kind.MAINTENANCE, 5)).isEqualTo(15);
   }
