@@ -185,7 +185,8 @@ public final class ServerCore {
     this.activity =
         new RequestActivity(
             options.slowThresholds(), node::now, node::syncNanosBetween, this::groupOf);
-    this.admission = new Admission(accounts.of(Share.COMMANDS), scheduler::nanoTime);
+    this.admission =
+        new Admission(options.keyspaceWindow(), accounts.of(Share.COMMANDS), scheduler::nanoTime);
     admission.reconcile(state.catalogue(), keyspaces.all());
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
     this.alarmRaiser =

@@ -552,6 +552,11 @@ public enum EtcdFlag {
       "0",
       "Preference of this server as a leader. A leader with a lower priority transfers its"
           + " leadership to this server."),
+  QUORATE_KEYSPACE_WINDOW(
+      OWN,
+      integer(0, 100_000),
+      "32",
+      "Requests that a keyspace may always have in progress while others are active. 0 holds no request back."),
   QUORATE_FETCH_MIB_PER_SECOND(
       OWN,
       integer(1, 100_000),

@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 ///   number for no limit
 /// @param disarmsAlarms whether to remove alarms when their cause is gone
 /// @param leaderPriority preference of this server as a leader, from 0 to 100
+/// @param keyspaceWindow the smallest window for the requests of a keyspace; 0 for no window
 /// @param zone the failure domain of this server; empty for none
 /// @param clusterVersion the pin of the cluster version, not checked yet
 /// @param discovery how to find the other founders, if [#cluster] does not contain them yet
@@ -43,6 +44,7 @@ public record ServerOptions(
     MemberRules memberRules,
     EngineName engine,
     int leaderPriority,
+    int keyspaceWindow,
     String zone,
     Optional<String> clusterVersion,
     Timing timing,
@@ -177,6 +179,7 @@ public record ServerOptions(
             flags.bool(EtcdFlag.STRICT_RECONFIG_CHECK), (int) flags.number(EtcdFlag.MAX_LEARNERS)),
         EngineName.of(flags.text(EtcdFlag.ENGINE)).orElseThrow(),
         (int) flags.number(EtcdFlag.QUORATE_LEADER_PRIORITY),
+        (int) flags.number(EtcdFlag.QUORATE_KEYSPACE_WINDOW),
         zone(flags),
         Optional.of(flags.text(EtcdFlag.CLUSTER_VERSION)).filter(text -> !text.isEmpty()),
         new Timing(
@@ -226,6 +229,7 @@ public record ServerOptions(
         memberRules,
         engine,
         leaderPriority,
+        keyspaceWindow,
         zone,
         clusterVersion,
         timing,

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, except for [#reconcile], which runs on the node's thread.
 public final class Admission implements MetricSource {
+  private final int windowMin;
   private final Account commands;
   private final LongSupplier clock;
 
@@ -52,9 +53,11 @@ public final class Admission implements MetricSource {
   /// Of keyspaces that are not hosted any more, and in which requests may still wait.
   private final List<KeyspaceTurns> retired = new ArrayList<>();
 
+  /// @param windowMin the smallest size of a window; with 0, no request is held back
   /// @param commands the account for requests that wait
   /// @param clock monotonic nanoseconds, for any thread
-  public Admission(Account commands, LongSupplier clock) {
+  public Admission(int windowMin, Account commands, LongSupplier clock) {
+    this.windowMin = windowMin;
     this.commands = commands;
     this.clock = clock;
   }
@@ -150,7 +153,7 @@ public final class Admission implements MetricSource {
       return null;
     }
     own.noteRequest();
-    return areSeveralActive ? own.window(kind) : null;
+    return areSeveralActive && windowMin > 0 ? own.window(kind) : null;
   }
 
   /// Follows the limits and the activity of the keyspaces. To be called several times a second.
@@ -197,7 +200,7 @@ public final class Admission implements MetricSource {
     for (Keyspace keyspace : seenKeyspaces) {
       String name = keyspace.entry().name();
       KeyspaceTurns known = turns.get(name);
-      next.put(name, known != null ? known : new KeyspaceTurns(commands, clock));
+      next.put(name, known != null ? known : new KeyspaceTurns(windowMin, commands, clock));
     }
     turns.forEach((name, each) -> {
       if (!next.containsKey(name)) {

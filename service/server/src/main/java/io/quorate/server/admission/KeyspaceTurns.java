@@ -21,10 +21,10 @@ final class KeyspaceTurns {
   private long activeUntil;
   private boolean isActive;
 
-  KeyspaceTurns(Account commands, LongSupplier clock) {
-    this.localReads = new RequestWindow(commands, clock);
-    this.reads = new RequestWindow(commands, clock);
-    this.writes = new RequestWindow(commands, clock);
+  KeyspaceTurns(int windowMin, Account commands, LongSupplier clock) {
+    this.localReads = new RequestWindow(windowMin, commands, clock);
+    this.reads = new RequestWindow(windowMin, commands, clock);
+    this.writes = new RequestWindow(windowMin, commands, clock);
     this.activeUntil = clock.getAsLong();
   }
 

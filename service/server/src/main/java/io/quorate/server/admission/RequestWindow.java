@@ -2,9 +2,11 @@ package io.quorate.server.admission;
 
 import io.quorate.memory.Account;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// As in TCP Vegas, the window grows while requests take not much longer than the fastest one: then
 /// they wait for a distant member or a slow disk, and not for each other. Otherwise it shrinks.
 ///
-/// Thread-safe. Requests begin outside the lock, on one thread at a time.
+/// Thread-safe, without locks. Threads that race for the last place may each get one.
 final class RequestWindow {
-  static final int SIZE_MIN = 16;
 
   /// A request takes one more place in the window for each of these.
-  static final int BYTES_PER_PLACE = 16 << 10;
+  static final int BYTES_PER_PLACE = 8 << 10;
 
-  /// A request gives up its place after this time. It may be waiting for a later request, and one
-  /// that its client has cancelled may never be answered.
-  static final long TURN_NANOS_MAX = Duration.ofMillis(500).toNanos();
+  /// A request gives up its place at the end of the period after the one in which it began. It may
+  /// be waiting for a later request, and one that its client has cancelled may never be answered.
+  static final long PERIOD_NANOS = Duration.ofMillis(500).toNanos();
 
   /// A request begins after this time in any case, and so reaches the timeouts of its group.
   static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
@@ -39,18 +40,21 @@ final class RequestWindow {
   /// The memory of a waiting call besides its message.
   private static final int CALL_BYTES = 1 << 10;
 
+  private final int sizeMin;
   private final Account memory;
   private final LongSupplier clock;
-  private final ArrayDeque<Turn> waiting = new ArrayDeque<>(0);
+  private final Queue<Turn> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isBeginning = new AtomicBoolean();
 
-  /// The oldest first.
-  private final SequencedSet<Turn> running = new LinkedHashSet<>();
+  // The places of the running requests, by the period in which they began.
+  private volatile AtomicInteger recentPlaces = new AtomicInteger();
+  private volatile AtomicInteger earlierPlaces = new AtomicInteger();
+  private long periodBegunAt;
 
-  private int size = SIZE_MIN;
-  private int placesTaken;
-  private long fastestNanos = Long.MAX_VALUE;
-  private long probedAt;
-  private boolean isBeginning;
+  // Estimates, for which a lost update does no harm.
+  private volatile int size;
+  private volatile long fastestNanos = Long.MAX_VALUE;
+  private volatile long probedAt;
 
   /// One request, from its arrival to its answer.
   final class Turn {
@@ -58,7 +62,10 @@ final class RequestWindow {
     private final Consumer<Turn> request;
 
     /// When the request began to wait, or to run.
-    private long since = clock.getAsLong();
+    private long since;
+
+    /// Counts the places of this request while it runs.
+    private final AtomicReference<@Nullable AtomicInteger> counter = new AtomicReference<>();
 
     private Turn(int bytes, Consumer<Turn> request) {
       this.bytes = bytes;
@@ -69,18 +76,40 @@ final class RequestWindow {
       return 1 + bytes / BYTES_PER_PLACE;
     }
 
+    private void begin() {
+      since = clock.getAsLong();
+      AtomicInteger period = recentPlaces;
+      period.addAndGet(places());
+      counter.set(period);
+      request.accept(this);
+    }
+
+    /// Only the first call has an effect.
+    ///
     /// @param hasSucceeded the time of a failure says nothing about queues
     void end(boolean hasSucceeded) {
-      leave(this, hasSucceeded);
+      AtomicInteger period = counter.getAndSet(null);
+      if (period == null) {
+        return;
+      }
+      period.addAndGet(-places());
+      long nanos = clock.getAsLong() - since;
+      if (hasSucceeded && since - probedAt >= 0 && nanos < PERIOD_NANOS) {
+        resize(nanos, places());
+      }
       beginWaiting();
     }
   }
 
+  /// @param sizeMin a smaller window protects other keyspaces better, but makes smaller batches
   /// @param memory the account of the commands, to which waiting requests are charged
-  RequestWindow(Account memory, LongSupplier clock) {
+  RequestWindow(int sizeMin, Account memory, LongSupplier clock) {
+    this.sizeMin = sizeMin;
+    this.size = sizeMin;
     this.memory = memory;
     this.clock = clock;
     this.probedAt = clock.getAsLong();
+    this.periodBegunAt = probedAt;
   }
 
   /// Begins a request now or later. Returns false if it would have to wait and half of the account
@@ -88,78 +117,71 @@ final class RequestWindow {
   ///
   /// @param request must not throw
   boolean offer(int messageBytes, Consumer<Turn> request) {
-    synchronized (this) {
-      if (placesTaken >= size && memory.room() < memory.bytesMax() / 2) {
-        return false;
-      }
-      Turn turn = new Turn(CALL_BYTES + messageBytes, request);
-      memory.add(turn.bytes);
-      waiting.add(turn);
+    Turn turn = new Turn(CALL_BYTES + messageBytes, request);
+    if (hasFreePlace() && waiting.isEmpty() && !isBeginning.get()) {
+      turn.begin();
+      return true;
     }
+    if (!hasFreePlace() && memory.room() < memory.bytesMax() / 2) {
+      return false;
+    }
+    turn.since = clock.getAsLong();
+    memory.add(turn.bytes);
+    waiting.add(turn);
     beginWaiting();
     return true;
   }
 
-  /// Applies the time limits. To be called regularly.
+  /// Applies the time limits. To be called regularly, by one thread.
   void maintain() {
-    synchronized (this) {
-      long now = clock.getAsLong();
-      while (!running.isEmpty() && now - running.getFirst().since >= TURN_NANOS_MAX) {
-        leave(running.getFirst(), false);
-      }
-      if (now - probedAt >= PROBE_NANOS) {
-        probedAt = now;
-        size = SIZE_MIN;
-        fastestNanos = Long.MAX_VALUE;
-      }
+    long now = clock.getAsLong();
+    if (now - periodBegunAt >= PERIOD_NANOS) {
+      periodBegunAt = now;
+      earlierPlaces = recentPlaces;
+      recentPlaces = new AtomicInteger();
+    }
+    if (now - probedAt >= PROBE_NANOS) {
+      probedAt = now;
+      size = sizeMin;
+      fastestNanos = Long.MAX_VALUE;
     }
     beginWaiting();
   }
 
-  synchronized int waitingCount() {
+  int waitingCount() {
     return waiting.size();
   }
 
-  private synchronized void leave(Turn turn, boolean hasSucceeded) {
-    if (!running.remove(turn)) {
-      return;
-    }
-    placesTaken -= turn.places();
-    if (hasSucceeded && turn.since - probedAt >= 0) {
-      long nanos = clock.getAsLong() - turn.since;
-      fastestNanos = Math.min(fastestNanos, nanos);
-      if (nanos > SLOWDOWN_MAX * fastestNanos) {
-        size = Math.max(SIZE_MIN, size - turn.places());
-      } else if (!waiting.isEmpty()) {
-        size += turn.places();
-      }
+  private boolean hasFreePlace() {
+    return recentPlaces.get() + earlierPlaces.get() < size;
+  }
+
+  private void resize(long requestNanos, int places) {
+    long fastest = Math.min(fastestNanos, requestNanos);
+    int present = size;
+    fastestNanos = fastest;
+    if (requestNanos > SLOWDOWN_MAX * fastest) {
+      size = Math.max(sizeMin, present - places);
+    } else if (!waiting.isEmpty()) {
+      size = present + places;
     }
   }
 
-  /// A request that ends as it begins causes no recursion.
+  /// A thread that finds another one at work leaves its part to that thread, which checks again
+  /// after each request. So a request that ends as it begins causes no recursion.
   private void beginWaiting() {
-    synchronized (this) {
-      if (isBeginning || waiting.isEmpty()) {
-        return;
+    while (mayNextBegin() && isBeginning.compareAndSet(false, true)) {
+      if (mayNextBegin()) {
+        Turn next = waiting.remove();
+        memory.add(-next.bytes);
+        next.begin();
       }
-      isBeginning = true;
-    }
-    for (Turn next = takeNext(); next != null; next = takeNext()) {
-      next.request.accept(next);
+      isBeginning.set(false);
     }
   }
 
-  private synchronized @Nullable Turn takeNext() {
+  private boolean mayNextBegin() {
     Turn next = waiting.peek();
-    long now = clock.getAsLong();
-    if (next == null || (placesTaken >= size && now - next.since < WAIT_NANOS_MAX)) {
-      isBeginning = false;
-      return null;
-    }
-    running.add(waiting.remove());
-    placesTaken += next.places();
-    memory.add(-next.bytes);
-    next.since = now;
-    return next;
+    return next != null && (hasFreePlace() || clock.getAsLong() - next.since >= WAIT_NANOS_MAX);
   }
 }

@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RequestWindowTest {
-  private static final int MIN = RequestWindow.SIZE_MIN;
+  private static final int MIN = 32;
   private static final long MILLI = 1_000_000;
 
   private long now;
   private final Account memory = new Account(64 << 20);
-  private final RequestWindow window = new RequestWindow(memory, () -> now);
+  private final RequestWindow window = new RequestWindow(MIN, memory, () -> now);
   private final List<RequestWindow.Turn> running = new ArrayList<>();
 
   private void offer(int count, int bytes) {
@@ -47,6 +52,26 @@ class RequestWindowTest {
     running.getFirst().end(true);
 
     assertThat(begun).hasSize(20_000).isSorted();
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void no_request_is_left_waiting_when_threads_race() throws InterruptedException {
+    int count = 15_000;
+    CountDownLatch ended = new CountDownLatch(2 * count);
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+      Consumer<RequestWindow.Turn> request =
+          turn ->
+              threads.execute(() -> {
+                turn.end(false);
+                ended.countDown();
+              });
+      Runnable client = () -> IntStream.range(0, count).forEach(_ -> window.offer(0, request));
+      threads.execute(client);
+      threads.execute(client);
+
+      assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
+    }
     assertThat(memory.bytes()).isZero();
   }
 
@@ -84,7 +109,11 @@ class RequestWindowTest {
   @Test
   void requests_without_an_answer_hold_up_others_for_a_limited_time() {
     offer(1000, 0);
-    now = RequestWindow.TURN_NANOS_MAX;
+    now = RequestWindow.PERIOD_NANOS;
+    window.maintain();
+    assertThat(running).hasSize(MIN);
+
+    now = 2 * RequestWindow.PERIOD_NANOS;
     window.maintain();
     running.getFirst().end(true);
     assertThat(running).hasSize(2 * MIN);
@@ -99,7 +128,7 @@ class RequestWindowTest {
     offer(33, 1 << 20);
     assertThat(running).hasSize(1);
     assertThat(window.offer(0, running::add)).isFalse();
-    assertThat(new RequestWindow(memory, () -> now).offer(0, running::add))
+    assertThat(new RequestWindow(MIN, memory, () -> now).offer(0, running::add))
         .as("another keyspace")
         .isTrue();
   }

@@ -11,6 +11,7 @@ import io.quorate.simulator.world.Settings;
 import io.quorate.simulator.world.Violation;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /// Three simulated servers, whose default keyspace gets bursts of puts at its leader. Simulated
@@ -26,8 +27,14 @@ final class FloodedKeyspace implements AutoCloseable {
   final SimulatedCluster cluster;
   final World world;
 
-  FloodedKeyspace(long seed, EngineName engine) {
-    cluster = new SimulatedCluster(seed, 3, Settings.ORDINARY.withEngine(engine));
+  FloodedKeyspace(long seed, EngineName engine, String... serverFlags) {
+    cluster =
+        new SimulatedCluster(seed, 3, Settings.ORDINARY.withEngine(engine)) {
+          @Override
+          List<String> flags(NodeId server) {
+            return List.of(serverFlags);
+          }
+        };
     world = cluster.world;
     cluster.found();
     var _ = cluster.await(cluster.begin(cluster.server(1), client -> client.createKeyspace(OTHER)));

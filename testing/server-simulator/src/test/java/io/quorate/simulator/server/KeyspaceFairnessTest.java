@@ -58,6 +58,15 @@ class KeyspaceFairnessTest {
   }
 
   @Test
+  void an_operator_can_turn_the_windows_off() {
+    try (var unfair = new FloodedKeyspace(1, EngineName.RAFT, "--quorate-keyspace-window=0")) {
+      unfair.writeToBoth();
+
+      assertThat(unfair.burst()).isGreaterThanOrEqualTo(FloodedKeyspace.BURST);
+    }
+  }
+
+  @Test
   void each_replica_admits_the_limit_and_refused_writes_have_no_effect() {
     update(KeyspaceOptions.NONE.withRequestsPerSecond(5));
     for (int member = 1; member <= 3; member++) {
