@@ -53,6 +53,11 @@ final class KeyFiles {
   /// The number of the last file that is known to be damaged.
   private final AtomicLong damagedUpTo = new AtomicLong(-1);
 
+  /// The number of the last file that has got changed keys. Later files have only moved nodes.
+  /// Moving a node rewrites its ancestors, which can leave as much garbage as it frees. So later
+  /// files are not cleaned before the next change, or an idle store could take snapshots forever.
+  private volatile long changedUpTo;
+
   /// Whether a snapshot was requested, and has not written the keys yet. The node tries again if it
   /// fails.
   private volatile boolean isRequested;
@@ -79,6 +84,7 @@ final class KeyFiles {
   Durable restore(long number, StateFile.Part first, StateFile.Part second) {
     KeyFile file = new KeyFile(this, number, first.file(), second.file());
     used.addAll(List.of(first.file(), second.file()));
+    changedUpTo = number;
 
     return new Durable(file, first, second);
   }
@@ -148,6 +154,9 @@ final class KeyFiles {
     if (files.isEmpty() || files.getFirst().file().number() <= damagedUpTo.get()) {
       return !files.isEmpty();
     }
+    if (files.getFirst().file().number() > changedUpTo) {
+      return false;
+    }
     long bytes = 0;
     for (Durable file : files) {
       bytes += file.first().length();
@@ -174,6 +183,9 @@ final class KeyFiles {
           written.files.getFirst().file().number() <= roots.oldest().number(),
           "file %d of the keys is released, although the snapshot needs it",
           roots.oldest().number());
+      if (hasChangedKeys(written)) {
+        changedUpTo = written.files.getLast().file().number();
+      }
       saved = written;
       open = writer.file;
       writer.created.clear();
@@ -188,6 +200,14 @@ final class KeyFiles {
       replaceFormerCopy(null);
       isWriting.set(false);
     }
+  }
+
+  /// A compaction keeps the revision, and changes the size of the keys.
+  private boolean hasChangedKeys(Saved written) {
+    Saved previous = saved;
+    return previous == null
+        || written.revision != previous.revision
+        || written.roots.keys().memory() != previous.roots.keys().memory();
   }
 
   /// One snapshot moves a limited amount, unless few nodes are left, and nothing if the last one

@@ -52,6 +52,8 @@ class PagedKeysTest {
   /// The view of a snapshot under way.
   private StateMachine.View begun;
 
+  private StoreOptions options = OPTIONS;
+
   private void begin() throws IOException {
     disk = new MemoryDisk();
     disk.plan(operation -> {
@@ -59,7 +61,7 @@ class PagedKeysTest {
       return FaultPlan.Fault.NONE;
     });
     files = new TestFiles(disk);
-    state = new KvStateMachine(OPTIONS, new PageMemory(new MemoryAccounts(MEMORY)));
+    state = new KvStateMachine(options, new PageMemory(new MemoryAccounts(MEMORY)));
     state.useFiles(files);
     model = new KvStore();
   }
@@ -86,9 +88,11 @@ class PagedKeysTest {
 
   /// As a node does: with all background work, and the snapshots that are requested.
   private void settle() throws IOException {
+    int snapshots = 0;
     for (boolean isBusy = true; isBusy; ) {
       isBusy = maintain() | files.proceed();
       if (files.requestedSnapshots > 0) {
+        assertThat(++snapshots).as("snapshots without a command").isLessThan(1000);
         files.requestedSnapshots = 0;
         var _ = state.view().files();
         isBusy = true;
@@ -247,6 +251,19 @@ class PagedKeysTest {
     restart();
     int ofIndexes = state.status().files();
     assertThat(reads - ofIndexes).isLessThan(15);
+    assertSameKeys();
+  }
+
+  /// The root is longer than a file here, and each snapshot that cleans a file writes it again.
+  @Test
+  void the_cleaning_of_an_idle_store_ends() throws IOException {
+    options = new StoreOptions(256, 2048, 2400, 600, 0);
+    fill(1000);
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 100; i++) {
+      apply(new Command.Put(key(random.nextInt(1000)), key(i)));
+      settle();
+    }
     assertSameKeys();
   }
 
