@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.defect.DefectScenarios;
+import io.quorate.simulator.fault.DiskFault;
 import io.quorate.simulator.fault.FaultKind;
+import io.quorate.simulator.fault.MemberFault;
+import io.quorate.simulator.fault.ScheduledFault;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.testsupport.Seeds;
 import io.quorate.testsupport.defect.DefectSettings;
@@ -45,6 +48,20 @@ class MovesUnderFaultsTest {
           releases.addAndGet(run.reached().getOrDefault(Probe.REPLICA_RELEASED, 0L));
         });
     assertThat(releases).hasPositiveValue();
+  }
+
+  /// The other nodes have released their replicas, so none of them knows the voters.
+  @ParameterizedTest
+  @EnumSource
+  void the_only_voter_after_a_move_is_not_wiped(EngineName engine) {
+    List<ScheduledFault> faults =
+        List.of(
+            new ScheduledFault(100_000, 0, new MemberFault.Move(List.of(5))),
+            new ScheduledFault(9_000_000, 100_000, new DiskFault.Wipe(5)));
+    SimulationResult run = Simulation.run(scenario(engine, 1).withFaults(faults));
+    assertThat(run.failure()).isEmpty();
+    assertThat(run.quorumLoss()).isEmpty();
+    assertThat(run.reached()).containsKey(Probe.REPLICA_RELEASED);
   }
 
   static Scenario scenario(EngineName engine, long seed) {

@@ -4,6 +4,7 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,6 +16,14 @@ final class Placements {
       Configuration voters, Set<NodeId> holders, boolean isMoving, long settledIndex) {}
 
   private final List<Placement> history = new ArrayList<>();
+
+  private Optional<Placement> lastSettled = Optional.empty();
+
+  /// The placement with which the last move has ended, also after [#clear]. All other nodes may
+  /// have released their replicas.
+  Optional<Placement> lastSettled() {
+    return lastSettled;
+  }
 
   /// Whether the group has never moved. All nodes host it then.
   boolean isEmpty() {
@@ -50,6 +59,7 @@ final class Placements {
     if (current().isMoving && index >= current().settledIndex) {
       history.add(
           new Placement(current().voters, Set.copyOf(current().voters.members()), false, index));
+      lastSettled = Optional.of(current());
     }
   }
 

@@ -162,10 +162,30 @@ public final class ReplicatedGroup {
   }
 
   private boolean canDecide(Set<NodeId> sound) {
+    if (hasMovedAwayFrom(sound)) {
+      return false;
+    }
     List<Configuration> known = knownTo(sound);
     return known.isEmpty()
         ? canDecide(founders, sound::contains)
         : known.stream().allMatch(each -> canDecide(each, sound::contains));
+  }
+
+  /// Whether these nodes are no quorum of the voters after the last move, and know no later ones.
+  /// Their own replicas do not show that: they may be empty, or have missed the move.
+  private boolean hasMovedAwayFrom(Set<NodeId> sound) {
+    long newestKnownIndex =
+        members.stream()
+            .filter(member -> sound.contains(member.id()))
+            .flatMap(member -> member.status().stream())
+            .mapToLong(Engine.Status::configurationIndex)
+            .max()
+            .orElse(0);
+    return placements
+        .lastSettled()
+        .filter(settled -> settled.settledIndex() > newestKnownIndex)
+        .filter(settled -> !canDecide(settled.voters(), sound::contains))
+        .isPresent();
   }
 
   /// The configurations that these members use.
