@@ -10,6 +10,7 @@ import io.quorate.api.observation.WatchObservationsRequest;
 import io.quorate.api.observation.WatchObservationsResponse;
 import io.quorate.client.callback.CallerFuture;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// Passes the events of one node to a listener, on threads that it may block. The node sends the
 /// next event when the listener has taken the last one.
@@ -18,7 +19,8 @@ final class EventStream
   private final Endpoint endpoint;
   private final ClientCall<WatchObservationsRequest, WatchObservationsResponse> call;
   private final EventListener listener;
-  private final CompletableFuture<Void> ended = new CallerFuture<>();
+  private final CompletableFuture<Void> ended;
+  private final Executor callbackThreads;
 
   /// Ends when the listener has taken all that has arrived.
   private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
@@ -26,17 +28,22 @@ final class EventStream
   private EventStream(
       Endpoint endpoint,
       ClientCall<WatchObservationsRequest, WatchObservationsResponse> call,
-      EventListener listener) {
+      EventListener listener,
+      Executor callbackThreads) {
     this.endpoint = endpoint;
     this.call = call;
     this.listener = listener;
+    this.ended = new CallerFuture<>(callbackThreads);
+    this.callbackThreads = callbackThreads;
   }
 
   /// As [EtcdClient#watchEvents].
   static CompletableFuture<Void> start(UnaryCalls calls, EventListener listener) {
     int node = calls.nodes().preferred();
     var call = calls.newCall(node, ObservationsGrpc.getWatchMethod());
-    EventStream stream = new EventStream(calls.nodes().endpoint(node), call, listener);
+    EventStream stream =
+        new EventStream(
+            calls.nodes().endpoint(node), call, listener, calls.environment().callbackThreads());
     ClientCalls.asyncServerStreamingCall(
         call, WatchObservationsRequest.getDefaultInstance(), stream);
     var unused =
@@ -61,7 +68,7 @@ final class EventStream
               }
               call.request(1);
             },
-            CallerFuture.THREADS);
+            callbackThreads);
     var unused =
         taken.whenComplete((nothing, error) -> {
           if (error != null) {

@@ -58,7 +58,7 @@ public final class LeaderWatch implements AutoCloseable {
   /// As [#next]; the future fails with an [EtcdException]. If it is cancelled, or has timed out,
   /// the next call returns what it would have returned.
   public CompletableFuture<Optional<KeyValue>> nextAsync() {
-    return new Call(new CallerFuture<>()).begin();
+    return new Call(new CallerFuture<>(calls.environment().callbackThreads())).begin();
   }
 
   /// One call of [#nextAsync], which reads the leader again after each change.

@@ -93,11 +93,11 @@ class CallerFutureTest {
 
   @Test
   void a_result_reaches_the_caller_or_the_caller_gives_up() {
-    CallerFuture<Integer> given = new CallerFuture<>();
+    CallerFuture<Integer> given = new CallerFuture<>(CallerFuture.THREADS);
     assertThat(given.complete(1)).isTrue();
     assertThat(given.cancel(false)).isFalse();
     assertThat(given.join()).isEqualTo(1);
-    CallerFuture<Integer> cancelled = new CallerFuture<>();
+    CallerFuture<Integer> cancelled = new CallerFuture<>(CallerFuture.THREADS);
     assertThat(cancelled.cancel(false)).isTrue();
     assertThat(cancelled.complete(1)).isFalse();
     assertThat(cancelled).isCancelled();

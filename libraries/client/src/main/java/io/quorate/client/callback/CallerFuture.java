@@ -20,10 +20,7 @@ public final class CallerFuture<T> extends CompletableFuture<T> {
 
   /// For results that have to reach exactly one caller: the client completes this object itself,
   /// and learns whether the program has given up before.
-  public CallerFuture() {
-    this(THREADS);
-  }
-
+  ///
   /// @param threads completes this future, and so runs the program's callbacks
   public CallerFuture(Executor threads) {
     this(threads, CompletableFuture.completedFuture(null));
