@@ -98,9 +98,9 @@ public final class NeededValues {
   ///   return later ones
   private boolean allMatch(KvOperation request, long deletedMax) {
     return switch (request) {
-      case Command.Put put -> !(put.ignoreValue() || put.prevKv()) || matches(put.key());
+      case Command.Put put -> !mayNeedValues(put) || matches(put.key());
       case Command.DeleteRange delete ->
-          !delete.prevKv() || allMatch(delete.key(), delete.rangeEnd());
+          !mayNeedValues(delete) || allMatch(delete.key(), delete.rangeEnd());
       case KvOperation.Range range -> allMatch(range, RangeRead.fetchMax(range) + deletedMax);
       case Command.Txn txn -> allMatch(txn, deletedMax);
       case KvOperation.Empty _ -> true;

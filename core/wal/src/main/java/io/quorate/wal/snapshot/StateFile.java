@@ -77,14 +77,6 @@ public final class StateFile {
         offset += Block.decode(file.bytes(offset, bytes), file.path, offset, file.seal).length();
       }
     }
-
-    /// Reads the last page, if it has so many bytes and is not long.
-    ///
-    /// @throws DamagedSnapshotException if it has not, or is damaged
-    @API(status = INTERNAL)
-    public Bytes readLast(int bytes) throws IOException {
-      return file.read(length - Block.HEADER_BYTES - bytes, bytes);
-    }
   }
 
   /// Gets the pages that are left of a damaged file.
