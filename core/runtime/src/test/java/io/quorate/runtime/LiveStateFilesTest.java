@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -54,8 +55,8 @@ class LiveStateFilesTest {
     nodes.values().forEach(LiveNode::close);
   }
 
-  @Test
-  void a_node_fetches_what_is_damaged_from_the_others() throws Exception {
+  /// Starts three nodes and returns the number of their notes.
+  private int startWithNotes() throws Exception {
     for (long id = 1; id <= 3; id++) {
       places.put(new NodeId(id), LiveMembersTest.freePort());
     }
@@ -71,6 +72,12 @@ class LiveStateFilesTest {
       assertThat(read(DAMAGED, Consistency.LINEARIZABLE)).hasSize(notes);
     }
 
+    return notes;
+  }
+
+  @Test
+  void a_node_fetches_what_is_damaged_from_the_others() throws Exception {
+    int notes = startWithNotes();
     for (Path file : stateFiles()) {
       damage(file);
     }
@@ -82,6 +89,36 @@ class LiveStateFilesTest {
     assertThat(read(DAMAGED, Consistency.LINEARIZABLE))
         .hasSize(notes)
         .contains("note 1", "note 40");
+  }
+
+  /// Node 2 is down, so node 1 cannot end its rebuild before node 3 has asked it.
+  @Test
+  void a_node_that_is_reopened_with_state_machines_sends_parts_during_its_rebuild()
+      throws Exception {
+    int notes = startWithNotes();
+    NodeId rebuilding = new NodeId(1);
+    NodeId stopped = new NodeId(2);
+    nodes.get(rebuilding).snapshot(1, Duration.ofSeconds(20));
+    nodes.remove(rebuilding).close();
+    nodes.remove(stopped).close();
+    Files.delete(folder.resolve(rebuilding.toString()).resolve("manifest"));
+    CompletableFuture<LiveNode> reopened =
+        CompletableFuture.supplyAsync(
+            () -> LiveNode.reopen(settings(rebuilding), _ -> Optional.of(newState())),
+            Thread.ofPlatform().daemon()::start);
+    for (Path file : stateFiles()) {
+      damage(file);
+    }
+    try {
+      LiveMembersTest.await(
+          () -> !read(DAMAGED, Consistency.SERIALIZABLE).contains("cannot be read"));
+      assertThat(read(DAMAGED, Consistency.SERIALIZABLE))
+          .hasSize(notes)
+          .doesNotContain(NotesInFiles.LOST);
+    } finally {
+      start(stopped);
+      reopened.get().close();
+    }
   }
 
   /// Its files change then.
@@ -110,13 +147,18 @@ class LiveStateFilesTest {
     }
   }
 
+  private LiveNode.Settings settings(NodeId id) {
+    return LiveNode.Settings.of(folder.resolve(id.toString()), 7, id, places).withOptions(OPTIONS);
+  }
+
+  private static Sessions<NotesInFiles, Integer> newState() {
+    return new Sessions<>(new NotesInFiles(), RESULTS);
+  }
+
   private void start(NodeId id) {
-    LiveNode node =
-        LiveNode.open(
-            LiveNode.Settings.of(folder.resolve(id.toString()), 7, id, places)
-                .withOptions(OPTIONS));
+    LiveNode node = LiveNode.open(settings(id));
     nodes.put(id, node);
-    groups.put(id, node.host(1, new Sessions<>(new NotesInFiles(), RESULTS)));
+    groups.put(id, node.host(1, newState()));
     node.start();
   }
 
@@ -124,10 +166,7 @@ class LiveStateFilesTest {
     return Optional.ofNullable(groups.get(id)).orElseThrow();
   }
 
-  private List<String> read(NodeId id, Consistency consistency) throws Exception {
-    return group(id)
-        .query(consistency, state -> state.state().texts())
-        .get(20, TimeUnit.SECONDS)
-        .orElseThrow();
+  private List<String> read(NodeId id, Consistency consistency) {
+    return group(id).query(consistency, state -> state.state().texts()).join().orElseThrow();
   }
 }
