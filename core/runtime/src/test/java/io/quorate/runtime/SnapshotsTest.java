@@ -530,6 +530,20 @@ class SnapshotsTest {
     assertThat(snapshotIndex(node)).isGreaterThan(given);
   }
 
+  @Test
+  void the_next_snapshot_does_not_wait_for_hours_after_an_outage_during_a_transfer() {
+    TestNode node = alone();
+    submit(node, 1, 10);
+    long given = snapshotIndex(node);
+    node.receive(TWO, new SnapshotRequest(GROUP, 5, given, 0));
+    long offset = node.sentTo(TWO, SnapshotBlock.class).getFirst().content().length();
+    node.pass(Duration.ofHours(1)).receive(TWO, new SnapshotRequest(GROUP, 5, given, offset));
+    submit(node, 11, 40);
+    assertThat(snapshotIndex(node)).isEqualTo(given);
+    node.pass(Duration.ofMinutes(5));
+    assertThat(snapshotIndex(node)).isGreaterThan(given);
+  }
+
   /// The member may fetch a snapshot from another source, or need the log after the snapshot that
   /// it has fetched.
   @Test
@@ -878,6 +892,39 @@ class SnapshotsTest {
     }
     node.node().connected(TWO);
     assertRequestedAgainWithin(2, lost, node);
+  }
+
+  @Test
+  void an_earlier_outage_does_not_keep_a_fetch_at_a_dead_source() throws IOException {
+    TestNode node = fetching();
+    Source source = new Source(3, 32, "word".repeat(100));
+    node.pass(Duration.ofMinutes(1)).receive(TWO, source.block(0));
+    node.receive(TWO, source.block(lastRequest(node).offset()));
+    assertChangesItsSource(node);
+  }
+
+  @Test
+  void a_stall_of_the_own_disk_does_not_keep_a_fetch_at_a_dead_source() throws IOException {
+    TestNode node = fetching();
+    node.receiveInOneRun(TWO, new Source(3, 32, "word").block(0)).runWithoutWorks();
+    node.passInOneRun(Duration.ofMinutes(1)).runWithoutWorks();
+    node.run();
+    assertChangesItsSource(node);
+  }
+
+  @Test
+  void a_fetch_keeps_a_slow_source_that_has_sent_a_short_block_at_once() throws IOException {
+    TestNode node = fetching();
+    Source source = new Source(3, 32, "word");
+    node.pass(Duration.ofSeconds(4)).receive(TWO, source.block(0));
+    node.receive(TWO, source.block(lastRequest(node).offset()));
+    node.pass(Duration.ofSeconds(10)).receive(THREE, new InstallSnapshot(5, THREE, 30));
+    assertThat(node.sentTo(THREE, SnapshotRequest.class)).isEmpty();
+  }
+
+  private static void assertChangesItsSource(TestNode node) {
+    node.pass(AFTER_A_FAILURE.plusMillis(1)).receive(THREE, new InstallSnapshot(5, THREE, 30));
+    assertThat(node.sentTo(THREE, SnapshotRequest.class)).hasSize(1);
   }
 
   @Test

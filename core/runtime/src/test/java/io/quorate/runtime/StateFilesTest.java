@@ -306,6 +306,22 @@ class StateFilesTest {
         .isTrue();
   }
 
+  @Test
+  void the_files_of_an_interrupted_fetch_are_deleted_with_their_group() throws IOException {
+    TestNode source = node(3).asLeader().receive(TWO, PRESENT).receive(SELF, PRESENT);
+    submit(source, 1, 40);
+    long index = snapshots(source).getLast().index();
+    TestNode node = node(3).asFollowerOf(TWO, 4).receive(TWO, new InstallSnapshot(4, TWO, index));
+    while (filesOnDisk(node).size() < 2) {
+      node.receive(TWO, nextBlock(node, source));
+    }
+    node.receive(TWO, new SnapshotUnavailable(GROUP, index));
+    assertThat(filesOnDisk(node)).hasSize(1);
+    node.node().drop(GROUP);
+    node.run();
+    assertThat(filesOnDisk(node)).isEmpty();
+  }
+
   /// The second time it receives only what is new.
   @Test
   void a_member_can_fetch_again_and_again() {

@@ -266,6 +266,8 @@ public final class Node {
     recovery.drop(group);
     writes.add(log.codec().encodeDropped(group));
     writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
+    // No snapshot names the state files that an interrupted fetch has kept.
+    replica.ifPresent(dropped -> releasedFiles.delete(group, dropped::hasBackgroundWork));
     left(group, replica);
   }
 

@@ -38,10 +38,6 @@ public final class SnapshotFetcher {
 
   private static final int TIMEOUT_DOUBLINGS_MAX = 4;
 
-  /// A request is repeated after so many election timeouts at the latest. A block takes longer only
-  /// on a connection that is too slow for a member.
-  private static final int REPEAT_TIMEOUTS_MAX = 64;
-
   /// A snapshot of `group` that reaches the entry `atLeast`, from the member `source`.
   public record Target(long group, long atLeast, NodeId source) {}
 
@@ -171,8 +167,6 @@ public final class SnapshotFetcher {
   /// Requests further blocks if the rate limit allows it.
   public void due(long now) {
     if (current != null && current.stage instanceof Paused paused && paused.until - now <= 0) {
-      current.setRepeatInterval(2 * (now - paused.lastRequest.firstAt));
-      current.timeoutNanos = Math.max(current.timeoutNanos, 4 * current.repeatIntervalNanos);
       current.stage = current.request(now);
     }
   }
@@ -230,8 +224,10 @@ public final class SnapshotFetcher {
     /// the time that the response has taken.
     private long repeatIntervalNanos = ports.electionTimeoutNanos();
 
-    private long timeoutNanos =
+    private final long shortestTimeoutNanos =
         ports.sourceTimeoutNanos() << Math.min(stuckSources, TIMEOUT_DOUBLINGS_MAX);
+    private long timeoutNanos = shortestTimeoutNanos;
+    private int longestResponseBytes;
 
     Fetch(Target target, Loader loader, Consumer<Result> done) {
       this.target = target;
@@ -245,8 +241,7 @@ public final class SnapshotFetcher {
     }
 
     void setRepeatInterval(long nanos) {
-      long shortest = ports.electionTimeoutNanos();
-      repeatIntervalNanos = Math.clamp(nanos, shortest, REPEAT_TIMEOUTS_MAX * shortest);
+      repeatIntervalNanos = Math.clamp(nanos, ports.electionTimeoutNanos(), ports.blockNanosMax());
     }
 
     Requested request(long firstAt) {
@@ -260,11 +255,24 @@ public final class SnapshotFetcher {
       if (block.offset() == storedBytes
           && (index == 0 ? block.index() >= target.atLeast : block.index() == index)) {
         switch (stage) {
-          case Requested request -> store(block, request);
+          case Requested request -> {
+            adaptTimeouts(block.content().length(), ports.now() - request.firstAt);
+            store(block, request);
+          }
           case Paused paused -> store(block, paused.lastRequest);
           case Storing _ -> {}
         }
       }
+    }
+
+    /// The timeout falls again after an outage, or the fetch would stay with a dead source for
+    /// minutes. A short response cannot lower it: that is fast on a slow connection, too.
+    private void adaptTimeouts(int responseBytes, long responseNanos) {
+      setRepeatInterval(2 * responseNanos);
+      longestResponseBytes = Math.max(longestResponseBytes, responseBytes);
+      boolean isShort = responseBytes < longestResponseBytes / 2;
+      timeoutNanos =
+          Math.max(isShort ? timeoutNanos : shortestTimeoutNanos, 4 * repeatIntervalNanos);
     }
 
     private void store(SnapshotBlock block, Requested request) {

@@ -158,11 +158,12 @@ public final class SnapshotSender {
     return Optional.empty();
   }
 
-  /// A block may take any time, for example on a slow network. So a transfer counts as under way
-  /// for several times as long as its last block has taken.
+  /// A block may take long, for example on a slow network. So a transfer counts as under way for
+  /// several times as long as its last block has taken.
   private void extendTransfer(NodeId to, Snapshot snapshot, long offset) {
     long now = ports.now();
-    long blockNanos = offset == 0 ? 0 : now - lastRequestAt.getOrDefault(to, now);
+    long sinceLastRequest = now - lastRequestAt.getOrDefault(to, now);
+    long blockNanos = offset == 0 ? 0 : Math.min(sinceLastRequest, ports.blockNanosMax());
     lastRequestAt.put(to, now);
     lastSentSnapshot = Optional.of(snapshot);
     sendingUntil =

@@ -32,6 +32,11 @@ public record TransferPorts(
     return 5 * electionTimeoutNanos();
   }
 
+  /// A block takes longer only during an outage, or on a connection that is too slow for a member.
+  long blockNanosMax() {
+    return 64 * electionTimeoutNanos();
+  }
+
   long electionTimeoutNanos() {
     return options.electionTimeout().toNanos();
   }
