@@ -208,6 +208,12 @@
 # disarm'.
 #quorate-disarm-alarms: false
 
+# Where logins and administrative changes are logged: a file, stderr or stdout. Off if empty.
+#audit-log: ''
+
+# Adds each write of a key, lease or znode to the audit log.
+#audit-writes: false
+
 # Address on which to listen for ZooKeeper's clients, such as 0.0.0.0:2181. Off if empty.
 #zookeeper-listen: ''
 

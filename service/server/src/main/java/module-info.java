@@ -33,6 +33,8 @@ module io.quorate.server {
       io.quorate.testkit;
   exports io.quorate.server.activity to
       io.quorate.zookeeper;
+  exports io.quorate.server.audit to
+      io.quorate.zookeeper;
   exports io.quorate.server.backup to
       io.quorate.app,
       io.quorate.cli,

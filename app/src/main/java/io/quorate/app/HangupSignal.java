@@ -1,6 +1,7 @@
 package io.quorate.app;
 
 import io.quorate.cli.CLibrary;
+import io.quorate.server.flags.AuditOptions;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import java.lang.foreign.FunctionDescriptor;
@@ -8,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Proxy;
+import java.util.stream.Stream;
 
 /// SIGHUP, for which a service opens its log files again. Tools such as logrotate send it after
 /// they have renamed the files. By default, the JVM ends.
@@ -20,7 +22,10 @@ final class HangupSignal {
   /// A service that logs only to a terminal still ends with that terminal, for which the signal is
   /// named.
   static void reopenLogFiles(LogOptions options) {
-    boolean hasFiles = options.outputs().stream().anyMatch(LogOutput.AppendTo.class::isInstance);
+    boolean hasFiles =
+        Stream.concat(
+                options.outputs().stream(), options.audit().map(AuditOptions::output).stream())
+            .anyMatch(LogOutput.AppendTo.class::isInstance);
     if (hasFiles || !Boolean.getBoolean("quorate.terminal")) {
       boolean isIgnored = handle(LogbackSetup::reopenFiles);
       if (isIgnored && hasFiles) {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.LayoutBase;
@@ -16,6 +17,7 @@ import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.FilterReply;
 import io.quorate.bytes.JsonText;
 import io.quorate.cli.LineWriter;
+import io.quorate.server.flags.AuditOptions;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
@@ -63,13 +65,11 @@ final class LogbackSetup {
             output -> root.addAppender(started(output, files, options.format(), "--log-outputs")));
     options
         .audit()
-        .ifPresent(output -> {
+        .ifPresent(given -> {
           Logger audit = context.getLogger(LogOptions.AUDIT);
           audit.setAdditive(false);
           audit.setLevel(Level.INFO);
-          audit.addAppender(
-              started(
-                  output, _ -> new FileAppender<>(), options.format(), "--zookeeper-audit-log"));
+          audit.addAppender(auditAppender(given, options.format()));
         });
     // gRPC logs each broken connection, by the JDK's logging.
     GRPC.setLevel(java.util.logging.Level.SEVERE);
@@ -97,12 +97,14 @@ final class LogbackSetup {
             logger
                 .iteratorForAppenders()
                 .forEachRemaining(appender -> {
-                  if (appender instanceof FileAppender<?> file) {
-                    try {
+                  try {
+                    if (appender instanceof FileAppender<?> file) {
                       file.openFile(file.getFile());
-                    } catch (IOException e) {
-                      log.error("cannot open the log file again: {}", Reason.text(e));
+                    } else if (appender instanceof AuditFileAppender audit) {
+                      audit.reopen();
                     }
+                  } catch (IOException e) {
+                    log.error("cannot open the log file again: {}", Reason.text(e));
                   }
                 }));
     log.info("received SIGHUP; opened the log files again");
@@ -154,8 +156,7 @@ final class LogbackSetup {
       LogOptions.Format format,
       String flag) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    LayoutBase<ILoggingEvent> layout =
-        format == LogOptions.Format.JSON ? new Json() : new Console();
+    LayoutBase<ILoggingEvent> layout = layout(format);
     layout.setContext(context);
     layout.start();
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -170,6 +171,21 @@ final class LogbackSetup {
       throw new FlagException("cannot use %s: %s".formatted(flag, problem(output)));
     }
     return appender;
+  }
+
+  private static Appender<ILoggingEvent> auditAppender(
+      AuditOptions audit, LogOptions.Format format) {
+    try {
+      return audit.output() instanceof LogOutput.AppendTo(var file)
+          ? new AuditFileAppender(file, layout(format))
+          : started(audit.output(), _ -> new FileAppender<>(), format, audit.flag());
+    } catch (IOException e) {
+      throw new FlagException("cannot use %s: %s".formatted(audit.flag(), Reason.text(e)));
+    }
+  }
+
+  private static LayoutBase<ILoggingEvent> layout(LogOptions.Format format) {
+    return format == LogOptions.Format.JSON ? new Json() : new Console();
   }
 
   private static Level level(LogOptions.Level level) {

@@ -13,9 +13,9 @@ final class Redaction {
   /// Each keeps its first group and removes the rest.
   private static final List<Pattern> SECRETS =
       List.of(
-          // The keys of slow requests, in both log formats.
-          Pattern.compile("(\"(?:key|range-end)\":\")(?:[^\"\\\\\\n]|\\\\.)*+"),
-          Pattern.compile("( (?:key|range-end)=)\\S+"),
+          // The keys of slow requests and audit lines, in both log formats.
+          Pattern.compile("(\"(?:key|range[-_]end)\":\")(?:[^\"\\\\\\n]|\\\\.)*+"),
+          Pattern.compile("( (?:key|range[-_]end)=)\\S+"),
           // A key may contain any text, so the last end counts.
           Pattern.compile(
               "(values of the keys ).*(?=; write them again|, and commands that need them wait)"),

@@ -7,20 +7,27 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
+import io.quorate.server.flags.AuditOptions;
+import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import io.quorate.server.flags.ServerOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +91,41 @@ class LogbackSetupTest {
     assertThat(LoggerFactory.getLogger("io.netty.util.internal.MacAddressUtil").isWarnEnabled())
         .isFalse();
     assertThat(LoggerFactory.getLogger("io.netty.channel").isWarnEnabled()).isTrue();
+  }
+
+  private static Logger auditTo(Path file) {
+    AuditOptions audit =
+        new AuditOptions(new LogOutput.AppendTo(file), Set.of(Topic.ADMINISTRATION));
+    LogbackSetup.configure(
+        new LogOptions(
+            LogOptions.Level.ERROR,
+            LogOptions.Format.JSON,
+            List.of(),
+            Optional.of(audit),
+            Optional.empty()));
+    return LoggerFactory.getLogger(LogOptions.AUDIT);
+  }
+
+  @Test
+  void the_audit_file_is_opened_again_after_a_rotation() throws IOException {
+    Path file = folder.resolve("new/audit.log");
+    Logger audit = auditTo(file);
+    audit.atInfo().addKeyValue("user", HOSTILE).log("first");
+    Path rotated = Files.move(file, folder.resolve("rotated"));
+    LogbackSetup.reopenFiles();
+    audit.info("second");
+
+    assertThat(Files.readAllLines(rotated)).singleElement().asString().contains("first");
+    assertThat(Files.readAllLines(file)).singleElement().asString().contains("second");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void the_server_learns_that_the_audit_file_is_full() {
+    Logger audit = auditTo(Path.of("/dev/full"));
+    assertThatThrownBy(() -> audit.atInfo().log("audit"))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("/dev/full");
   }
 
   @Test

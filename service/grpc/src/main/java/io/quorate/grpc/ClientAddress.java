@@ -30,6 +30,15 @@ public final class ClientAddress {
         : LOCAL;
   }
 
+  /// An address without its port and brackets.
+  public static String host(String address) {
+    int colon = address.lastIndexOf(':');
+    if (colon < 0) {
+      return address;
+    }
+    return address.startsWith("[") ? address.substring(1, colon - 1) : address.substring(0, colon);
+  }
+
   /// A context for calls of this client that do not arrive over gRPC.
   public static Context context(Context outer, String address) {
     return outer.withValue(CallConnection.KEY, new Known(address));

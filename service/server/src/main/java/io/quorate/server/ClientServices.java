@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.server.activity.CallRecorder;
+import io.quorate.server.audit.CallAudit;
 import io.quorate.server.etcd.HealthService;
 import io.quorate.server.etcd.WatchService;
 import io.quorate.server.forward.ForwardedService;
@@ -47,6 +48,7 @@ final class ClientServices {
   ClientServices(
       List<ApiMethod> methods,
       MethodGuard guard,
+      CallAudit audit,
       Alarms alarms,
       OpenStreams streams,
       KeyspaceSelector selector,
@@ -71,6 +73,7 @@ final class ClientServices {
             .map(method -> selector.needsReplica(method) ? forwarder.route(method) : method)
             .map(method -> recorder.around(method, selector.needsReplica(method)))
             .map(method -> Boundary.around(method, bindings))
+            .map(audit::around)
             .toList();
     this.events = events;
     this.watches = watches;

@@ -401,6 +401,7 @@ public final class EtcdServer implements AutoCloseable {
     services.drainForwarded();
     node.live().close();
     workers.stopReads();
+    core.audit().flush();
     ports.close();
     core.activity().flushLog(Runnable::run);
     stopThreads();

@@ -19,6 +19,8 @@ import io.quorate.server.activity.ActivityService;
 import io.quorate.server.activity.CallRecorder;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.admission.Admission;
+import io.quorate.server.audit.AuditLog;
+import io.quorate.server.audit.CallAudit;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.Logins;
@@ -36,6 +38,7 @@ import io.quorate.server.cluster.ZonePublisher;
 import io.quorate.server.etcd.EtcdServices;
 import io.quorate.server.etcd.KeyspaceUrls;
 import io.quorate.server.extension.ProtocolPort;
+import io.quorate.server.flags.AuditOptions;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.forward.ForwardingParts;
@@ -99,6 +102,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -126,6 +130,7 @@ public final class ServerCore {
   private final OpenStreams streams = new OpenStreams();
   private final RemovedReplicas removedReplicas;
   private final Duration requestTimeout;
+  private final AuditLog audit;
   private final AlarmRaiser alarmRaiser;
   private final Membership membership;
   private final ZonePublisher zone;
@@ -189,8 +194,14 @@ public final class ServerCore {
         new Admission(options.keyspaceWindow(), accounts.of(Share.COMMANDS), scheduler::nanoTime);
     admission.reconcile(state.catalogue(), keyspaces.all());
     this.keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+    this.audit =
+        new AuditLog(
+            options.log().audit().map(AuditOptions::topics).orElse(Set.of()),
+            scheduler,
+            accounts.of(Share.COMMANDS).bytesMax());
     this.alarmRaiser =
-        new AlarmRaiser(state, cluster, keyspaces.userSupport(), options.disarmsAlarms());
+        new AlarmRaiser(
+            state, cluster, keyspaces.userSupport(), options.disarmsAlarms(), audit::noteAlarm);
     this.membership =
         new Membership(
             state,
@@ -284,6 +295,7 @@ public final class ServerCore {
     admission.reconcile(state.catalogue(), keyspaces.all());
     activity.forgetDropped();
     users.maintain();
+    audit.maintain();
     zone.reconcile(node.clusterVersion());
   }
 
@@ -425,6 +437,7 @@ public final class ServerCore {
     return new ClientServices(
         methods,
         new MethodGuard(membership, access, alarms),
+        new CallAudit(audit, state::auth, logins),
         alarms,
         streams,
         selector,
@@ -454,7 +467,7 @@ public final class ServerCore {
   @SuppressWarnings("exports") // for our own modules
   public ProtocolPort.Host portHost(ServerLimits bounds, Executor readers) {
     return new ProtocolPort.Host(
-        options, bounds, keyspaces, withoutLeaderMax(), scheduler, readers, activity);
+        options, bounds, keyspaces, audit, withoutLeaderMax(), scheduler, readers, activity);
   }
 
   /// The interceptors that process each call before the services. The last one does so first.
@@ -535,6 +548,7 @@ public final class ServerCore {
                     Kind.GAUGE,
                     "The release whose formats the members use.")
                 .sample(1, "version", node.clusterVersion().toString()),
+        audit,
         keyspaces.metrics(),
         admission,
         activity,
@@ -547,6 +561,10 @@ public final class ServerCore {
 
   Group<ClusterState, ClusterAnswer> cluster() {
     return cluster;
+  }
+
+  AuditLog audit() {
+    return audit;
   }
 
   Keyspace keyspace() {

@@ -7,6 +7,7 @@ import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.session.TreeClients;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -61,6 +62,7 @@ final class TreeHost {
           new TreeClients(
               present,
               options,
+              new TreeAudit(server.audit()),
               server.leaderTimeout(),
               server.scheduler(),
               keyspaces::supportsNodeQuotas);

@@ -7,6 +7,7 @@ import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;
 import io.quorate.server.metrics.MetricsText;
+import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.session.ClientConnection;
 import io.quorate.zookeeper.session.OpenConnections;
 import io.quorate.zookeeper.session.PortContext;
@@ -48,6 +49,7 @@ public final class ZooKeeperPort implements ProtocolPort {
         new PortContext(
             options,
             server.bounds(),
+            new TreeAudit(server.audit()),
             host::clients,
             new PortCounters(),
             new ConnectionLog(LOG, System::nanoTime),

@@ -146,8 +146,7 @@ class ZooKeeperSettingsTest {
     }
   }
 
-  @Test
-  void the_audit_log_names_who_has_changed_what_without_secrets() throws IOException {
+  private static ListAppender<ILoggingEvent> captureAudit() {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     ch.qos.logback.classic.Logger audit =
@@ -155,6 +154,34 @@ class ZooKeeperSettingsTest {
     audit.setLevel(Level.INFO);
     audit.setAdditive(false);
     audit.addAppender(lines);
+    return lines;
+  }
+
+  @Test
+  void the_common_audit_log_has_logins_and_acls_but_no_other_writes() throws IOException {
+    ListAppender<ILoggingEvent> lines = captureAudit();
+    try (TestServer server = start("--audit-log=stderr");
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));
+      client.call(RawTreeClient.CREATE, new Record().text("/n").text("").open().i32(0));
+      client.call(RawTreeClient.SET_ACL, new Record().text("/n").open().i32(-1));
+      client.call(RawTreeClient.AUTH, new Record().i32(0).text("x509").text("secret"));
+      assertThat(server.metric("quorate_failed_logins_total")).isOne();
+      server.await("three lines", () -> lines.list.size() >= 3);
+    }
+
+    assertThat(
+            lines.list.stream()
+                .map(line -> line.getKeyValuePairs().toString().replaceAll("\"|session=\\S+ ", "")))
+        .containsExactly(
+            "[user=ann, ip=127.0.0.1, operation=login, scheme=digest, result=success]",
+            "[user=127.0.0.1,ann, ip=127.0.0.1, znode=/n, operation=setAcl, acl=world:anyone:cdrwa, result=success]",
+            "[user=, ip=127.0.0.1, operation=login, scheme=x509, result=failure]");
+  }
+
+  @Test
+  void the_audit_log_names_who_has_changed_what_without_secrets() throws IOException {
+    ListAppender<ILoggingEvent> lines = captureAudit();
     try (TestServer server = start("--zookeeper-audit-log=stderr");
         RawTreeClient client = RawTreeClient.connected(port)) {
       client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));

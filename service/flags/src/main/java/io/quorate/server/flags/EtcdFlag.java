@@ -569,6 +569,12 @@ public enum EtcdFlag {
       "false",
       "Removes an alarm when its cause is gone. Otherwise, as in etcd, it stays until 'etcdctl"
           + " alarm disarm'."),
+  AUDIT_LOG(
+      OWN,
+      text(),
+      "",
+      "Where logins and administrative changes are logged: a file, stderr or stdout. Off if empty."),
+  AUDIT_WRITES(OWN, bool(), "false", "Adds each write of a key, lease or znode to the audit log."),
   ZOOKEEPER_LISTEN(
       OWN,
       address(),

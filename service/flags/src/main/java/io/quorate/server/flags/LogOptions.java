@@ -9,13 +9,13 @@ import java.util.Optional;
 /// Settings for the server's log.
 ///
 /// @param outputs one or more destinations without duplicates
-/// @param audit where the logger [#AUDIT] writes to, whatever the level is
+/// @param audit what the logger [#AUDIT] writes, whatever the level is
 /// @param rotation applies to the files among the outputs, not to the audit log
 public record LogOptions(
     Level level,
     Format format,
     List<LogOutput> outputs,
-    Optional<LogOutput> audit,
+    Optional<AuditOptions> audit,
     Optional<LogRotation> rotation) {
   /// The name of the logger for the audit log.
   public static final String AUDIT = "audit";
@@ -57,15 +57,13 @@ public record LogOptions(
         Level.valueOf(flags.text(EtcdFlag.LOG_LEVEL).toUpperCase(Locale.ROOT)),
         Format.valueOf(flags.text(EtcdFlag.LOG_FORMAT).toUpperCase(Locale.ROOT)),
         targets.stream().map(LogOptions::output).distinct().toList(),
-        Optional.of(flags.text(EtcdFlag.ZOOKEEPER_AUDIT_LOG))
-            .filter(target -> !target.isEmpty())
-            .map(LogOptions::output),
+        AuditOptions.from(flags),
         flags.bool(EtcdFlag.ENABLE_LOG_ROTATION)
             ? Optional.of(LogRotation.parse(flags.text(EtcdFlag.LOG_ROTATION_CONFIG_JSON)))
             : Optional.empty());
   }
 
-  private static LogOutput output(String target) {
+  static LogOutput output(String target) {
     return switch (target) {
       // systemd writes the standard error of a service to its journal.
       case "default", "stderr", "systemd/journal" -> new LogOutput.StandardError();

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 /// @param x509Superuser the subject of a certificate
 /// @param requiredSchemes a client needs an identity of one of them; empty if it needs none
 /// @param skipsAcls whether every client may do everything
-/// @param isAudited whether changes go to the audit log
 public record ZooKeeperAccess(
     SaslUsers saslUsers,
     Optional<Kerberos> kerberos,
@@ -23,8 +22,7 @@ public record ZooKeeperAccess(
     List<String> saslSuperusers,
     Optional<String> x509Superuser,
     List<String> requiredSchemes,
-    boolean skipsAcls,
-    boolean isAudited) {
+    boolean skipsAcls) {
   private static final int KEYTAB_FIRST_BYTE = 5;
 
   /// Logins with GSSAPI.
@@ -72,8 +70,7 @@ public record ZooKeeperAccess(
                 .toList(),
             given(flags, EtcdFlag.ZOOKEEPER_X509_SUPERUSER),
             flags.list(EtcdFlag.ZOOKEEPER_REQUIRE_AUTH),
-            flags.bool(EtcdFlag.ZOOKEEPER_SKIP_ACL),
-            given(flags, EtcdFlag.ZOOKEEPER_AUDIT_LOG).isPresent());
+            flags.bool(EtcdFlag.ZOOKEEPER_SKIP_ACL));
     access.requiredSchemes.forEach(scheme -> access.requireUsable(scheme, flags));
     return access;
   }

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ public final class AlarmRaiser {
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final FeatureSupport support;
   private final boolean disarms;
+  private final BiConsumer<Alarm, Boolean> onChange;
   private final Alarm noSpace;
 
   /// How many refusals need no alarm any more. Each leads to one attempt: if that fails, there may
@@ -57,11 +59,14 @@ public final class AlarmRaiser {
 
   /// @param support whether all members know alarms
   /// @param disarms whether to deactivate an alarm when its cause is gone
+  /// @param onChange gets each alarm that this server has changed, and whether it is active
   public AlarmRaiser(
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       FeatureSupport support,
-      boolean disarms) {
+      boolean disarms,
+      BiConsumer<Alarm, Boolean> onChange) {
+    this.onChange = onChange;
     this.state = state;
     this.cluster = cluster;
     this.support = support;
@@ -144,6 +149,7 @@ public final class AlarmRaiser {
                 alarm.type(),
                 Long.toHexString(alarm.member()),
                 active ? "active" : "removed, because its cause is gone");
+            onChange.accept(alarm, active);
             done.run();
           }
         });

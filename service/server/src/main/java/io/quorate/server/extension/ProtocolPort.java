@@ -3,6 +3,7 @@ package io.quorate.server.extension;
 import io.netty.channel.Channel;
 import io.quorate.memory.Account;
 import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.audit.AuditLog;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.http.Page;
@@ -39,6 +40,7 @@ public interface ProtocolPort extends MetricSource {
       ServerOptions options,
       ServerLimits bounds,
       HostedKeyspaces keyspaces,
+      AuditLog audit,
       Duration leaderTimeout,
       Scheduler scheduler,
       Executor readers,

@@ -66,7 +66,11 @@ class AlarmRaiserTest {
 
   private AlarmRaiser raiser(boolean disarms) {
     return new AlarmRaiser(
-        state, cluster, new FeatureSupport(() -> allKnowAlarms, new NodeScheduler(node)), disarms);
+        state,
+        cluster,
+        new FeatureSupport(() -> allKnowAlarms, new NodeScheduler(node)),
+        disarms,
+        (_, _) -> {});
   }
 
   /// Calls the raiser as often as it needs, and returns the active alarms. A command without effect

@@ -1,8 +1,10 @@
 package io.quorate.zookeeper.login;
 
+import io.netty.util.NetUtil;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
 import io.quorate.memory.Account;
+import io.quorate.server.audit.AuditLine.Result;
 import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ZooKeeperAccess;
 import java.net.InetAddress;
@@ -37,6 +39,8 @@ public final class ClientIdentities {
 
   private final ZooKeeperAccess access;
   private final Account memory;
+  private final TreeAudit audit;
+  private final String ip;
   private volatile List<Identity> all;
   private @Nullable SaslLogin login;
 
@@ -49,9 +53,12 @@ public final class ClientIdentities {
     }
   }
 
-  public ClientIdentities(ZooKeeperAccess access, InetAddress client, Account memory) {
+  public ClientIdentities(
+      ZooKeeperAccess access, InetAddress client, Account memory, TreeAudit audit) {
     this.access = access;
     this.memory = memory;
+    this.audit = audit;
+    this.ip = NetUtil.toAddressString(client);
     Identity address = new Identity(IP, client.getHostAddress());
     this.all = access.skipsAcls() ? List.of(address, WITHOUT_ACLS) : List.of(address);
   }
@@ -71,7 +78,8 @@ public final class ClientIdentities {
   public void addCertificate(SSLSession tls) {
     try {
       String subject = tls.getPeerPrincipal().getName();
-      add(new Identity(X509, subject), access.x509Superuser().filter(subject::equals).isPresent());
+      addVerified(
+          new Identity(X509, subject), access.x509Superuser().filter(subject::equals).isPresent());
     } catch (SSLPeerUnverifiedException _) {
       // the port does not ask for certificates
     }
@@ -81,9 +89,14 @@ public final class ClientIdentities {
     requireRoom();
     if (scheme.equals(DIGEST)) {
       String digest = digest(proof);
-      add(new Identity(DIGEST, digest), access.superDigest().filter(digest::equals).isPresent());
+      boolean isSuperuser = access.superDigest().filter(digest::equals).isPresent();
+      // A proof without a colon may be a password alone.
+      String name = proof.toUtf8().contains(":") ? digest.split(":", 2)[0] : "";
+      audit.logLogin(ip, new Identity(DIGEST, name), isSuperuser, Result.SUCCESS);
+      add(new Identity(DIGEST, digest), isSuperuser);
     } else if (!(scheme.equals(IP) || scheme.equals(X509))
         || all.stream().noneMatch(each -> each.scheme().equals(scheme))) {
+      audit.logLogin(ip, new Identity(scheme, ""), false, Result.FAILURE);
       throw new RefusedException("it has proved nothing with the scheme " + scheme);
     }
   }
@@ -100,10 +113,13 @@ public final class ClientIdentities {
       Optional<Bytes> next = current.next(token);
       current
           .user()
-          .ifPresent(user -> add(new Identity(SASL, user), access.saslSuperusers().contains(user)));
+          .ifPresent(user ->
+              addVerified(new Identity(SASL, user), access.saslSuperusers().contains(user)));
       login = current.user().isPresent() ? null : current;
       return next;
     } catch (SaslException e) {
+      audit.logLogin(
+          ip, new Identity(SASL, login == null ? "" : login.claimedUser()), false, Result.FAILURE);
       throw new RefusedException("its login with SASL was refused: " + Reason.of(e));
     }
   }
@@ -112,6 +128,11 @@ public final class ClientIdentities {
     if (all.size() >= COUNT_MAX) {
       throw new RefusedException("it has proved %d identities".formatted(COUNT_MAX));
     }
+  }
+
+  private void addVerified(Identity identity, boolean isSuperuser) {
+    audit.logLogin(ip, identity, true, Result.SUCCESS);
+    add(identity, isSuperuser);
   }
 
   private void add(Identity identity, boolean isSuperuser) {

@@ -33,18 +33,21 @@ final class SaslLogin {
   private static final String SERVER = "zk-sasl-md5";
 
   private final SaslServer server;
+  private String claimedUser = "";
 
   private SaslLogin(SaslServer server) {
     this.server = server;
+  }
+
+  private SaslLogin(SaslUsers users) throws SaslException {
+    this.server = server("DIGEST-MD5", PROTOCOL, SERVER, questions -> answer(questions, users));
   }
 
   /// @param first the client's first token, which [#next] must get, too
   /// @throws SaslException if the server does not offer the client's mechanism
   static SaslLogin begin(ZooKeeperAccess access, Bytes first) throws SaslException {
     if (first.isEmpty()) {
-      return new SaslLogin(
-          server(
-              "DIGEST-MD5", PROTOCOL, SERVER, questions -> answer(questions, access.saslUsers())));
+      return new SaslLogin(access.saslUsers());
     }
     Kerberos kerberos =
         access
@@ -92,17 +95,21 @@ final class SaslLogin {
     return server.isComplete() ? Optional.of(server.getAuthorizationID()) : Optional.empty();
   }
 
-  private static void answer(Callback[] questions, SaslUsers users) {
-    String name = "";
+  /// The name that the client has sent with a password, right or wrong; empty with Kerberos.
+  String claimedUser() {
+    return claimedUser;
+  }
+
+  private void answer(Callback[] questions, SaslUsers users) {
     for (Callback question : questions) {
       switch (question) {
         case RealmCallback realm -> realm.setText(realm.getDefaultText());
         case NameCallback user -> {
-          name = user.getDefaultName();
-          user.setName(name);
+          claimedUser = user.getDefaultName();
+          user.setName(claimedUser);
         }
         case PasswordCallback secret ->
-            users.password(name).map(String::toCharArray).ifPresent(secret::setPassword);
+            users.password(claimedUser).map(String::toCharArray).ifPresent(secret::setPassword);
         case AuthorizeCallback wish ->
             wish.setAuthorized(wish.getAuthenticationID().equals(wish.getAuthorizationID()));
         default -> {} // the mechanism asks for nothing else

@@ -106,7 +106,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         channel.remoteAddress() instanceof InetSocketAddress remote
             ? remote.getAddress()
             : InetAddress.getLoopbackAddress();
-    this.identities = new ClientIdentities(port.options().access(), host, memory);
+    this.identities = new ClientIdentities(port.options().access(), host, memory, port.audit());
     this.established = port.scheduler().wallMillis();
   }
 

@@ -6,6 +6,7 @@ import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.transaction.Scheduler;
+import io.quorate.zookeeper.login.TreeAudit;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 public record PortContext(
     ZooKeeperOptions options,
     ServerLimits bounds,
+    TreeAudit audit,
     Supplier<Optional<TreeClients>> clients,
     PortCounters counters,
     ConnectionLog refusals,

@@ -7,7 +7,6 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.Lease;
 import io.quorate.kv.state.KvStore;
-import io.quorate.kv.tree.NodeEvent;
 import io.quorate.kv.tree.Quota;
 import io.quorate.kv.tree.SessionEvent;
 import io.quorate.kv.tree.UnusedNode;
@@ -18,7 +17,7 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceListener;
 import io.quorate.server.lease.LeaseTime;
 import io.quorate.transaction.Scheduler;
-import io.quorate.zookeeper.login.AuditLog;
+import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.upkeep.SoftQuotas;
 import io.quorate.zookeeper.upkeep.TreeSearch;
 import io.quorate.zookeeper.upkeep.UnusedNodes;
@@ -53,6 +52,7 @@ public final class TreeClients implements KeyspaceListener {
 
   private final Keyspace keyspace;
   private final ZooKeeperOptions options;
+  private final TreeAudit audit;
   private final Duration leaderTimeout;
   private final Scheduler scheduler;
   private final BooleanSupplier haveQuotas;
@@ -82,10 +82,12 @@ public final class TreeClients implements KeyspaceListener {
   public TreeClients(
       Keyspace keyspace,
       ZooKeeperOptions options,
+      TreeAudit audit,
       Duration leaderTimeout,
       Scheduler scheduler,
       BooleanSupplier haveQuotas) {
     this.options = options;
+    this.audit = audit;
     this.leaderTimeout = leaderTimeout;
     this.haveQuotas = haveQuotas;
     this.keyspace = keyspace;
@@ -353,12 +355,9 @@ public final class TreeClients implements KeyspaceListener {
       if (!clients.isEmpty()) {
         events.sessions().forEach(this::endOthers);
       }
-      if (result instanceof KvResponse.RevokeLease
-          && options.access().isAudited()
-          && keyspace.status().engine().leads()) {
-        List<NodeEvent> deleted = events.nodes();
-        scheduler.runInBackground(
-            () -> deleted.forEach(event -> AuditLog.deletedWithSession(event.path())));
+      if (result instanceof KvResponse.RevokeLease && keyspace.status().engine().leads()) {
+
+        audit.logDeletedWithSession(events::nodes);
       }
     }
     revision = store.revision();

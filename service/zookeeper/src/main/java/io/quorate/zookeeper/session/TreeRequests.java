@@ -10,7 +10,7 @@ import io.quorate.kv.tree.TreeResult;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.zookeeper.login.AuditLog;
+import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.wire.Answer;
 import io.quorate.zookeeper.wire.Received;
 import io.quorate.zookeeper.wire.Request;
@@ -32,11 +32,11 @@ final class TreeRequests {
   private final ClientConnection connection;
   private final TreeSession session;
   private final LocalRequests local;
-  private final boolean isAudited;
+  private final TreeAudit audit;
 
   TreeRequests(
       TreeClients clients, ClientConnection connection, TreeSession session, PortContext port) {
-    this.isAudited = port.options().access().isAudited();
+    this.audit = port.audit();
     this.clients = clients;
     this.connection = connection;
     this.session = session;
@@ -100,15 +100,18 @@ final class TreeRequests {
                 answer(batch, isAllowed, answers, then);
               } else {
                 boolean isUnknown = outcome instanceof Outcome.Unknown;
-                audit(() ->
-                    batch.forEach(request ->
-                        AuditLog.log(
-                            session.id(),
-                            request,
-                            isUnknown && isAllowed.test(request)
-                                ? List.of()
-                                : notExecuted(request))));
-                connection.fail(TreeCommands.failure(outcome));
+                List<TreeAudit.Write> audited =
+                    batch.stream()
+                        .filter(audit::records)
+                        .map(request ->
+                            new TreeAudit.Write(
+                                request,
+                                isUnknown && isAllowed.test(request)
+                                    ? List.of()
+                                    : notExecuted(request)))
+                        .toList();
+                audit.logWrites(
+                    session.id(), audited, () -> connection.fail(TreeCommands.failure(outcome)));
               }
             });
   }
@@ -135,32 +138,30 @@ final class TreeRequests {
       Consumer<List<Answer>> then) {
     Iterator<TreeAnswer> next = results.iterator();
     List<Answer> answers = new ArrayList<>();
+    List<TreeAudit.Write> audited = new ArrayList<>();
     long zxid = 0;
     for (Received request : batch) {
       if (isAllowed.test(request)) {
         TreeAnswer result = next.next();
         zxid = result.zxid();
         answers.add(Results.answer(request.xid(), write(request), result));
-        audit(() -> AuditLog.log(session.id(), request, result.results()));
+        if (audit.records(request)) {
+          audited.add(new TreeAudit.Write(request, result.results()));
+        }
       } else {
         answers.add(new Answer(request.xid(), zxid, TreeError.SYSTEM_ERROR));
-        audit(() -> AuditLog.log(session.id(), request, notExecuted(request)));
+        if (audit.records(request)) {
+          audited.add(new TreeAudit.Write(request, notExecuted(request)));
+        }
       }
     }
-    then.accept(answers);
+    audit.logWrites(session.id(), audited, () -> then.accept(answers));
   }
 
   private static List<TreeResult> notExecuted(Received request) {
     return Collections.nCopies(
         write(request).changes().changes().size(),
         new TreeResult.Failed(TreeError.RUNTIME_INCONSISTENCY));
-  }
-
-  /// Writing to a file must not delay the node's thread.
-  private void audit(Runnable logging) {
-    if (isAudited) {
-      connection.eventLoop().execute(logging);
-    }
   }
 
   // ---- others

@@ -9,13 +9,16 @@ import io.quorate.net.ConnectionLog;
 import io.quorate.server.TestServer;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.flags.SlowThresholds;
+import io.quorate.server.audit.AuditLog;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.transaction.Scheduler;
+import io.quorate.zookeeper.login.TreeAudit;
 import io.quorate.zookeeper.wire.FrameDecoder;
 import io.quorate.zookeeper.wire.TreeSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -68,6 +71,7 @@ class SessionRenewalTest {
         new PortContext(
             ZooKeeperOptions.defaults(),
             TestServer.TIGHT,
+            new TreeAudit(new AuditLog(Set.of(), scheduler, 0)),
             Optional::empty,
             new PortCounters(),
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),
