@@ -108,3 +108,50 @@ groups:
         annotations:
           summary: "{{ $value }} transactions on {{ $labels.instance }} wait for an operator."
           description: "Their keys are locked. Run 'quorate txn list', then 'quorate txn resolve'."
+      - alert: QuorateKeyspaceRequestsFail
+        expr: sum by (job, keyspace) (rate(quorate_keyspace_request_failures_total[5m])) / (sum by (job, keyspace) (rate(quorate_keyspace_requests_total[5m])) > 1) > 0.05
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests in keyspace {{ $labels.keyspace }} fail."
+          description: "'quorate top' shows the methods and clients, and 'quorate status' the problems of the cluster."
+      - alert: QuorateKeyspaceRequestsSlow
+        expr: histogram_quantile(0.99, sum by (job, keyspace, le) (rate(quorate_keyspace_request_duration_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The p99 latency of keyspace {{ $labels.keyspace }} is {{ $value | humanizeDuration }}."
+          description: "'quorate top' and the server's log name the slow requests."
+      - alert: QuorateLateHeartbeats
+        expr: increase(etcd_server_heartbeat_send_failures_total[5m]) > 10
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps sending heartbeats late."
+          description: "Followers may start elections. Look for CPU throttling and long garbage collections."
+      - alert: QuorateReadsTimeOut
+        expr: increase(etcd_server_read_indexes_failed_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Linearizable reads time out on {{ $labels.instance }}."
+          description: "The member lags or cannot reach a leader. Run 'quorate status'."
+      - alert: QuorateFailedLogins
+        expr: rate(quorate_failed_logins_total[5m]) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanize }} logins per second fail on {{ $labels.instance }}."
+          description: "The server's log names the addresses of the clients."
+      - alert: QuorateAuditLogIncomplete
+        expr: increase(quorate_audit_lost_requests_total[15m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} serves requests that its audit log does not record."
+          description: "The disk of the audit log is full or stalls."

@@ -37,6 +37,7 @@ module io.quorate.runtime {
       io.quorate.server,
       io.quorate.simulator;
   exports io.quorate.runtime.port to
+      io.quorate.server,
       io.quorate.simulator;
   exports io.quorate.runtime.rebuild to
       io.quorate.simulator;

@@ -5,6 +5,7 @@ import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.port.Delays;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,11 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   @Override
   public boolean logIsSpent() {
     return driver.log.reserveExhausted();
+  }
+
+  @Override
+  public Delays delays() {
+    return driver.node.delays();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.net.HostPort;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.port.Delays;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
@@ -76,4 +77,8 @@ public interface NodeHandle {
 
   /// See [io.quorate.runtime.log.DiskState#stalls].
   boolean diskStalls();
+
+  /// The late heartbeats and read indexes until now.
+  @SuppressWarnings("exports") // for the server
+  Delays delays();
 }

@@ -1,12 +1,19 @@
 package io.quorate.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.function.Consumer;
 
 /// Counts calls and their messages, for metrics. Thread-safe.
 public interface CallCounter {
   /// Counts a call that begins.
   OfMethod started(MethodDescriptor<?, ?> method);
+
+  /// Returns what counts the calls of one connection by its kind of client.
+  ///
+  /// @param headers of the connection's first call
+  Consumer<MethodDescriptor<?, ?>> ofClient(Metadata headers);
 
   /// Counts the bytes of a request.
   void received(long bytes);

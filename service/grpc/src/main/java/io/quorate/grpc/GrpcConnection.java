@@ -9,6 +9,7 @@ import io.grpc.Codec;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.internal.GrpcUtil;
@@ -29,6 +30,7 @@ import io.quorate.grpc.http2.Stream;
 import io.quorate.memory.Account;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A connection with HTTP/2. Begins a call or an [HttpStream] for each request of its
@@ -73,6 +75,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
   private Attributes attributes = Attributes.EMPTY;
   private String address = ClientAddress.LOCAL;
+  private @Nullable Consumer<MethodDescriptor<?, ?>> clientCalls;
   private boolean isFlushDue;
 
   /// Whether it has carried pages or JSON, whose clients do not know gRPC's rule for pings.
@@ -281,6 +284,10 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
             ? limited.messageBytesMax()
             : server.limits().messageBytesMax();
     Long timeoutNanos = metadata.get(GrpcUtil.TIMEOUT_KEY);
+    if (clientCalls == null) {
+      clientCalls = server.counts().ofClient(metadata);
+    }
+    clientCalls.accept(method.getMethodDescriptor());
     CallTracer tracer =
         new CallTracer(
             server.counts(),

@@ -37,6 +37,7 @@ import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metrics.CallCounts;
+import io.quorate.server.metrics.DelayMetrics;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.PeerMetrics;
 import io.quorate.server.metrics.ProcessMetrics;
@@ -463,6 +464,7 @@ public final class EtcdServer implements AutoCloseable {
     sources.addAll(core.metrics());
     sources.add(new StorageMetrics(node.handle(), node::diskBytes));
     sources.add(new PeerMetrics(node.handle()::traffic));
+    sources.add(new DelayMetrics(node.handle()));
     sources.add(alarms);
     sources.add(health);
     sources.add(new ProcessMetrics());

@@ -539,7 +539,12 @@ public final class ServerCore {
 
   List<MetricSource> metrics() {
     return List.of(
-        keyspace.counts(),
+        keyspace.etcdMetrics(),
+        text ->
+            text.gauge(
+                "etcd_debugging_auth_revision",
+                state.auth().revision(),
+                "The revision of users and roles."),
         new ReplicaMetrics(keyspace, options.timing().electionTimeout()),
         new GroupMetrics(this::summary),
         text ->

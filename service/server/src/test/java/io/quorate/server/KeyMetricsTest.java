@@ -13,6 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The metrics of keys and watchers that dashboards for Kubernetes show.
 class KeyMetricsTest {
+  private static final String APPLIED =
+      "etcd_server_apply_duration_seconds_count{op=\"%s\",success=\"%s\",version=\"v3\"}";
+
   @TempDir private Path folder;
 
   @Test
@@ -22,6 +25,44 @@ class KeyMetricsTest {
       var _ = server.kv().compact(CompactionRequest.newBuilder().setRevision(3).build());
       assertThat(server.metric("etcd_debugging_mvcc_keys_total")).isEqualTo(2);
       assertThat(server.metric("etcd_debugging_mvcc_compact_revision")).isEqualTo(3);
+      server.await(
+          "the end of the compaction",
+          () -> server.metric("etcd_debugging_mvcc_db_compaction_last") > 0);
+      assertThat(
+              server.metric("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"))
+          .isOne();
+      assertThat(server.metric(APPLIED.formatted("Put", true))).isEqualTo(3);
+      assertThat(
+              server.metric(
+                  "etcd_server_client_requests_total{client_api_version=\"unknown\",type=\"unary\"}"))
+          .isEqualTo(4);
+    }
+  }
+
+  @Test
+  void leases_are_counted_from_their_grant_to_their_end() {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
+      server.post("/v3/lease/grant", "{\"ID\":1,\"TTL\":1}");
+      server.post("/v3/lease/grant", "{\"ID\":2,\"TTL\":600}");
+      for (String call : List.of("keepalive", "timetolive", "revoke", "revoke", "keepalive")) {
+        server.post("/v3/lease/" + call, "{\"ID\":2}");
+      }
+      server.await(
+          "an expiry", () -> server.metric("etcd_debugging_server_lease_expired_total") == 1);
+
+      assertThat(
+              server
+                  .get("/metrics")
+                  .body()
+                  .lines()
+                  .filter(line -> line.matches("etcd_.*[Ll]ease.*")))
+          .contains(
+              "etcd_debugging_lease_granted_total 2",
+              "etcd_debugging_lease_renewed_total 1",
+              "etcd_debugging_lease_revoked_total 2",
+              "etcd_debugging_lease_ttl_total_bucket{le=\"512\"} 1",
+              "etcd_debugging_lease_ttl_total_bucket{le=\"1024\"} 2",
+              APPLIED.formatted("LeaseRevoke", false) + " 1");
     }
   }
 
@@ -41,6 +82,7 @@ class KeyMetricsTest {
       server.await(
           "a slow watcher", () -> server.metric("etcd_debugging_mvcc_slow_watcher_total") == 1);
       assertThat(server.metric("etcd_debugging_mvcc_pending_events_total")).isBetween(1.0, 100.0);
+      assertThat(server.metric("etcd_debugging_mvcc_events_total")).isBetween(1.0, 100.0);
     }
   }
 }

@@ -25,6 +25,7 @@ import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.Delays;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
@@ -630,6 +631,11 @@ public final class Node {
   /// See [io.quorate.runtime.log.DiskState#stalls].
   public boolean diskStalls() {
     return log.disk().stalls();
+  }
+
+  /// May be called by any thread.
+  public Delays delays() {
+    return context.delays();
   }
 
   /// See [io.quorate.runtime.log.DiskState#areFilesFull].

@@ -23,6 +23,7 @@ public final class NodeContext {
   private final Ports ports;
   private final long origin;
   private final LogNames names;
+  private final Delays delays;
 
   /// The context of the whole node, which has the time and the failure.
   private final NodeContext root;
@@ -37,6 +38,7 @@ public final class NodeContext {
     this.ports = ports;
     this.origin = drawOrigin(ports);
     this.names = new LogNames();
+    this.delays = new Delays();
     this.root = this;
   }
 
@@ -46,6 +48,7 @@ public final class NodeContext {
     this.ports = root.ports;
     this.origin = origin;
     this.names = root.names;
+    this.delays = root.delays;
     this.root = root;
   }
 
@@ -75,6 +78,10 @@ public final class NodeContext {
 
   public LogNames names() {
     return names;
+  }
+
+  public Delays delays() {
+    return delays;
   }
 
   public RandomGenerator random() {

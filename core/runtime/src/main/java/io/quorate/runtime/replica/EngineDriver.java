@@ -163,6 +163,10 @@ final class EngineDriver {
   }
 
   void expireTimers(long now) {
+    long interval = context.options().engineOptions().heartbeatInterval().toNanos();
+    if (timers.wasDueBefore(Timer.HEARTBEAT, now - interval)) {
+      context.delays().lateHeartbeats().increment();
+    }
     for (Timer timer : timers.expired(now)) {
       mailbox.add(new Input.Expired(timer));
     }

@@ -62,6 +62,11 @@ public final class Timers {
     return expired;
   }
 
+  /// Whether a timer was due before this time, and is still armed.
+  boolean wasDueBefore(Timer timer, long time) {
+    return earliest < time && Objects.requireNonNull(alarms.get(timer)).deadline < time;
+  }
+
   /// When the next one runs out; [Long#MAX_VALUE] if none is armed.
   long earliest() {
     return earliest;

@@ -84,7 +84,9 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
     commands.sweep(now);
     queries.endOverdue(now);
     leaderRequests.endOverdue(now);
-    reads.repeatIfOlderThan(now - context.electionTimeoutNanos() / 2);
+    if (reads.repeatIfOlderThan(now - context.electionTimeoutNanos() / 2)) {
+      context.delays().slowReadIndexes().increment();
+    }
     sweepAt = now + context.options().engineOptions().heartbeatInterval().toNanos();
     mailbox.requestStep();
   }

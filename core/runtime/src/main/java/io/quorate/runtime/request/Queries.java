@@ -131,7 +131,10 @@ public final class Queries<S extends StateMachine<?>> {
   }
 
   public void endOverdue(long now) {
-    reads.overdue(now).forEach(query -> refuse(query, Reason.NO_LEADER));
+    for (PendingQuery<S, ?> query : reads.overdue(now)) {
+      context.delays().failedReads().increment();
+      refuse(query, Reason.NO_LEADER);
+    }
     takeAwaitingIf(query -> query.isOverdue(now))
         .forEach(query -> refuse(query, Reason.STATE_NOT_REACHED));
   }

@@ -111,8 +111,12 @@ public final class ReadQueue<S extends StateMachine<?>> {
   }
 
   /// Repeats the batch that is being asked if that was last done before `then`.
-  public void repeatIfOlderThan(long then) {
-    repeats |= !asked.isEmpty() && repeatedAt - then < 0;
+  ///
+  /// @return whether this call has caused a repetition
+  public boolean repeatIfOlderThan(long then) {
+    boolean isDue = !repeats && !asked.isEmpty() && repeatedAt - then < 0;
+    repeats |= isDue;
+    return isDue;
   }
 
   public void refused(long refusedNumber) {

@@ -10,6 +10,8 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.protocol.raft.RaftMessage;
+import io.quorate.runtime.Consistency;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.Notes;
@@ -20,6 +22,7 @@ import io.quorate.runtime.log.EntryMemory;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.Peers;
+import io.quorate.runtime.port.Delays;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -122,6 +126,37 @@ class ReplicaTest {
             new Outcome.Unknown<>(Outcome.Doubt.STOPPED),
             new Outcome.Refused<>(Outcome.Reason.STOPPED));
     assertThat(activations).isZero();
+  }
+
+  @Test
+  void a_read_that_the_leader_never_confirms_counts_as_slow_and_then_as_failed() {
+    Delays delays = shared.context().delays();
+    begin(EngineName.RAFT, SELF, TWO);
+    replica.receive(TWO, new PeerMessage.Protocol(GROUP, new RaftMessage.Heartbeat(5, 1, 0)));
+    sync();
+    replica.query(Consistency.LINEARIZABLE, _ -> true, (_, _) -> 0, outcomes::add, _ -> {});
+    run();
+    now += OPTIONS.engineOptions().electionTimeout().toNanos() * 3 / 4;
+    run();
+    assertThat(delays.slowReadIndexes()).hasValue(1);
+    assertThat(delays.failedReads()).hasValue(0);
+    now += OPTIONS.requestTimeout().toNanos();
+    run();
+    assertThat(delays.failedReads()).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_heartbeat_is_late_after_more_than_two_intervals(EngineName engine) {
+    leadAlone(engine);
+    long interval = OPTIONS.engineOptions().heartbeatInterval().toNanos();
+    submit("keeps the group active");
+    now += 2 * interval;
+    run();
+    assertThat(shared.context().delays().lateHeartbeats()).hasValue(0);
+    now += 2 * interval + 1;
+    run();
+    assertThat(shared.context().delays().lateHeartbeats()).hasValue(1);
   }
 
   private void begin(EngineName name, NodeId... voters) {

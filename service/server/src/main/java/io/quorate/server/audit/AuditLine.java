@@ -48,8 +48,8 @@ public final class AuditLine {
     return withIf(id != 0, name, Long.toHexString(id));
   }
 
-  /// Adds a key, unless it is empty. Spaces, backslashes and bytes other than printable ASCII become
-  /// `\xNN`.
+  /// Adds a key, unless it is empty. Spaces, backslashes and bytes other than printable ASCII
+  /// become `\xNN`.
   AuditLine withKey(String name, ByteString key) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(key.size(), KEY_BYTES_MAX); i++) {

@@ -392,6 +392,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       ended(NO_MEMORY); // nothing may follow the missing events
       return;
     }
+    counts.events.add(events.size());
     if (whole.length() <= fragmentBytesMax || !fragmented.contains(id)) {
       send(whole);
       return;

@@ -2,6 +2,7 @@ package io.quorate.server.keyspace;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Engine;
@@ -16,7 +17,8 @@ import java.util.function.Consumer;
 /// A keyspace's group, as the leases use it.
 ///
 /// @param partsAreKnown whether all members know that sessions of trees end in parts
-record GroupLeases(KvGroup keys, BooleanSupplier partsAreKnown) implements LeaseReplica {
+record GroupLeases(KvGroup keys, LeaseCounters counts, BooleanSupplier partsAreKnown)
+    implements LeaseReplica {
   @Override
   public Engine.Status status() {
     return keys.group().status().engine();
@@ -51,10 +53,15 @@ record GroupLeases(KvGroup keys, BooleanSupplier partsAreKnown) implements Lease
   public void submit(Command command, Consumer<Optional<KvResult>> then) {
     keys.submit(
         command,
-        outcome ->
-            then.accept(
-                outcome instanceof Outcome.Done(var result, _)
-                    ? Optional.of(result)
-                    : Optional.empty()));
+        outcome -> {
+          if (command instanceof Command.ExpireLease
+              && outcome instanceof Outcome.Done(KvResponse.RevokeLease _, _)) {
+            counts.expired();
+          }
+          then.accept(
+              outcome instanceof Outcome.Done(var result, _)
+                  ? Optional.of(result)
+                  : Optional.empty());
+        });
   }
 }

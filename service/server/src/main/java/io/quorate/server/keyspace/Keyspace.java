@@ -18,6 +18,7 @@ import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.keyspace.space.Compactor;
 import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.lease.LeaseKeeper;
+import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
 import io.quorate.store.KvGroup;
@@ -73,7 +74,7 @@ public final class Keyspace {
     this.participant =
         new LocalParticipant(
             entry.name(), new NodeId(entry.group()), keys, size::hasRoomFor, reservations);
-    this.leases = new KeyspaceLeases(keys, now, nodeThread);
+    this.leases = new KeyspaceLeases(keys, local.leaseCounts(), now, nodeThread);
     this.history = new KeyspaceHistory(keys, nodeThread);
     this.requests =
         new KeyspaceRequests(
@@ -213,6 +214,11 @@ public final class Keyspace {
 
   public KvCounters counts() {
     return local.counts();
+  }
+
+  /// The metrics of commands, leases and compactions, under etcd's names.
+  public MetricSource etcdMetrics() {
+    return local.metrics();
   }
 
   /// Ends overdue leases and compacts the history, if this node leads. To be called regularly, on

@@ -24,6 +24,7 @@ public final class KeyspaceLeases {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final KvGroup keys;
+  private final LeaseCounters counts;
   private final LeaseKeeper keeper;
   private final Executor nodeThread;
 
@@ -31,11 +32,12 @@ public final class KeyspaceLeases {
   private boolean sessionsEndInParts;
 
   /// @param nodeThread runs actions on the node's thread
-  KeyspaceLeases(KvGroup keys, LongSupplier now, Executor nodeThread) {
+  KeyspaceLeases(KvGroup keys, LeaseCounters counts, LongSupplier now, Executor nodeThread) {
     this.keys = keys;
+    this.counts = counts;
     this.keeper =
         new LeaseKeeper(
-            new GroupLeases(keys, () -> sessionsEndInParts), now, keys.group().origin());
+            new GroupLeases(keys, counts, () -> sessionsEndInParts), now, keys.group().origin());
     this.nodeThread = nodeThread;
   }
 
@@ -103,6 +105,15 @@ public final class KeyspaceLeases {
 
   private void askLeader(long id, boolean renews, Consumer<Optional<LeaseTime>> reply) {
     keeper.ask(
-        List.of(id), renews, TIMEOUT.toNanos(), answer -> reply.accept(answer.map(List::getFirst)));
+        List.of(id),
+        renews,
+        TIMEOUT.toNanos(),
+        answer -> {
+          Optional<LeaseTime> lease = answer.map(List::getFirst);
+          if (renews && lease.isPresent() && lease.get().ttl() > 0) {
+            counts.renewed();
+          }
+          reply.accept(lease);
+        });
   }
 }

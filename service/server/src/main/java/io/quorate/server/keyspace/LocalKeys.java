@@ -1,10 +1,13 @@
 package io.quorate.server.keyspace;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.state.KvStore;
+import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.KvStateMachine;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /// What a server adds to the keys of a keyspace: it counts operations, charges the views of long
@@ -14,6 +17,9 @@ final class LocalKeys implements KvStateMachine.Listener {
   private static final long SLOW_APPLY_NANOS = 100_000_000;
 
   private final KvCounters counts = new KvCounters();
+  private final ApplyDurations durations = new ApplyDurations();
+  private final LeaseCounters leases = new LeaseCounters();
+  private final CompactionTimes compactions;
   private final OpenViews views;
   private final ChangeFeed changes = new ChangeFeed(new KvStore().changes());
   private final LongSupplier now;
@@ -23,6 +29,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   LocalKeys(OpenViews views, LongSupplier now) {
     this.views = views;
     this.now = now;
+    this.compactions = new CompactionTimes(now);
   }
 
   KvCounters counts() {
@@ -31,6 +38,15 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   long applyingSince() {
     return applyingSince;
+  }
+
+  LeaseCounters leaseCounts() {
+    return leases;
+  }
+
+  MetricSource metrics() {
+    return text ->
+        List.of(counts, durations, leases, compactions).forEach(each -> each.writeTo(text));
   }
 
   ChangeFeed changes() {
@@ -53,17 +69,29 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {
-    counts.applied(result);
-    if (now.getAsLong() - applyingSince > SLOW_APPLY_NANOS) {
-      counts.slowApply();
-    }
+    count(keys.store(), command, result);
     views.charge(keys.store());
     changes.publish(keys.store().changes());
     listener.onApplied(keys.store(), result);
   }
 
+  private void count(KvStore store, Bytes command, KvResult result) {
+    long nanos = now.getAsLong() - applyingSince;
+    counts.applied(result);
+    if (nanos > SLOW_APPLY_NANOS) {
+      counts.slowApply();
+    }
+    durations.add(command, result, nanos);
+    leases.applied(command, result);
+    if (result instanceof KvResponse.Compact) {
+      compactions.begin(applyingSince);
+    }
+    compactions.endIfDone(store);
+  }
+
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
+    compactions.endIfDone(keys.store());
     views.removeOver(keys.store());
     views.charge(keys.store());
     if (hasOutcomes) {

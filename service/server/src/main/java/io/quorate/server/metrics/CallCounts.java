@@ -1,5 +1,6 @@
 package io.quorate.server.metrics;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ public final class CallCounts implements CallCounter, MetricSource {
   private static final List<Double> BOUNDS =
       List.of(.005, .01, .025, .05, .1, .25, .5, 1., 2.5, 5., 10., Double.POSITIVE_INFINITY);
 
+  private final ClientVersions versions = new ClientVersions();
   private final LongAdder bytesReceived = new LongAdder();
   private final LongAdder bytesSent = new LongAdder();
   private final ConcurrentMap<String, Method> methods = new ConcurrentHashMap<>();
@@ -95,6 +98,11 @@ public final class CallCounts implements CallCounter, MetricSource {
   }
 
   @Override
+  public Consumer<MethodDescriptor<?, ?>> ofClient(Metadata headers) {
+    return versions.counterFor(headers);
+  }
+
+  @Override
   public void received(long bytes) {
     bytesReceived.add(bytes);
   }
@@ -106,6 +114,7 @@ public final class CallCounts implements CallCounter, MetricSource {
 
   @Override
   public void writeTo(MetricsText text) {
+    versions.writeTo(text);
     text.counter(
         "etcd_network_client_grpc_received_bytes_total",
         bytesReceived.sum(),

@@ -32,7 +32,10 @@ public final class ProcessMetrics implements MetricSource {
           "process_cpu_seconds_total",
           system.getProcessCpuTime() / NANOS,
           "User and system CPU time.");
-      text.gauge("process_open_fds", system.getOpenFileDescriptorCount(), "Open file descriptors.");
+      long open = system.getOpenFileDescriptorCount();
+      text.gauge("os_fd_used", open, "Same as process_open_fds.");
+      text.gauge("os_fd_limit", system.getMaxFileDescriptorCount(), "Same as process_max_fds.");
+      text.gauge("process_open_fds", open, "Open file descriptors.");
       text.gauge(
           "process_max_fds",
           system.getMaxFileDescriptorCount(),

@@ -1,0 +1,29 @@
+package io.quorate.server.metrics;
+
+import io.quorate.runtime.NodeHandle;
+import io.quorate.runtime.port.Delays;
+
+/// etcd's metrics of late heartbeats and read indexes, over all groups of the node.
+public final class DelayMetrics implements MetricSource {
+  private final Delays delays;
+
+  public DelayMetrics(NodeHandle node) {
+    this.delays = node.delays();
+  }
+
+  @Override
+  public void writeTo(MetricsText text) {
+    text.counter(
+        "etcd_server_heartbeat_send_failures_total",
+        delays.lateHeartbeats().sum(),
+        "Heartbeats of active groups that this leader sent more than one interval late.");
+    text.counter(
+        "etcd_server_slow_read_indexes_total",
+        delays.slowReadIndexes().sum(),
+        "Requests for a read index without a response after half an election timeout.");
+    text.counter(
+        "etcd_server_read_indexes_failed_total",
+        delays.failedReads().sum(),
+        "Reads that timed out while they waited for a read index or its entries.");
+  }
+}
