@@ -14,6 +14,7 @@ module io.quorate.api {
   requires io.grpc.protobuf;
 
   exports io.quorate.api.activity;
+  exports io.quorate.api.usage;
   exports io.quorate.api.auth;
   exports io.quorate.api.election;
   exports io.quorate.api.etcd;

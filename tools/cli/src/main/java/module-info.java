@@ -36,6 +36,8 @@ module io.quorate.cli {
       io.quorate.app;
   exports io.quorate.cli.txn to
       io.quorate.app;
+  exports io.quorate.cli.usage to
+      io.quorate.app;
 
   opens io.quorate.cli to
       info.picocli,
@@ -56,6 +58,9 @@ module io.quorate.cli {
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.txn to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.usage to
       info.picocli,
       tools.jackson.databind;
 }

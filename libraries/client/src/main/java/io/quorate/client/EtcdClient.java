@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.util.function.Consumer;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import com.google.errorprone.annotations.CheckReturnValue;
@@ -673,6 +674,16 @@ public final class EtcdClient implements AutoCloseable {
   public <Q, R> CompletableFuture<R> callAsync(MethodDescriptor<Q, R> method, Q request) {
     return CallerFuture.of(
         calls.environment().callbackThreads(), calls.change(method, request, Function.identity()));
+  }
+
+  /// Sends a read whose responses report progress, and returns the last one. The timeout applies to
+  /// each response. An interrupt, or an exception of `progress`, cancels the read.
+  ///
+  /// @param progress gets each response on the calling thread
+  /// @throws EtcdException if no node answers, or with an error
+  @API(status = API.Status.INTERNAL)
+  public <Q, R> R readWithProgress(MethodDescriptor<Q, R> method, Q request, Consumer<R> progress) {
+    return ProgressRead.run(calls, method, request, progress);
   }
 
   /// Writes a backup of all keyspaces, in which no transaction is half applied. Otherwise as
