@@ -70,6 +70,8 @@ module io.quorate.server {
       io.quorate.zookeeper;
   exports io.quorate.server.rpc to
       io.quorate.zookeeper;
+  exports io.quorate.server.usage to
+      io.quorate.cli;
 
   uses io.quorate.server.extension.ProtocolPort.ZooKeeperProvider;
 }

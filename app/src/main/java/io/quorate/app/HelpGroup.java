@@ -17,6 +17,7 @@ enum HelpGroup {
       "Cluster operation",
       "status",
       "top",
+      "du",
       "member",
       "endpoint",
       "keyspace",

@@ -36,6 +36,7 @@ import io.quorate.cli.operate.WatchCommand;
 import io.quorate.cli.status.EventsCommand;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.txn.TxnCommand;
+import io.quorate.cli.usage.DuCommand;
 import io.quorate.client.EtcdException;
 import io.quorate.migrate.MigrateCommand;
 import io.quorate.server.flags.NearestName;
@@ -96,6 +97,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SupportCommand.class,
       EventsCommand.class,
       TopCommand.class,
+      DuCommand.class,
       EndpointCommand.class,
       MemberCommand.class,
       MoveLeaderCommand.class,

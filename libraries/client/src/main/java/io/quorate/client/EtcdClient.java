@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import java.util.function.Consumer;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import com.google.errorprone.annotations.CheckReturnValue;
@@ -50,6 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A read whose responses report progress, until the last one has the result. It may take any
-/// time, so the timeout applies to each response. If a node fails, the next one starts again.
+/// A read whose responses report progress, until the last one has the result. It may take any time,
+/// so the timeout applies to each response. If a node fails, the next one starts again.
 final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
   /// A response, or without one the end of the call.
   private record Event<R>(@Nullable R response, Status status) {}

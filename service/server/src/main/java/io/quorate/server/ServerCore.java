@@ -87,6 +87,7 @@ import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.Bindings;
 import io.quorate.server.transaction.ClusterParticipants;
+import io.quorate.server.usage.UsageCall;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.Coordinator;
 import io.quorate.transaction.Inspection;
@@ -419,6 +420,7 @@ public final class ServerCore {
             workers);
     List<ApiMethod> methods = new ArrayList<>(etcd.methods());
     methods.add(new BackupService(selector, backup, stallTimeout).method());
+    methods.add(UsageCall.method(selector, workers.longReads()));
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
     methods.addAll(new TransactionService(coordinator, inspection, workers.answers()).methods());
     methods.addAll(new BindingService(keyspaces, state, users).methods());

@@ -264,6 +264,10 @@ final class Leaf extends Node {
     }
   }
 
+  long olderLength(int at) {
+    return older == null ? 0 : older.length(at);
+  }
+
   /// For changes that a [Delta] cannot express.
   OlderVersions older() {
     delta = null;

@@ -90,6 +90,15 @@ final class OlderVersions {
     return runs(key).count() + listLength(key);
   }
 
+  /// The total length of the keys and values of a key's versions.
+  long length(int key) {
+    long length = runs(key).isEmpty() ? 0 : runs(key).length();
+    for (int i = listLength(key) - 1; i >= 0; i--) {
+      length += Leaf.length(listedPlace(key, i));
+    }
+    return length;
+  }
+
   private boolean hasArrays() {
     return counts.length > 0;
   }

@@ -97,6 +97,12 @@ public final class Version {
     return leaf.lease(at);
   }
 
+  /// The sum of the [#length] of all older versions. Reads no page of versions.
+  public long olderLength() {
+    requireNewest();
+    return leaf.olderLength(at);
+  }
+
   /// Writes all versions of the key, as in [KeyPages].
   void encodeAll(Encoder out) {
     KeyPages.encodeVersions(out, leaf, at, 0);

@@ -28,6 +28,7 @@ import io.quorate.kv.plan.VisitedKeys;
 import io.quorate.kv.range.PresentKeys;
 import io.quorate.kv.range.RangeRead;
 import io.quorate.kv.range.TxnReads;
+import io.quorate.kv.tree.Tree;
 import io.quorate.kv.tree.TreeReader;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a [KvStore] at one moment. Immutable; any thread may read it at any time.
@@ -106,6 +108,23 @@ public final class KvView {
     return new TreeReader(new PresentKeys(keys, () -> log));
   }
 
+  /// Whether the keys are those of a [Tree].
+  public boolean hasTree() {
+    return keys.living(Tree.MARKER) != null;
+  }
+
+  /// Visits a range of several keys in order, including deleted ones, and reads no value. As for
+  /// the quota, versions that a compaction has made obsolete count until they are dropped.
+  public void visitUsage(Bytes key, Bytes rangeEnd, Consumer<KeyUsage> visitor) {
+    keys.visit(
+        key,
+        KeyRange.end(rangeEnd),
+        newest -> {
+          visitor.accept(KeyUsage.ofAllVersions(newest));
+          return true;
+        });
+  }
+
   /// Runs a txn that changes nothing.
   ///
   /// @throws IllegalArgumentException if it is not [read-only][Command.Txn#isReadOnly]
@@ -159,7 +178,7 @@ public final class KvView {
 
   /// The number of keys in a range, in logarithmic time. At most 1 for a single key, whether it
   /// exists or not.
-  int count(Bytes key, Bytes rangeEnd) {
+  public int count(Bytes key, Bytes rangeEnd) {
     return KeyRange.isSingle(rangeEnd) ? 1 : keys.count(key, KeyRange.end(rangeEnd));
   }
 

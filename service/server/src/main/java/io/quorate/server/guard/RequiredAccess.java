@@ -74,6 +74,7 @@ import io.quorate.api.transaction.ListRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.ReadAgainRequest;
 import io.quorate.api.transaction.ResolveRequest;
+import io.quorate.api.usage.UsageRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.runtime.Consistency;
@@ -114,6 +115,7 @@ public final class RequiredAccess {
       case RangeRequest range ->
           keys(keyspace, needed -> needed.read(range.getKey(), range.getRangeEnd()));
       case DeleteRangeRequest delete -> keys(keyspace, needed -> needed.add(delete));
+      case UsageRequest usage -> keys(keyspace, needed -> needed.readPrefix(usage.getPrefix()));
       case TxnRequest txn -> keys(keyspace, needed -> needed.add(txn));
       case WatchRequest watch when watch.hasCreateRequest() ->
           keys(keyspace, needed -> needed.add(watch.getCreateRequest()));
@@ -235,6 +237,7 @@ public final class RequiredAccess {
   static boolean worksWithoutLeader(Object request) {
     return request instanceof SnapshotRequest
         || request instanceof ActivityRequest
+        || request instanceof UsageRequest
         || isLasting(request)
         || acceptsOldUsers(request);
   }
@@ -261,6 +264,11 @@ public final class RequiredAccess {
 
   private void read(ByteString key, ByteString end) {
     read.add(range(key, end));
+  }
+
+  private void readPrefix(ByteString prefix) {
+    var keys = io.quorate.client.KeyRange.prefix(RequestMapper.bytes(prefix));
+    read.add(new KeyRange(keyspace, keys.first(), keys.end()));
   }
 
   private void write(ByteString key, ByteString end) {

@@ -21,6 +21,7 @@ public enum MethodReach {
       Auth: AuthStatus Authenticate UserGet
       Health: Check Watch
       Activity: Recent
+      Usage: Measure
       Session: Open Execute Close
       Transactions: Commit ReadAgain
       Keyspaces: List Placement

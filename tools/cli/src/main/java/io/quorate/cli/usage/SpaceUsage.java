@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// What takes the space below a prefix: the JSON of `quorate du`. `usage.proto` defines the
 /// figures.
 ///
-/// @param quotaBytes 0 if the keyspace has no quota, or a backup does not contain it
+/// @param quotaBytes 0 if the keyspace has no quota, and for a backup
 public record SpaceUsage(
     long revision,
     long compactRevision,
@@ -28,8 +28,8 @@ public record SpaceUsage(
     List<Entry> largestKeys,
     List<Entry> mostRewrittenKeys) {
 
-  /// @param kind `prefix`, `key`, `znode_metadata`, or `other` for the sum of the children that
-  ///   are not listed. The last two have an empty name
+  /// @param kind `prefix`, `key`, `znode_metadata`, or `other` for the sum of the children that are
+  ///   not listed. The last two have an empty name
   /// @param name the whole key or prefix, unless it is truncated
   /// @param children the largest first, and `other` last. If there are any, they add up to this
   ///   entry
