@@ -20,6 +20,8 @@ import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.DescribeResponse;
 import io.quorate.api.replica.ReplicaGrpc;
+import io.quorate.api.usage.UsageGrpc;
+import io.quorate.api.usage.UsageRequest;
 import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -128,6 +130,15 @@ class LostValueTest {
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(request)
         .satisfies(e -> assertThat(e.getStatus().getCode()).isEqualTo(Code.DATA_LOSS));
+  }
+
+  @Test
+  void the_space_of_the_value_is_measured_without_reading_it() {
+    var request = UsageRequest.newBuilder().setPrefix(KEY).build();
+
+    var usage = UsageGrpc.newBlockingStub(server.channel()).measure(request).next();
+
+    assertThat(usage.getSummary().getRoot().getLiveBytes()).isGreaterThan(VALUE.length());
   }
 
   @Test

@@ -15,6 +15,8 @@ import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.api.observation.ObservationsGrpc;
 import io.quorate.api.observation.WatchObservationsRequest;
+import io.quorate.api.usage.UsageGrpc;
+import io.quorate.api.usage.UsageRequest;
 import io.quorate.backup.EtcdBackup;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,6 +57,12 @@ class MemberWithoutLeaderTest {
                 .watch(WatchObservationsRequest.getDefaultInstance())
                 .hasNext())
         .isTrue();
+  }
+
+  @Test
+  void it_measures_its_space() {
+    var usage = UsageGrpc.newBlockingStub(server.channel());
+    assertThat(usage.measure(UsageRequest.getDefaultInstance()).next().hasSummary()).isTrue();
   }
 
   @Test

@@ -48,6 +48,8 @@ import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.api.usage.UsageGrpc;
+import io.quorate.api.usage.UsageRequest;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.client.Credentials;
@@ -208,6 +210,19 @@ class TenantsTest {
                 .getGroups()
                 .getHosted())
         .isOne();
+  }
+
+  @Test
+  void a_tenant_measures_its_keyspace_through_a_member_without_a_replica() {
+    addTenant("measured");
+    Channel own = as("measured");
+    KVGrpc.newBlockingStub(own).put(PUT.toBuilder().setKey(bytes("mine")).build());
+
+    var usage = UsageGrpc.newBlockingStub(own).measure(UsageRequest.getDefaultInstance()).next();
+
+    assertThat(usage.getSummary().getLargestKeysList())
+        .map(key -> key.getName().toStringUtf8())
+        .containsExactly("mine");
   }
 
   @Test
