@@ -14,6 +14,7 @@ module io.quorate.kv {
       io.quorate.simulator;
   exports io.quorate.kv.tree to
       io.quorate.bench,
+      io.quorate.cli,
       io.quorate.migrate,
       io.quorate.server,
       io.quorate.serversimulator,

@@ -1,10 +1,13 @@
 package io.quorate.app.console;
 
+import io.quorate.cli.activity.ActivityRoutes;
+import io.quorate.cli.activity.ClusterActivity;
 import io.quorate.cli.keys.KeyRoutes;
 import io.quorate.cli.keys.LeaseRoutes;
 import io.quorate.cli.keyspace.KeyspaceRoutes;
 import io.quorate.cli.status.ClusterMonitor;
 import io.quorate.cli.txn.TransactionRoutes;
+import io.quorate.cli.usage.UsageRoutes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Transactions;
@@ -21,6 +24,7 @@ final class ClusterRoutes implements AutoCloseable {
   private final EtcdClient cluster;
   private final Transactions transactions;
   private final ClusterMonitor monitor;
+  private final ClusterActivity activity;
   private final Map<String, Route> routes;
 
   /// @param allowsWrites whether the console may change the cluster
@@ -28,7 +32,10 @@ final class ClusterRoutes implements AutoCloseable {
     this.cluster = EtcdClient.of(members, timeout);
     this.transactions = Transactions.of(members, timeout);
     this.monitor = new ClusterMonitor(members, cluster);
+    this.activity = new ClusterActivity(members, timeout);
     List<Route> all = new ArrayList<>(monitor.routes());
+    all.add(ActivityRoutes.report(activity));
+    all.add(UsageRoutes.report(cluster));
     all.add(KeyspaceRoutes.list(cluster));
     all.add(LeaseRoutes.list(cluster));
     all.addAll(KeyRoutes.of(cluster, allowsWrites));
@@ -42,6 +49,7 @@ final class ClusterRoutes implements AutoCloseable {
 
   @Override
   public void close() {
+    activity.close();
     monitor.close();
     transactions.close();
     cluster.close();

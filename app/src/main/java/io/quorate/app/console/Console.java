@@ -6,6 +6,7 @@ import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.console.Answer;
 import io.quorate.console.ConsoleServer;
+import io.quorate.console.ConsoleServer.StartPage;
 import io.quorate.console.Request;
 import io.quorate.console.Route;
 import java.io.ByteArrayInputStream;
@@ -48,27 +49,32 @@ final class Console implements AutoCloseable {
   /// @param allowsWrites whether the console may change the cluster
   /// @throws BindException if the port is taken
   Console(List<Endpoint> members, OptionalInt port, boolean allowsWrites) throws IOException {
-    this(members, port, allowsWrites, TIMEOUT);
+    this(members, port, allowsWrites, TIMEOUT, StartPage.SIMULATION);
   }
 
   /// @param timeout of each request to the cluster
-  Console(List<Endpoint> members, OptionalInt port, boolean allowsWrites, Duration timeout)
+  Console(
+      List<Endpoint> members,
+      OptionalInt port,
+      boolean allowsWrites,
+      Duration timeout,
+      StartPage page)
       throws IOException {
     this.timeout = timeout;
     this.members = members;
     this.allowsWrites = allowsWrites;
     this.routes = Route.byPath(List.of(JsonRoutes.get("/api/console", _ -> info()), checkRoute()));
-    this.server = start(port);
+    this.server = start(port, page);
   }
 
-  private ConsoleServer start(OptionalInt port) throws IOException {
+  private ConsoleServer start(OptionalInt port, StartPage page) throws IOException {
     try {
-      return ConsoleServer.start(port.orElse(DEFAULT_PORT), this::route);
+      return ConsoleServer.start(port.orElse(DEFAULT_PORT), page, this::route);
     } catch (BindException e) {
       if (port.isPresent()) {
         throw e;
       }
-      return ConsoleServer.start(0, this::route);
+      return ConsoleServer.start(0, page, this::route);
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.cli.ConnectionFlags;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
 import io.quorate.cli.TimeoutFlag;
+import io.quorate.console.ConsoleServer.StartPage;
 import io.quorate.console.SiteExport;
 import java.io.IOException;
 import java.net.BindException;
@@ -48,13 +49,14 @@ public final class ConsoleCommand extends Subcommand {
 
   private static final int FAILED = 1;
   private static final int PORT_MAX = 65_535;
+  private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
 
   @Option(
       names = "--endpoints",
       paramLabel = "HOST:PORT,...",
-      defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
+      defaultValue = "${env:ETCDCTL_ENDPOINTS:-" + DEFAULT_ENDPOINT + "}",
       description = "Cluster members (default: ${DEFAULT-VALUE}).")
-  private String endpoints = "127.0.0.1:2379";
+  private String endpoints = DEFAULT_ENDPOINT;
 
   @Option(
       names = "--port",
@@ -100,7 +102,8 @@ public final class ConsoleCommand extends Subcommand {
             endpoints(endpoints, connection),
             port == null ? OptionalInt.empty() : OptionalInt.of(port),
             allowsWrites,
-            timeout.value())) {
+            timeout.value(),
+            startPage())) {
       greet(console);
       new CountDownLatch(1).await();
       return 0;
@@ -108,6 +111,12 @@ public final class ConsoleCommand extends Subcommand {
       err().println("quorate console: port %s: %s".formatted(port, e.getMessage()));
       return FAILED;
     }
+  }
+
+  private StartPage startPage() {
+    boolean namesCluster =
+        optionsGiven().contains("--endpoints") || !endpoints.equals(DEFAULT_ENDPOINT);
+    return namesCluster ? StartPage.CLUSTER : StartPage.SIMULATION;
   }
 
   private int export(Path folder) throws InterruptedException {

@@ -32,7 +32,14 @@ public final class ConsoleServer implements AutoCloseable {
   private static final int INVALID = 400;
   private static final int INTERNAL_ERROR = 500;
 
+  /// What the address of the console shows first.
+  public enum StartPage {
+    SIMULATION,
+    CLUSTER
+  }
+
   private final HttpServer server;
+  private final StartPage startPage;
   private final Guard guard = new Guard();
   private final Turns turns = new Turns(Runtime.getRuntime().availableProcessors());
   private final Map<String, Route> recordings = Route.byPath(ownRoutes());
@@ -46,8 +53,10 @@ public final class ConsoleServer implements AutoCloseable {
               .formatted(PageFiles.scriptHashes(PageFiles.index()))
           + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  private ConsoleServer(HttpServer server, Function<String, Optional<Route>> routes) {
+  private ConsoleServer(
+      HttpServer server, StartPage startPage, Function<String, Optional<Route>> routes) {
     this.server = server;
+    this.startPage = startPage;
     this.routes = routes;
   }
 
@@ -56,14 +65,14 @@ public final class ConsoleServer implements AutoCloseable {
   /// @param port 0 for any that is free
   /// @param routes finds the route of a path below `/api/`, in addition to those about recordings
   /// @throws IOException if the port cannot be used
-  public static ConsoleServer start(int port, Function<String, Optional<Route>> routes)
-      throws IOException {
+  public static ConsoleServer start(
+      int port, StartPage startPage, Function<String, Optional<Route>> routes) throws IOException {
     // Without it, an answer waits for an acknowledgement between its headers and its body.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     HttpServer server =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 0);
-    ConsoleServer console = new ConsoleServer(server, routes);
+    ConsoleServer console = new ConsoleServer(server, startPage, routes);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/", console::serve);
     server.start();
@@ -72,8 +81,10 @@ public final class ConsoleServer implements AutoCloseable {
 
   /// The address of the start page, with the key.
   public URI address() {
+    String query = startPage == StartPage.CLUSTER ? "?cluster" : "";
     return URI.create(
-        "http://127.0.0.1:%d/#key=%s".formatted(server.getAddress().getPort(), guard.key()));
+        "http://127.0.0.1:%d/%s#key=%s"
+            .formatted(server.getAddress().getPort(), query, guard.key()));
   }
 
   /// An address that leads to the start page once. Other users of the machine can see the arguments

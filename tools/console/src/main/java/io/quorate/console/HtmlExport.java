@@ -48,7 +48,12 @@ public final class HtmlExport {
   /// `index.html` with all that it loads.
   private static String page() {
     JsonText modules = JsonText.object();
-    PageFiles.modules().forEach((name, module) -> modules.with(name, data(module)));
+    PageFiles.modules()
+        .forEach((name, module) -> {
+          if (!PageFiles.isClusterModule(module)) {
+            modules.with(name, data(module));
+          }
+        });
     String imports = JsonText.object().with("imports", modules).toString();
     String linked =
         PageFiles.LINK

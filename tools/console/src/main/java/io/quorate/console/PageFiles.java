@@ -66,6 +66,11 @@ final class PageFiles {
                 LinkedHashMap::new));
   }
 
+  /// Whether only the pages of a real cluster load this file.
+  static boolean isClusterModule(String name) {
+    return name.matches("(cluster/.*|keys/.*|views/(cluster|activity|space|keys))\\.js");
+  }
+
   /// All files of the page.
   static List<String> names() {
     List<String> names = new ArrayList<>(List.of(INDEX));

@@ -39,7 +39,9 @@ class ConsoleServerTest {
                     _ -> {
                       throw new RefusedException(409, "the \"key\" has changed");
                     })));
-    server = ConsoleServer.start(0, path -> Optional.ofNullable(routes.get(path)));
+    server =
+        ConsoleServer.start(
+            0, ConsoleServer.StartPage.SIMULATION, path -> Optional.ofNullable(routes.get(path)));
   }
 
   @AfterAll

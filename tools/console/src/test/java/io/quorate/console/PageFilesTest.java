@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,11 +49,19 @@ class PageFilesTest {
   }
 
   @Test
-  void all_files_together_have_at_most_340_kB() throws Exception {
-    int size = PageFiles.read("preact.js").length;
-    for (String file : files()) {
-      size += PageFiles.read(file).length;
-    }
-    assertThat(size).isLessThan(340_000);
+  void the_files_of_a_shared_run_have_at_most_340_kB() {
+    assertThat(sizeOf(name -> !PageFiles.isClusterModule(name))).isLessThan(340_000);
+  }
+
+  @Test
+  void the_modules_for_a_real_cluster_have_at_most_80_kB() {
+    assertThat(sizeOf(PageFiles::isClusterModule)).isLessThan(80_000);
+  }
+
+  private static int sizeOf(Predicate<String> files) {
+    return PageFiles.names().stream()
+        .filter(files)
+        .mapToInt(name -> PageFiles.read(name).length)
+        .sum();
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.kv.tree;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
-import io.quorate.kv.tree.TreeChange.Mode;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -44,18 +43,12 @@ public final class ExportedTree {
         .forEach(other -> TreeKeys.note(other, node));
     NodeValue value = NodeValue.decode(kv.value());
     Attributes attributes = node.attributes();
-    Mode mode =
-        switch (attributes.kind()) {
-          case NORMAL -> node.isEphemeral() ? Mode.EPHEMERAL : Mode.PERSISTENT;
-          case CONTAINER -> Mode.CONTAINER;
-          case WITH_TTL -> Mode.PERSISTENT_WITH_TTL;
-        };
     return new ImportedNode(
         node.path(),
         value.data(),
         attributes.fullAcl(),
         node.storedStat(value),
-        mode,
+        node.mode(),
         attributes.ttlMillis());
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.kv.tree;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.LostValueException;
+import io.quorate.kv.tree.TreeChange.Mode;
 import org.jspecify.annotations.Nullable;
 
 /// A node without its data, as it is stored, and while a request changes it.
@@ -50,6 +51,14 @@ final class Node {
 
   boolean isEphemeral() {
     return owner != 0;
+  }
+
+  Mode mode() {
+    return switch (attributes.kind()) {
+      case NORMAL -> isEphemeral() ? Mode.EPHEMERAL : Mode.PERSISTENT;
+      case CONTAINER -> Mode.CONTAINER;
+      case WITH_TTL -> Mode.PERSISTENT_WITH_TTL;
+    };
   }
 
   Attributes attributes() {

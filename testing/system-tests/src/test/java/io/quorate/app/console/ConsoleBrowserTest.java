@@ -372,6 +372,8 @@ class ConsoleBrowserTest {
     "crashes?votes=yes, .maps, light, en",
     "cluster, .events li, light, en",
     "cluster, .events li, dark, zh",
+    "activity, .panels td, light, en",
+    "space, .treemap a, dark, zh",
     "keys, .column button, light, zh",
     "keys, .column button, dark, en",
     "check, .drop, dark, en",

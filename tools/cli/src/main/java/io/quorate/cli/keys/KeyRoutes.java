@@ -16,6 +16,7 @@ import io.quorate.client.ReadOptions.Content;
 import io.quorate.console.RefusedException;
 import io.quorate.console.Request;
 import io.quorate.console.Route;
+import io.quorate.kv.tree.StoredZnode;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -58,18 +59,36 @@ public final class KeyRoutes {
   @JsonInclude(Include.NON_NULL)
   record Value(long revision, @Nullable Stored found) {}
 
+  /// @param value the data, if this is a znode; absent for a secret that the user has not revealed
+  /// @param outline a protobuf value as text; absent whenever the value is
   @JsonInclude(Include.NON_NULL)
   record Stored(
-      String value, long createRevision, long modRevision, long version, @Nullable String lease) {
-    static Stored of(KeyValue found) {
+      @Nullable String value,
+      @Nullable String outline,
+      int size,
+      long createRevision,
+      long modRevision,
+      long version,
+      @Nullable String lease,
+      @Nullable KubernetesObject object,
+      @Nullable ZnodeReport znode) {
+    static Stored of(KeyValue found, @Nullable StoredZnode znode, boolean revealsSecret) {
+      Bytes value = znode == null ? found.value() : znode.data();
+      boolean isHidden = !revealsSecret && KubernetesObject.isSecret(found.key(), value);
       return new Stored(
-          base64(found.value()),
+          isHidden ? null : base64(value),
+          isHidden ? null : KubernetesObject.outline(value).orElse(null),
+          value.length(),
           found.createRevision(),
           found.modRevision(),
           found.version(),
-          leaseOf(found));
+          leaseOf(found),
+          KubernetesObject.of(value).orElse(null),
+          znode == null ? null : ZnodeReport.of(znode));
     }
   }
+
+  record Layout(boolean hasZnodes) {}
 
   /// Older versions of a key, the newest first.
   ///
@@ -97,6 +116,7 @@ public final class KeyRoutes {
     return Stream.concat(
             Stream.of(
                 JsonRoutes.get("/api/keys", keys::page),
+                JsonRoutes.get("/api/keys/layout", keys::layout),
                 JsonRoutes.get("/api/keys/value", keys::value),
                 JsonRoutes.get("/api/keys/versions", keys::versions)),
             allowsWrites
@@ -123,15 +143,26 @@ public final class KeyRoutes {
         page.next().map(KeyRoutes::base64).orElse(null));
   }
 
+  private Layout layout(Request request) {
+    return new Layout(
+        keyspace(request).get(StoredZnode.TREE_MARKER, ReadLevel.SERIALIZABLE).first().isPresent());
+  }
+
+  /// The only route that sends values, also those of older versions.
   private Value value(Request request) {
-    Found found =
-        keyspace(request)
-            .get(
-                KeyRange.key(bytes(request.required("key"))),
-                ReadOptions.DEFAULT
-                    .withLevel(level(request))
-                    .atRevision(number(request, "revision")));
-    return new Value(found.revision(), found.first().map(Stored::of).orElse(null));
+    EtcdClient client = keyspace(request);
+    long revision = number(request, "revision");
+    ReadOptions options = ReadOptions.DEFAULT.withLevel(level(request)).atRevision(revision);
+    Found found = client.get(KeyRange.key(bytes(request.required("key"))), options);
+    KeyValue kv = found.first().orElse(null);
+    if (kv == null) {
+      return new Value(found.revision(), null);
+    }
+    ReadOptions sameRevision = revision == 0 ? options.atRevision(found.revision()) : options;
+    StoredZnode znode =
+        request.parameter("znode").isPresent() ? ZnodeReport.read(client, kv, sameRevision) : null;
+    return new Value(
+        found.revision(), Stored.of(kv, znode, request.parameter("reveal").isPresent()));
   }
 
   private Versions versions(Request request) {

@@ -14,6 +14,7 @@ import io.quorate.console.RefusedException;
 import io.quorate.console.Request;
 import io.quorate.console.Route;
 import io.quorate.testkit.QuorateServer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,6 +127,64 @@ class KeyRoutesTest {
         .isInstanceOf(RefusedException.class);
     assertThat(ask("/api/keys/value", false, Map.of("key", "aw"), List.of()).toString())
         .contains("value=dmFsdWU");
+  }
+
+  /// A length-delimited field of protobuf, with less than 128 bytes.
+  private static String field(int number, String content) {
+    return Character.toString(number << 3 | 2) + Character.toString(content.length()) + content;
+  }
+
+  private static String protobuf(String kind) {
+    String metadata = field(1, "db") + field(3, "shop") + field(12, field(2, "pin-1234"));
+    return "k8s\0"
+        + field(1, field(1, "v1") + field(2, kind))
+        + field(2, field(1, metadata) + field(2, field(1, "pin-1234")));
+  }
+
+  private String value(String key, Map<String, String> options) throws Exception {
+    Map<String, String> parameters = new HashMap<>(options);
+    parameters.put("key", KeyRoutes.base64(Bytes.utf8(key)));
+    return ask("/api/keys/value", false, parameters, List.of()).toString();
+  }
+
+  @Test
+  void a_kubernetes_object_has_its_kind_name_namespace_and_fields() throws Exception {
+    client.put(Bytes.utf8("k"), Bytes.utf8(protobuf("ConfigMap")));
+
+    assertThat(value("k", Map.of()))
+        .contains("{apiVersion=v1, kind=ConfigMap, name=db, namespace=shop}")
+        .contains("metadata:\n  name: db\n", "\n2:\n  1: pin-1234\n");
+  }
+
+  @Test
+  void a_value_that_only_begins_like_an_object_is_sent_as_it_is() throws Exception {
+    for (String text : List.of("k8s\0", "k8s\0\n~", "{", "{\"kind\":[],\"apiVersion\":{}}")) {
+      client.put(Bytes.utf8("k"), Bytes.utf8(text));
+
+      assertThat(value("k", Map.of())).contains("value=").doesNotContain("object=", "outline=");
+    }
+  }
+
+  @Test
+  void no_version_of_a_secret_is_sent_until_it_is_asked_for() throws Exception {
+    Map<String, String> secrets =
+        Map.of(
+            "/tenant/protobuf", protobuf("Secret"),
+            "/tenant/json", "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":\"pin-1234\"}",
+            "/registry/secrets/shop/unknown-format", "pin-1234");
+    for (var secret : secrets.entrySet()) {
+      String key = secret.getKey();
+      Bytes content = Bytes.utf8(secret.getValue());
+      client.put(Bytes.utf8(key), content);
+      String revision = "" + client.get(Bytes.utf8(key), ReadLevel.LINEARIZABLE).revision();
+      assertThat(value(key, Map.of())).doesNotContain("value=", "pin-1234");
+
+      put(key);
+
+      assertThat(value(key, Map.of("revision", revision))).doesNotContain("value=", "pin-1234");
+      assertThat(value(key, Map.of("revision", revision, "reveal", "")))
+          .contains(KeyRoutes.base64(content));
+    }
   }
 
   @Test

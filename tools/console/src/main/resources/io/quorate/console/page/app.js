@@ -3,7 +3,7 @@
 import { html, useEffect, useState } from "preact";
 import { explainedKeys, useKeys } from "quorate/keyboard";
 import { Button, Dialog, Empty, Failure, Loading } from "quorate/parts";
-import { address, useRoute } from "quorate/route";
+import { START, address, useRoute } from "quorate/route";
 import { choose, language, singleKeys, theme, useSettings } from "quorate/settings";
 import { NeedsServer, ServerNotice, isSite } from "quorate/site";
 import { t } from "quorate/words";
@@ -19,10 +19,14 @@ const views = {
   crashes: () => import("quorate/views/crashes"),
   check: () => import("quorate/views/check"),
   cluster: () => import("quorate/views/cluster"),
+  activity: () => import("quorate/views/activity"),
+  space: () => import("quorate/views/space"),
   keys: () => import("quorate/views/keys"),
 };
 
-const NAVIGATION = ["live", "library", "crashes", "check", "cluster", "keys"];
+const SIMULATION = ["live", "library", "crashes", "check"];
+const CLUSTER = ["cluster", "activity", "space", "keys"];
+const NAVIGATION = START === "cluster" ? [...CLUSTER, ...SIMULATION] : [...SIMULATION, ...CLUSTER];
 const THEMES = ["system", "light", "dark"];
 
 /** The views that an exported site has answers for. */

@@ -2,11 +2,14 @@
 
 import { useEffect, useState } from "preact";
 
+/** The view of an address that names none. With `--endpoints`, the command prints an address with `?cluster`. */
+export const START = location.search === "?cluster" ? "cluster" : "live";
+
 /** @returns {{view: string, path: string, query: URLSearchParams}} */
 export function parseRoute(hash) {
   const [path, query = ""] = hash.replace(/^#?\/?/, "").split("?", 2);
   const [view, ...rest] = path.split("/");
-  return { view: decode(view) || "live", path: rest.map(decode).join("/"), query: new URLSearchParams(query) };
+  return { view: decode(view) || START, path: rest.map(decode).join("/"), query: new URLSearchParams(query) };
 }
 
 function decode(part) {
@@ -22,7 +25,7 @@ export function address(view, path = "", query = {}) {
   const pairs = Object.entries(query).flatMap(([name, value]) => [value].flat().map((each) => [name, each]));
   const text = new URLSearchParams(pairs.filter(([, value]) => value !== null && value !== undefined && value !== "")).toString();
   const encoded = path.split("/").map(encodeURIComponent).join("/");
-  return `#/${view === "live" ? "" : view}${encoded ? `/${encoded}` : ""}${text ? `?${text}` : ""}`;
+  return `#/${view === START && !encoded ? "" : view}${encoded ? `/${encoded}` : ""}${text ? `?${text}` : ""}`;
 }
 
 export function go(view, path, query) {

@@ -10,6 +10,8 @@ export const words = {
   "nav.crashes": ["Crash map", "崩溃图"],
   "nav.check": ["Check", "检查"],
   "nav.cluster": ["Cluster", "集群"],
+  "nav.activity": ["Activity", "活动"],
+  "nav.space": ["Space", "空间"],
   "nav.keys": ["Keys", "键"],
   "nav.skip": ["Skip to the content", "跳到内容"],
 

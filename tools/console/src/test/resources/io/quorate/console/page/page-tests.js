@@ -4,6 +4,9 @@ const { decisivePlace, openAt, rowAt, rowsOf } = await import("quorate/run/rows"
 const { chapterAt, endsAlike, fetchRecording, firstDifference, placeOf, readRecording, sentAt, stateAt, underWay } = await import("quorate/run/recording");
 const { findStep } = await import("quorate/run/find");
 const { summary } = await import("quorate/views/cluster");
+const { GAP_MS, HISTORY_MS, segments, withSample } = await import("quorate/cluster/samples");
+const { squarify } = await import("quorate/cluster/treemap");
+const { formatted } = await import("quorate/keys/text");
 const { matching } = await import("quorate/views/library");
 const { ageText } = await import("quorate/parts");
 const { choose, language } = await import("quorate/settings");
@@ -18,6 +21,7 @@ const { lateMessages, scenarioWith } = await import("quorate/run/orders");
 const { address, parseRoute } = await import("quorate/route");
 const { words } = await import("quorate/words");
 await import("quorate/live/words");
+await import("quorate/cluster/words");
 const { phrase } = await import("quorate/run/phrases");
 const { changeAt, placeOfLesson } = await import("quorate/views/course");
 const { get } = await import("quorate/server");
@@ -211,6 +215,25 @@ const tests = {
     equal(Object.keys(words).filter((name) => !named.has(name) && !families.some((family) => name.startsWith(family))), []);
   },
 
+  "formatting JSON changes only its white space"() {
+    equal(formatted('{"id": 9007199254740993,"a":[{},"\\", ["]}'), '{\n  "id": 9007199254740993,\n  "a": [\n    {},\n    "\\", ["\n  ]\n}');
+    equal(formatted("{a,b}"), "{a,b}");
+  },
+  "the rectangles of a treemap have the areas of their sizes, and are not thin"() {
+    const sizes = [40, 25, 15, 10, 6, 4];
+    const places = squarify(sizes, { left: 0, top: 0, width: 20, height: 5 });
+    equal(places.map(({ width, height }) => Math.round(width * height)), sizes);
+    equal(places.filter(({ width, height }) => width > 3 * height || height > 3 * width), []);
+  },
+  "a graph has gaps for a restart, a pause and a silent cluster, and drops old samples"() {
+    const report = (syncs) => ({ total: { requests: 1 }, members: [{ name: "a", load: { syncs, syncMicros: syncs, memory: [] } }] });
+    const late = 4000 + GAP_MS;
+    const samples = [[0, 10], [1000, 30], [2000, 5], [3000, 9], [late, 50]].reduce((all, [at, syncs]) => withSample(all, report(syncs), at), []);
+    equal(segments(samples, "syncs", "a"), [[[1000, 20]], [[3000, 4]]]);
+    equal(segments(samples, "requests", "all").map(({ length }) => length), [4, 1]);
+    equal(segments(withSample([], { total: { requests: 0 }, members: [{ error: "down" }] }, 0), "requests", "all"), []);
+    equal(withSample(samples, report(60), late + HISTORY_MS).length, 2);
+  },
   "a cluster tolerates only as many failures as its weakest keyspace"() {
     const voters = ["a", "b", "c", "d", "e"];
     const members = voters.map((id) => (id === "e" ? { problem: "down" } : { member: { id, voters, groups: { led: 0 } } }));

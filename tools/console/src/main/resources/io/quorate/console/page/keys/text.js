@@ -31,7 +31,11 @@ export function visible(bytes) {
   const text = textOf(bytes);
   return text === undefined
     ? Array.from(bytes, (each) => (each > 31 && each < 127 ? String.fromCharCode(each) : `\\x${hex(each)}`)).join("")
-    : text.replace(/[\p{Cc}\p{Zl}\p{Zp}\u200b\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu, escaped);
+    : visibleText(text);
+}
+
+export function visibleText(text) {
+  return text.replace(/[\p{Cc}\p{Zl}\p{Zp}\u200b\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu, escaped);
 }
 
 const NAMES = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
@@ -64,4 +68,42 @@ export function quoted(text) {
 export function keyArguments(bytes) {
   const text = textOf(bytes);
   return text === undefined ? `--key-base64 ${btoa(String.fromCharCode(...bytes))}` : quoted(text);
+}
+
+/** The prefixes of a key that end with a slash. As on the server, a slash at the start of a name ends no folder. */
+export function foldersOf(bytes) {
+  const isSlash = (index) => bytes[index] === "/".charCodeAt(0);
+  return [...bytes.keys()].filter((index) => index > 0 && isSlash(index) && !isSlash(index - 1)).map((index) => bytes.subarray(0, index + 1));
+}
+
+const INDENTS_MAX = 40;
+
+/** Indents JSON that has no line breaks. Only white space changes: parsing and printing would round long numbers. */
+export function formatted(text) {
+  if (!/^[{[]/.test(text) || text.trimEnd().includes("\n")) {
+    return text;
+  }
+  try {
+    JSON.parse(text);
+  } catch {
+    return text;
+  }
+  let depth = 0;
+  const newLine = (change) => `\n${"  ".repeat(Math.min(INDENTS_MAX, (depth += change)))}`;
+  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:\s]/g, (token) => {
+    switch (token) {
+      case "{":
+      case "[":
+        return token + newLine(1);
+      case "}":
+      case "]":
+        return newLine(-1) + token;
+      case ",":
+        return token + newLine(0);
+      case ":":
+        return ": ";
+      default:
+        return token.trim();
+    }
+  });
 }

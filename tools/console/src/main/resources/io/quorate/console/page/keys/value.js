@@ -1,8 +1,10 @@
 // One key: its value, its older versions, and its changes.
 
 import { html, useState } from "preact";
+import { Facts } from "quorate/cluster/fields";
 import { diff } from "quorate/keys/diff";
-import { decode, dump, encodeText, keyArguments, quoted, textOf, visible } from "quorate/keys/text";
+import { decode, dump, encodeText, formatted, keyArguments, quoted, textOf, visible, visibleText } from "quorate/keys/text";
+import { ZnodeFacts } from "quorate/keys/znodes";
 import { Button, ConfirmDialog, Dialog, Failure, Loading, download, say } from "quorate/parts";
 import { get, send, useServer } from "quorate/server";
 import { count, t } from "quorate/words";
@@ -10,7 +12,7 @@ import { count, t } from "quorate/words";
 /** Longer values are saved as files, because a browser shows them slowly. */
 const SHOWN_MAX = 200_000;
 
-function valuePath({ keyspace, stale, asked }, name, revision) {
+function valuePath({ keyspace, stale, asked, hasZnodes, reveals }, name, revision) {
   const query = new URLSearchParams({ keyspace, key: name, asked });
   if (revision) {
     query.set("revision", revision);
@@ -18,10 +20,19 @@ function valuePath({ keyspace, stale, asked }, name, revision) {
   if (stale) {
     query.set("stale", "");
   }
+  if (hasZnodes) {
+    query.set("znode", "");
+  }
+  if (reveals) {
+    query.set("reveal", "");
+  }
   return `/api/keys/value?${query}`;
 }
 
-export function KeyDetails({ source, name, writes, onChange }) {
+/** The value of a secret is absent from every answer until the user reveals it, which holds only for this key. */
+export function KeyDetails({ source: keys, name, writes, onChange }) {
+  const [reveals, reveal] = useState(false);
+  const source = { ...keys, reveals, reveal: () => reveal(true) };
   const { value, error, reload } = useServer(valuePath(source, name));
   const [task, setTask] = useState();
   const key = decode(name);
@@ -36,22 +47,18 @@ export function KeyDetails({ source, name, writes, onChange }) {
     ${!value && !error && html`<${Loading} />`}
     ${value && !found && html`<p class="soft">${t("key.gone")}</p>`}
     ${found && html`
-      <dl class="figures-of-key">
-        <div><dt>${t("key.version")}</dt><dd>${count(found.version)}</dd></div>
-        <div><dt>${t("key.modified")}</dt><dd>${count(found.modRevision)}</dd></div>
-        <div><dt>${t("key.created")}</dt><dd>${count(found.createRevision)}</dd></div>
-        <div><dt>${t("key.size")}</dt><dd>${t("key.bytes", { n: count(decode(found.value).length) })}</dd></div>
-        ${found.lease && html`<div><dt>${t("key.lease")}</dt><dd class="code">${found.lease}</dd></div>`}
-      </dl>
-      ${task === "edit"
+      ${found.object && html`<${ObjectFacts} object=${found.object} />`}
+      ${found.znode ? html`<${ZnodeFacts} znode=${found.znode} />` : html`<${KeyFacts} found=${found} />`}
+      ${task === "edit" && !isHidden(found)
         ? html`<${Editor} keyspace=${source.keyspace} name=${name} found=${found} onClose=${() => setTask(undefined)} onDone=${done} />`
         : html`
           <div class="choice">
             ${writes && html`<${Button} disabled=${!isEditable(found)} onClick=${() => setTask("edit")}>${t("key.edit")}<//>
               <${Button} onClick=${() => setTask("delete")}>${t("key.delete")}<//>`}
-            <${Button} icon="save" onClick=${() => download(visible(key).replaceAll("/", "_"), "application/octet-stream", decode(found.value))}>${t("key.save")}<//>
+            <${Button} icon="save" disabled=${isHidden(found)} onClick=${() => download(visible(key).replaceAll("/", "_"), "application/octet-stream", decode(found.value))}>${t("key.save")}<//>
+            ${reveals && html`<${Button} onClick=${() => reveal(false)}>${t("secret.hide")}<//>`}
           </div>
-          <${Content} bytes=${decode(found.value)} />
+          ${isHidden(found) ? html`<${HiddenSecret} source=${source} />` : html`<${Content} bytes=${readable(found)} />`}
           <${Versions} source=${source} name=${name} found=${found} />
         `}
       ${task === "delete" && html`<${Deletion} keyspace=${source.keyspace} name=${name} found=${found} onClose=${() => setTask(undefined)} onDone=${done} />`}
@@ -59,9 +66,38 @@ export function KeyDetails({ source, name, writes, onChange }) {
   </section>`;
 }
 
-function isEditable({ value }) {
+function KeyFacts({ found }) {
+  return html`<${Facts} facts=${[
+    [t("key.version"), count(found.version)],
+    [t("key.modified"), count(found.modRevision)],
+    [t("key.created"), count(found.createRevision)],
+    [t("key.size"), t("key.bytes", { n: count(found.size) })],
+    [t("key.lease"), found.lease],
+  ]} />`;
+}
+
+function ObjectFacts({ object: { kind, name, namespace, apiVersion } }) {
+  const facts = [[t("object.kind"), kind], [t("column.name"), name], [t("object.namespace"), namespace], [t("object.version"), apiVersion]];
+  return html`<${Facts} facts=${facts.map(([title, text]) => [title, text && html`<strong>${visibleText(text)}</strong>`])} />`;
+}
+
+function HiddenSecret({ source }) {
+  return html`<div class="secret"><p>${t("secret.hidden")}</p><${Button} onClick=${source.reveal}>${t("secret.show")}<//></div>`;
+}
+
+function isHidden({ value }) {
+  return value === undefined;
+}
+
+function isEditable(found) {
+  return !isHidden(found) && found.outline === undefined && found.size <= SHOWN_MAX && textOf(decode(found.value)) !== undefined;
+}
+
+/** A value as it is shown and compared: the outline of a protobuf message, formatted JSON, or the stored bytes. */
+function readable({ value, outline }) {
   const bytes = decode(value);
-  return bytes.length <= SHOWN_MAX && textOf(bytes) !== undefined;
+  const text = outline ?? textOf(bytes);
+  return text === undefined ? bytes : new TextEncoder().encode(formatted(text));
 }
 
 function Content({ bytes }) {
@@ -70,21 +106,9 @@ function Content({ bytes }) {
   const shown = isLong ? bytes.subarray(0, SHOWN_MAX) : bytes;
   return html`
     ${bytes.length === 0 && html`<p class="soft">${t("key.empty")}</p>`}
-    ${bytes.length > 0 && html`<pre tabindex="0" aria-label=${t("key.value")}>${text === undefined ? dump(shown.subarray(0, SHOWN_MAX / 10)) : pretty(isLong ? new TextDecoder().decode(shown) : text)}</pre>`}
+    ${bytes.length > 0 && html`<pre tabindex="0" aria-label=${t("key.value")}>${text === undefined ? dump(shown.subarray(0, SHOWN_MAX / 10)) : isLong ? new TextDecoder().decode(shown) : text}</pre>`}
     ${isLong && html`<p class="soft">${t("key.long", { n: count(SHOWN_MAX) })}</p>`}
   `;
-}
-
-/** JSON without line breaks is indented. All else stays as it is. */
-function pretty(text) {
-  if (!/^[{[]/.test(text) || text.trimEnd().includes("\n")) {
-    return text;
-  }
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return text;
-  }
 }
 
 /** Older versions, the newest first. Each shows what the next one has changed in it. */
@@ -113,8 +137,8 @@ function Versions({ source, name, found }) {
         const later = state.versions[index - 1];
         return html`<li key=${each.modRevision}>
           <button type="button" class="link" aria-expanded=${open === index} onClick=${() => setOpen(open === index ? undefined : index)}>
-            ${t("key.version-at", { version: count(each.version), revision: count(each.modRevision) })}</button>
-          ${open === index && html`<${Change} source=${source} name=${name} before=${each.readAt} after=${later?.readAt} />`}
+            ${t("key.version-at", { version: count(found.znode ? each.version - 1 : each.version), revision: count(each.modRevision) })}</button>
+          ${open === index && html`<${Change} source=${source} name=${name} before=${each.readAt} after=${later?.readAt ?? found.modRevision} />`}
         </li>`;
       })}
     </ol>
@@ -125,9 +149,13 @@ function Versions({ source, name, found }) {
 }
 
 function Change({ source, name, before, after }) {
-  const old = useServer(valuePath(source, name, before)).value;
-  const now = useServer(valuePath(source, name, after)).value;
-  return old?.found && now?.found ? html`<${Difference} before=${decode(old.found.value)} after=${decode(now.found.value)} />` : html`<${Loading} />`;
+  const answers = [useServer(valuePath(source, name, before)), useServer(valuePath(source, name, after))];
+  const [old, now] = answers.map(({ value }) => value?.found);
+  const error = answers.find((each) => each.error)?.error;
+  if (!old || !now) {
+    return error ? html`<p class="bad-text" role="alert">${error.message}</p>` : html`<${Loading} />`;
+  }
+  return isHidden(old) || isHidden(now) ? html`<${HiddenSecret} source=${source} />` : html`<${Difference} before=${readable(old)} after=${readable(now)} />`;
 }
 
 /** Bytes that are no text are compared as they are shown. */

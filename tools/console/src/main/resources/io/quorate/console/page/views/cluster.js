@@ -2,6 +2,7 @@
 
 import { html, useState } from "preact";
 import { PlacementLegend, placementColumns } from "quorate/cluster/placement";
+import { bytes } from "quorate/cluster/units";
 import { quoted } from "quorate/keys/text";
 import { Age, Badge, Button, ConfirmDialog, Empty, Failure, Loading, Table, say, useTitle } from "quorate/parts";
 import { address } from "quorate/route";
@@ -161,11 +162,6 @@ function Behind(member) {
     : html`<span class="warn-text">${t("member.entries", { n: count(member.lagEntries), seconds: (member.behindMs / SECOND).toFixed(1) })}</span>`;
 }
 
-export function bytes(size) {
-  const unit = Math.min(4, Math.max(0, Math.floor(Math.log2(Math.max(1, size)) / 10)));
-  return `${count(Number((size / 1024 ** unit).toFixed(unit && size / 1024 ** unit < 10 ? 1 : 0)))} ${["B", "KiB", "MiB", "GiB", "TiB"][unit]}`;
-}
-
 function Stuck({ transactions, reload }) {
   const { value: info } = useServer("/api/console");
   const [chosen, choose] = useState();
@@ -222,7 +218,7 @@ function Keyspaces({ placement }) {
     { name: "name", title: t("keyspace.name"), cell: ({ name }) => html`<a href=${address("cluster", name)}>${name}</a>` },
     ...(placement ? placementColumns(placement) : []),
     { name: "engine", title: t("keyspace.engine"), cell: ({ engine }) => engine },
-    { name: "size", title: t("keyspace.size"), end: true, cell: ({ bytesInUse }) => (bytesInUse >= 0 ? bytes(bytesInUse) : "–") },
+    { name: "size", title: t("keyspace.size"), end: true, cell: ({ name, bytesInUse }) => (bytesInUse >= 0 ? html`<a href=${address("space", name)}>${bytes(bytesInUse)}</a>` : "–") },
     { name: "quota", title: t("keyspace.quota"), end: true, cell: Quota },
     { name: "keys", title: t("nav.keys"), cell: ({ name }) => html`<a href=${address("keys", name)}>${t("keyspace.browse")}</a>` },
   ];
@@ -278,6 +274,8 @@ function Keyspace({ name }) {
         <p><a href="#/cluster">${t("nav.cluster")}</a></p>
         <h1>${t("keyspace.title", { name })}</h1>
       </div>
+      <a class="button" href=${address("activity", name)}>${t("nav.activity")}</a>
+      <a class="button" href=${address("space", name)}>${t("nav.space")}</a>
       <a class="button" href=${address("keys", name)}>${t("keyspace.keys")}</a>
       ${replicas.at && html`<${Age} at=${replicas.at} />`}
     </header>

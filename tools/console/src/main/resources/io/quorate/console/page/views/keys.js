@@ -1,12 +1,16 @@
 // The keys of a cluster, in columns of folders. A folder costs one request, however full it is.
 
 import { html, useEffect, useRef, useState } from "preact";
+import { KeyspaceField } from "quorate/cluster/fields";
+import "quorate/cluster/words";
 import { useKeys } from "quorate/keyboard";
-import { decode, encode, encodeText, visible } from "quorate/keys/text";
+import { useFolder } from "quorate/keys/folder";
+import { decode, visible } from "quorate/keys/text";
 import { KeyDetails, NewKey } from "quorate/keys/value";
-import { Button, Icon, useTitle } from "quorate/parts";
+import { ZnodeTree } from "quorate/keys/znodes";
+import { Button, Icon, Loading, useTitle } from "quorate/parts";
 import { go } from "quorate/route";
-import { get, useServer } from "quorate/server";
+import { useServer } from "quorate/server";
 import { count, t } from "quorate/words";
 
 const SEPARATORS = ["/", ":", ".", "|", "-"];
@@ -21,22 +25,29 @@ export function View({ path, query }) {
   const key = query.get("key");
   const { value: info } = useServer("/api/console");
   const [asked, ask] = useState(0);
+  const layout = useServer(`/api/keys/layout?${new URLSearchParams({ keyspace })}`);
+  const isKnown = Boolean(layout.value ?? layout.error);
+  const hasZnodes = layout.value?.hasZnodes;
+  const writes = info?.writes && !hasZnodes;
   const [stale, setStale] = useState(false);
   const [creates, create] = useState(false);
-  const reload = () => ask((times) => times + 1);
+  const reload = () => {
+    layout.reload();
+    ask((times) => times + 1);
+  };
   const open = (changes) => go("keys", keyspace, { by: by === "/" ? null : by, in: folders, key, ...changes });
   useKeys([{ key: "r", help: "keys.reload", run: reload }]);
   const columns = useRef();
   useEffect(() => {
-    columns.current.lastElementChild.scrollIntoView({ block: "nearest", inline: "end" });
-  }, [folders.length, key]);
+    columns.current?.lastElementChild.scrollIntoView({ block: "nearest", inline: "end" });
+  }, [folders.length, key, isKnown]);
 
-  const source = { keyspace, separator: by === NONE ? "" : by, stale, asked, readStale: () => setStale(true) };
+  const source = { keyspace, separator: by === NONE ? "" : by, hasZnodes, stale, asked, readStale: () => setStale(true) };
   return html`<div class="keys">
     <header>
       <h1>${t("nav.keys")}</h1>
-      <${KeyspaceField} key=${keyspace} keyspace=${keyspace} />
-      <label>${t("keys.separator")}${" "}
+      <${KeyspaceField} keyspace=${keyspace} onChange=${(name) => name && go("keys", name)} />
+      <label hidden=${hasZnodes}>${t("keys.separator")}${" "}
         <select value=${by} onChange=${(event) => go("keys", keyspace, { by: event.target.value })}>
           ${[...new Set([...SEPARATORS, by === NONE ? "/" : by])].map((each) => html`<option key=${each} value=${each}>${each}</option>`)}
           <option value=${NONE}>${t("keys.no-separator")}</option>
@@ -47,28 +58,22 @@ export function View({ path, query }) {
       </label>
       <span class="choice">
         <${Button} onClick=${reload}>${t("keys.reload")}<//>
-        ${info?.writes && html`<${Button} tone="primary" onClick=${() => create(true)}>${t("keys.new")}<//>`}
+        ${writes && html`<${Button} tone="primary" onClick=${() => create(true)}>${t("keys.new")}<//>`}
       </span>
     </header>
     <div class="browser">
-      <div class="columns" ref=${columns}>${["", ...folders].map(
+      ${!isKnown && html`<${Loading} />`}
+      ${hasZnodes && html`<${ZnodeTree} key=${keyspace} source=${source} chosen=${key} onKey=${(chosen) => open({ in: null, key: chosen })} />`}
+      ${isKnown && !hasZnodes && html`<div class="columns" ref=${columns}>${["", ...folders].map(
         (prefix, index) => html`<${Column} key=${keyspace + by + prefix} source=${source} prefix=${prefix} chosen=${folders[index] ?? key}
           onFolder=${(folder) => open({ in: [...folders.slice(0, index), folder], key: null })}
           onKey=${(chosen) => open({ in: folders.slice(0, index), key: chosen })} />`,
-      )}</div>
-      ${key && html`<${KeyDetails} key=${keyspace + key} source=${source} name=${key} writes=${info?.writes} onChange=${reload} />`}
+      )}</div>`}
+      ${isKnown && key && html`<${KeyDetails} key=${keyspace + key} source=${source} name=${key} writes=${writes} onChange=${reload} />`}
     </div>
     ${creates && html`<${NewKey} keyspace=${keyspace} folder=${folders.at(-1) ?? ""} onClose=${() => create(false)}
       onDone=${(chosen) => { reload(); open({ key: chosen }); }} />`}
   </div>`;
-}
-
-function KeyspaceField({ keyspace }) {
-  const { value } = useServer("/api/keyspaces");
-  return html`<label>${t("keys.keyspace")}${" "}
-    <input list="keyspaces" value=${keyspace} onChange=${(event) => event.target.value && go("keys", event.target.value)} />
-    <datalist id="keyspaces">${(value ?? []).map(({ name }) => html`<option key=${name} value=${name} />`)}</datalist>
-  </label>`;
 }
 
 /** The keys and folders directly below a prefix. More of them are read when the user gets to the end. */
@@ -129,40 +134,4 @@ function moveFocus(event) {
     event.preventDefault();
     target()?.querySelector("button")?.focus();
   }
-}
-
-/** Reads page after page of a folder. `start` is what the names must begin with. */
-function useFolder({ keyspace, separator, stale, asked }, prefix, start) {
-  const [state, setState] = useState({ entries: [], busy: true });
-  const reading = useRef();
-  const wanted = encode([...decode(prefix), ...new TextEncoder().encode(start)]);
-  const read = async (from, before) => {
-    reading.current?.abort();
-    const stop = new AbortController();
-    reading.current = stop;
-    const query = new URLSearchParams({ keyspace, prefix, start: wanted, separator: encodeText(separator) });
-    if (from) {
-      query.set("from", from);
-    }
-    if (stale) {
-      query.set("stale", "");
-    }
-    try {
-      const page = await get(`/api/keys?${query}`, stop.signal);
-      setState({ entries: [...before, ...page.entries], next: page.next });
-    } catch (error) {
-      if (!stop.signal.aborted) {
-        setState({ entries: before, error });
-      }
-    } finally {
-      if (reading.current === stop) {
-        reading.current = undefined;
-      }
-    }
-  };
-  useEffect(() => {
-    read("", []);
-    return () => reading.current?.abort();
-  }, [keyspace, separator, stale, asked, wanted]);
-  return { ...state, more: () => reading.current || read(state.next, state.entries) };
 }

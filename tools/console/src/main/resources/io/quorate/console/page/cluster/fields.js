@@ -1,0 +1,26 @@
+// Parts that the pages of a cluster share.
+
+import { html } from "preact";
+import { useServer } from "quorate/server";
+import { t } from "quorate/words";
+
+/** A name can also be typed, since not every user may list the keyspaces. */
+export function KeyspaceField({ keyspace, placeholder, onChange }) {
+  const { value } = useServer("/api/keyspaces");
+  return html`<label>${t("keys.keyspace")}${" "}
+    <input key=${keyspace} list="keyspaces" size="14" defaultValue=${keyspace} placeholder=${placeholder} onChange=${(event) => onChange(event.target.value)} />
+    <datalist id="keyspaces">${(value ?? []).map(({ name }) => html`<option key=${name} value=${name} />`)}</datalist>
+  </label>`;
+}
+
+/** A figure with a bar for its share of a total. */
+export function Share({ part, total, children }) {
+  return html`<span class="share">${children}<span style=${{ width: `${Math.min(100, (100 * part) / (total || 1))}%` }}></span></span>`;
+}
+
+/** `facts` are pairs of a name and a value. A pair without a value is left out. */
+export function Facts({ facts }) {
+  return html`<dl class="figures-of-key">
+    ${facts.filter(([, value]) => value).map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}
+  </dl>`;
+}
