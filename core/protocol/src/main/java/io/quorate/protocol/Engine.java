@@ -66,6 +66,12 @@ public interface Engine {
   /// @param answeredAt when the answer arrived that completed the quorum
   record Round(long number, long sentAt, long answeredAt) {}
 
+  /// While this node tries to become the leader: the nodes whose votes or promises it has counted
+  /// in the present phase, including its own.
+  default List<NodeId> supporters() {
+    return List.of();
+  }
+
   /// The voters that could take over at once, in order, if this node leads and no transfer is under
   /// way. Each is alive, and holds what was committed at the last heartbeat.
   default List<NodeId> transferCandidates() {

@@ -40,6 +40,11 @@ public interface EngineRole<M extends Message> {
     return Optional.of(ChangeRefused.Reason.NOT_LEADER);
   }
 
+  /// See [io.quorate.protocol.Engine#supporters].
+  default List<NodeId> supporters() {
+    return List.of();
+  }
+
   /// See [io.quorate.protocol.Engine#transferCandidates].
   default List<NodeId> transferCandidates() {
     return List.of();

@@ -171,6 +171,11 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
+  public List<NodeId> supporters() {
+    return proposer.supporters();
+  }
+
+  @Override
   public List<NodeId> transferCandidates() {
     return proposer.transferCandidates();
   }

@@ -5,6 +5,7 @@ import io.quorate.protocol.leadership.PreVoteRole;
 import io.quorate.protocol.multipaxos.MultiPaxosMessage.PreVoteRequest;
 import io.quorate.protocol.multipaxos.MultiPaxosMessage.PreVoteResponse;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Asks the other voters whether they hear a leader. The node prepares a ballot only if a prepare
@@ -47,6 +48,11 @@ final class PreVoting extends PreVoteRole<MultiPaxosMessage> implements Proposer
   @Override
   protected void startOver() {
     paxos.become(new PreVoting(paxos));
+  }
+
+  @Override
+  public List<NodeId> supporters() {
+    return List.copyOf(granted);
   }
 
   @Override

@@ -178,6 +178,11 @@ final class Preparing extends CampaignRole<MultiPaxosMessage> implements Propose
   }
 
   @Override
+  public List<NodeId> supporters() {
+    return promises.keySet().stream().filter(this::hasPromised).toList();
+  }
+
+  @Override
   public String title() {
     return "preparing";
   }

@@ -19,6 +19,7 @@ import io.quorate.protocol.raft.RaftMessage.RequestVote;
 import io.quorate.protocol.raft.RaftMessage.TimeoutNow;
 import io.quorate.protocol.raft.RaftMessage.Vote;
 import io.quorate.protocol.raft.RaftMessage.Wake;
+import java.util.List;
 
 /// Asks for votes in the term that it has entered (Raft §5.2). Like any other vote, its own counts
 /// once it is durable.
@@ -84,6 +85,11 @@ final class Candidate extends CampaignRole<RaftMessage> implements Role {
   @Override
   public boolean needsWriteCompletions() {
     return true;
+  }
+
+  @Override
+  public List<NodeId> supporters() {
+    return votes.supporters();
   }
 
   @Override

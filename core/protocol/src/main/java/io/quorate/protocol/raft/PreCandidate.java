@@ -19,6 +19,7 @@ import io.quorate.protocol.raft.RaftMessage.RequestVote;
 import io.quorate.protocol.raft.RaftMessage.TimeoutNow;
 import io.quorate.protocol.raft.RaftMessage.Vote;
 import io.quorate.protocol.raft.RaftMessage.Wake;
+import java.util.List;
 
 /// Asks whether it could win before it enters a new term (Raft thesis §9.6). A server that cannot,
 /// because its log is behind or the others hear their leader, changes no term.
@@ -73,6 +74,11 @@ final class PreCandidate extends PreVoteRole<RaftMessage> implements Role {
   @Override
   protected void startOver() {
     raft.become(new PreCandidate(raft));
+  }
+
+  @Override
+  public List<NodeId> supporters() {
+    return votes.supporters();
   }
 
   @Override

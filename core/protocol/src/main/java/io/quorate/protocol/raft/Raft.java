@@ -175,6 +175,11 @@ public final class Raft implements Engine {
   }
 
   @Override
+  public List<NodeId> supporters() {
+    return role.supporters();
+  }
+
+  @Override
   public List<NodeId> transferCandidates() {
     return role.transferCandidates();
   }

@@ -173,6 +173,10 @@ final class RaftDisk implements Disk {
     raft.effects().hardState().vote().ifPresent(vote -> values.put("vote", vote.toString()));
     status.leader().ifPresent(leader -> values.put("leader", leader.toString()));
     values.put("members", status.configuration().toString());
+    long snapshotIndex = raft.log().base().index();
+    if (snapshotIndex > 0) {
+      values.put("snapshot", Long.toString(snapshotIndex));
+    }
     return values;
   }
 

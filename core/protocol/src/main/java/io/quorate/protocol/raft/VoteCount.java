@@ -3,6 +3,7 @@ package io.quorate.protocol.raft;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Counts the answers to a request for votes or pre-votes.
@@ -23,6 +24,10 @@ final class VoteCount {
     } else if (!granted.contains(voter)) {
       refused.add(voter);
     }
+  }
+
+  List<NodeId> supporters() {
+    return List.copyOf(granted);
   }
 
   boolean isWon() {

@@ -47,6 +47,11 @@ public final class Conversation {
     return director.world().timers();
   }
 
+  /// See [io.quorate.protocol.Engine#supporters]. A server that is down has none.
+  public List<NodeId> supporters(NodeId server) {
+    return director.world().supporters(server);
+  }
+
   /// The commands and comments so far, without effects.
   public String text() {
     return text.toString();

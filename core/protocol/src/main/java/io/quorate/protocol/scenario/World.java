@@ -324,6 +324,10 @@ final class World {
     return servers.values().stream().flatMap(server -> server.timers.values().stream()).toList();
   }
 
+  List<NodeId> supporters(NodeId id) {
+    return server(id).engine.map(Engine::supporters).orElse(List.of());
+  }
+
   void pass(long nanos) {
     now += nanos;
     end(Kind.NODE, "%d ms pass".formatted(nanos / 1_000_000));

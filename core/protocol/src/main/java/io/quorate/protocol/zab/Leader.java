@@ -214,6 +214,14 @@ final class Leader {
   }
 
   /// The phase until it is the primary.
+  List<NodeId> supporters() {
+    return switch (phase) {
+      case DISCOVERY -> List.copyOf(epoch == 0 ? currentEpochs.keySet() : promises.keySet());
+      case SYNCHRONISATION -> List.copyOf(accepted.keySet());
+      case BROADCAST -> List.of();
+    };
+  }
+
   String role() {
     return switch (phase) {
       case DISCOVERY -> "discovery";

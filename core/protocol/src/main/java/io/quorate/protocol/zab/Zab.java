@@ -191,6 +191,11 @@ public final class Zab implements Engine {
   }
 
   @Override
+  public List<NodeId> supporters() {
+    return leadership.map(Leader::supporters).orElse(List.of());
+  }
+
+  @Override
   public Status status() {
     return new Status(
         self,

@@ -4,6 +4,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.scenario.LogEntry;
 import io.quorate.protocol.scenario.NodeState;
 import io.quorate.protocol.scenario.Packet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +45,7 @@ final class LiveFrame {
         .with("down", !state.up())
         .with("role", LiveNews.role(state))
         .with("term", LiveNews.term(state))
+        .withList("votes", cluster.supporters(id).stream().map(NodeId::toString).toList())
         .with(
             "timer",
             cluster
@@ -57,27 +59,32 @@ final class LiveFrame {
                 .toList());
   }
 
-  /// Messages that would be drawn on top of each other are listed once.
+  /// Messages that would be drawn on top of each other are listed once, with all their contents.
   private static List<JsonObject> messages(LiveNetwork network) {
-    Map<List<Object>, JsonObject> messages = new LinkedHashMap<>();
+    Map<List<Object>, List<LiveNetwork.Flight>> messages = new LinkedHashMap<>();
     for (LiveNetwork.Flight flight : network.flights()) {
       Packet packet = flight.packet();
       if (!flight.isLocal()) {
-        messages.computeIfAbsent(
-            List.of(packet.from(), packet.to(), flight.sentAt(), flight.purpose()),
-            _ -> message(flight));
+        messages
+            .computeIfAbsent(
+                List.of(packet.from(), packet.to(), flight.sentAt(), flight.purpose()),
+                _ -> new ArrayList<>())
+            .add(flight);
       }
     }
-    return List.copyOf(messages.values());
+    return messages.values().stream().map(LiveFrame::message).toList();
   }
 
-  private static JsonObject message(LiveNetwork.Flight flight) {
+  private static JsonObject message(List<LiveNetwork.Flight> together) {
+    LiveNetwork.Flight flight = together.getFirst();
     Packet packet = flight.packet();
     return new JsonObject()
         .with("number", packet.number())
         .with("from", packet.from().toString())
         .with("to", packet.to().toString())
         .with("name", packet.kind())
+        .withList(
+            "contents", together.stream().map(each -> each.packet().message().toString()).toList())
         .with("purpose", word(flight.purpose()))
         .with("answer", flight.isAnswer())
         .with("flight", List.of(flight.sentAt(), flight.arrivesAt()));

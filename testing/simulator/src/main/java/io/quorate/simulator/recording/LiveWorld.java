@@ -272,6 +272,10 @@ final class LiveWorld {
         .findFirst();
   }
 
+  List<NodeId> supporters(NodeId server) {
+    return conversation.supporters(server);
+  }
+
   LiveNetwork network() {
     return network;
   }

@@ -117,6 +117,47 @@ class LiveRunTest {
 
   @ParameterizedTest
   @MethodSource("engines")
+  void only_a_campaigning_server_has_votes_and_it_has_them_in_each_phase(Engine engine) {
+    List<String> rolesWithVotes = new ArrayList<>();
+    for (JsonNode frame : new Page(engine, 1).answer(0, LiveRun.WINDOW_MILLIS_MOST).get("frames")) {
+      for (JsonNode server : frame.get("servers")) {
+        if (!server.get("votes").isEmpty()) {
+          assertThat(server.get("votes")).contains(server.get("id"));
+          rolesWithVotes.add(server.get("role").asString());
+        }
+      }
+    }
+
+    assertThat(rolesWithVotes.stream().distinct()).hasSize(2).doesNotContain("leader", "follower");
+  }
+
+  @ParameterizedTest
+  @MethodSource("engines")
+  void a_candidate_in_a_minority_gets_only_the_votes_of_that_minority(Engine engine) {
+    List<JsonNode> tallies = new ArrayList<>();
+    for (int seed = 0; seed < 5; seed++) { // with some, both servers campaign at once
+      Page page = new Page(engine, seed).act("crash 3").act("crash 4").act("crash 5");
+      tallies.addAll(page.answer(0, LiveRun.WINDOW_MILLIS_MOST).findValues("votes"));
+    }
+
+    assertThat(tallies)
+        .map(votes -> votes.valueStream().map(JsonNode::asString).sorted().toList())
+        .contains(List.of("1", "2"))
+        .allSatisfy(votes -> assertThat(votes).isSubsetOf("1", "2"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("engines")
+  void messages_that_travel_together_keep_their_contents(Engine engine) {
+    JsonNode frame = withLeader(engine).act("request").act("request").frame();
+
+    assertThat(frame.findValues("contents"))
+        .anySatisfy(
+            contents -> assertThat(contents.toString()).containsPattern("\\bA\\b.*\\bB\\b"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("engines")
   void after_the_leader_is_killed_another_leads(Engine engine) {
     for (int seed = 0; seed < 20; seed++) {
       Page page = new Page(engine, seed).pass(15_000);

@@ -22,6 +22,9 @@ import tools.jackson.databind.json.JsonMapper;
 /// A browser without a window, driven by the WebDriver protocol. The test says in JavaScript what
 /// it does and waits for, so it needs no library for that.
 final class Chrome implements AutoCloseable {
+  static final String ENTER = "\uE007";
+  static final String ESCAPE = "\uE00C";
+
   private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -133,6 +136,22 @@ final class Chrome implements AutoCloseable {
               .formatted(script, run("return document.body.innerText").asString()));
     }
     return found;
+  }
+
+  /// Clicks with the mouse. Unlike a script's click, it fails if the element is covered.
+  void click(String selector) throws IOException, InterruptedException {
+    JsonNode element = send("POST", "/element", Map.of("using", "css selector", "value", selector));
+    send("POST", "/element/%s/click".formatted(element.iterator().next().asString()), Map.of());
+  }
+
+  /// Presses and releases a key: a character, [#ENTER] or [#ESCAPE].
+  void press(String key) throws IOException, InterruptedException {
+    var strokes =
+        List.of(Map.of("type", "keyDown", "value", key), Map.of("type", "keyUp", "value", key));
+    send(
+        "POST",
+        "/actions",
+        Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", strokes))));
   }
 
   /// A picture of the page, as a WebP file.

@@ -161,6 +161,102 @@ class ConsoleBrowserTest {
         .isEqualTo(killed);
   }
 
+  @Test
+  void the_first_lesson_shows_no_terms_and_no_logs() throws IOException, InterruptedException {
+    showLesson(1, "What can go wrong", 1);
+
+    assertThat(text("figure")).contains("leader", "follower").doesNotContain("term", "entry");
+    assertThat(chrome.run("return document.querySelectorAll('.entry').length").asInt()).isZero();
+  }
+
+  @Test
+  void the_lessons_draw_snapshots_and_configurations() throws IOException, InterruptedException {
+    showLesson(13, "Log compaction", 7);
+    assertThat(text(".actor:last-child ol")).isEqualTo("snapshot 1–3");
+    assertThat(text(".waves span:last-child")).isEqualTo("snapshot");
+
+    showLesson(14, "Membership changes", 4);
+    assertThat(text(".actor:last-child")).contains("in the new set", "123→12345");
+  }
+
+  private static void showLesson(int number, String title, int scene)
+      throws IOException, InterruptedException {
+    choose("light", "en");
+    show("course/" + number, ".course h1");
+    chrome.await(
+        "return document.querySelector('article:has(.axis) h1').textContent === '%s'"
+            .formatted(title));
+    chrome.click(".axis li:nth-child(%d) button".formatted(scene));
+    chrome.await("return document.querySelector('.theatre:not([aria-busy=true])')");
+  }
+
+  private static String text(String selector) throws IOException, InterruptedException {
+    return chrome
+        .await("return document.querySelector(`%s`).textContent".formatted(selector))
+        .asString();
+  }
+
+  @Test
+  void the_live_candidate_shows_its_votes_and_its_messages_open()
+      throws IOException, InterruptedException {
+    choose("light", "en");
+    show("", ".ring");
+    try {
+      // Two servers cannot win, so a candidate keeps its two votes.
+      pauseLive(
+          List.of("crash 3", "crash 4", "crash 5"),
+          "servers.some(({ votes }) => votes.length === 2)");
+      assertThat(text(".server:has(.granted + .granted) .role")).isEqualTo("pre-candidate 2/5");
+
+      pauseLive(List.of(), "messages.some(({ name }) => name === 'RequestVote')");
+      chrome.await("return document.querySelector('.packet[aria-label^=RequestVote]')");
+      assertAccessible();
+      chrome.click(".packet[aria-label^=RequestVote] .reach");
+      assertThat(text("dialog[open]")).contains("asks for a vote", "RequestVote term=1 last=0/0");
+      assertAccessible();
+      String clicked = text("dialog h2");
+      chrome.click("dialog footer button:last-child");
+      assertThat(text("dialog h2")).isNotEqualTo(clicked);
+      closeDialog();
+
+      chrome.press(Chrome.ENTER); // the focus is back on the message
+      assertThat(text("dialog[open] h2")).isEqualTo(clicked);
+      closeDialog();
+
+      chrome.click(".live-clock button");
+      chrome.press("m");
+      assertThat(text("dialog[open] pre")).contains("term=");
+      assertThat(text(".live-clock button")).isEqualTo("Play");
+      closeDialog();
+    } finally {
+      chrome.runAsync("(await import('quorate/views/live')).playback.set({ paused: false })");
+    }
+  }
+
+  /// Begins a run of Raft, and pauses it just after the first frame that meets the condition.
+  private static void pauseLive(List<String> faults, String condition)
+      throws IOException, InterruptedException {
+    JsonNode failure =
+        chrome.runAsync(
+            """
+            const { playback } = await import("quorate/views/live");
+            playback.begin("raft", arguments[0]);
+            playback.set({ paused: true, run: { ...playback.run, seed: 1 } });
+            while (playback.frames.length === 0) {
+              await new Promise(requestAnimationFrame);
+            }
+            playback.set({ now: playback.frames.find(({ servers, messages }) => %s).at + 30 });
+            """
+                .formatted(condition),
+            faults);
+    assertThat(failure.isNull()).as("%s", failure).isTrue();
+  }
+
+  private static void closeDialog() throws IOException, InterruptedException {
+    chrome.press(Chrome.ESCAPE);
+    chrome.await("return !document.querySelector('dialog')");
+  }
+
   /// Steps through a run by keyboard, and returns the stories that were shown.
   private static final String STEP_TO_THE_END_AND_BACK =
       """
@@ -369,6 +465,7 @@ class ConsoleBrowserTest {
     "course/1, .actor, light, en",
     "course/2, .clients, dark, zh",
     "course/11, .actor .entry, dark, zh",
+    "course/13, .signs .snapshot, light, en",
     "crashes?votes=yes, .maps, light, en",
     "cluster, .events li, light, en",
     "cluster, .events li, dark, zh",
@@ -383,6 +480,10 @@ class ConsoleBrowserTest {
     put("key", "value");
     choose(theme, language);
     show(view, selector);
+    assertAccessible();
+  }
+
+  private static void assertAccessible() throws IOException, InterruptedException {
     chrome.run(axe());
     JsonNode found =
         chrome.runAsync(

@@ -156,6 +156,16 @@ const tests = {
     equal(lateMessages("paxos/three-proposers-2b"), [true, true, false]);
     equal(lateMessages("paxos/inquiry"), undefined);
   },
+  "each message of a live run with faults is explained": async () => {
+    const { meaningOf } = await import("quorate/live/message");
+    const server = await import("quorate/server");
+    await import("quorate/live/words");
+    const actions = [[0, "isolate 5"], [3000, "request"], [3500, "repair"], [3600, "request"]].map(([at, action]) => ({ at, do: action }));
+    for (const engine of ["raft", "multi-paxos", "zab"]) {
+      const { frames } = await (await server.send("/api/live", { body: { engine, seed: 1, actions, from: 0, until: 5000 } })).json();
+      equal(frames.flatMap(({ messages }) => messages.flatMap(({ contents }) => contents)).filter((content) => !meaningOf(content)), []);
+    }
+  },
   "each lesson stands at a step of its run, and its change can be made": async () => {
     const { scenarios } = await get("/api/library");
     const { lessons } = await get("/api/course");

@@ -12,6 +12,8 @@ export const CLIENT = "client";
 const ANSWER = /^\w+: (refused|read |chosen|committed .*(\[|, )(?!no-op)\w)/;
 /** A message from or to a server that is cut off. It has no step of its own. */
 const NEVER_SENT = /^(\w+) -> (\w+) (\w+).*\(lost\)$/;
+/** The transfer of a snapshot, which is no message of the protocol. A duplicate has no effects, and is not drawn. */
+const FETCHED = /^has received the snapshot at \S+ of (\w+)$/;
 
 /** `Server 1`, `Participant 2`, `Coordinator`. */
 export function nameOf({ head }, lane) {
@@ -93,6 +95,10 @@ function arrowsAt({ steps }, place) {
   const arrows = from === undefined ? [] : [{ from, to: node, name: kindOf(step), lost: kind === "lost" }];
   if (kind === "client") {
     arrows.push({ from: CLIENT, to: node, name: t("scene.asks") });
+  }
+  const [, source] = FETCHED.exec(text) ?? [];
+  if (source && told.length > 0) {
+    arrows.push({ from: source, to: node, name: t("value.snapshot") });
   }
   for (const [, sender, to, name] of told.map((line) => NEVER_SENT.exec(line.trim())).filter(Boolean)) {
     arrows.push({ from: sender, to, name, lost: true });

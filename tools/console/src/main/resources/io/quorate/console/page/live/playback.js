@@ -57,6 +57,15 @@ export class Playback {
     this.set({ paused: true });
   }
 
+  /** Pauses at the first frame from now on that has messages, and returns them. Without such a frame, nothing changes. */
+  pauseAtMessages() {
+    const frame = [this.frame, ...this.frames.filter(({ at }) => at > this.now)].find(({ messages }) => messages.length > 0);
+    if (frame) {
+      this.set({ now: frame === this.frame ? this.now : frame.at, paused: true });
+    }
+    return frame?.messages ?? [];
+  }
+
   /** Is called for each picture of the browser, with the real time since the last one. */
   tick(millis) {
     if (!this.paused) {

@@ -45,7 +45,7 @@ function button(label, run) {
 export const toggle = ({ id, down }) => `${down ? "restart" : "crash"} ${id}`;
 export const roleText = ({ down, role }) => (down ? t("live.down") : t(`role.${role}`));
 
-export function Ring({ playback }) {
+export function Ring({ playback, onMessage }) {
   const { frame, engine } = playback;
   const ids = frame.servers.map(({ id }) => id);
   const links = ids.flatMap((one, index) => ids.slice(index + 1).map((other) => [one, other]));
@@ -54,15 +54,17 @@ export function Ring({ playback }) {
   return html`<svg class="ring" viewBox="-262 -282 524 528" role="group" aria-label=${t("live.ring")}>
     ${frame.servers.map((server) => html`<${Server} key=${server.id} server=${server} frame=${frame} engine=${engine} act=${act} />`)}
     ${links.map(([one, other]) => html`<${Link} key=${one + other} one=${one} other=${other} cut=${frame.cuts.includes(`${one} ${other}`)} act=${act} />`)}
-    <${Moving} playback=${playback} />
+    <${Moving} playback=${playback} onMessage=${onMessage} />
   </svg>`;
 }
 
 function Server({ server, frame, engine, act }) {
-  const { id, down, role, term, log } = server;
+  const { id, down, role, term, log, votes } = server;
   const place = placeOf(id);
   const look = down ? "down" : role === "leader" || role === "follower" ? role : "campaigning";
-  const values = { server: id, role: roleText(server) };
+  const campaigns = look === "campaigning";
+  const tally = { role: roleText(server), votes: votes.length, all: frame.servers.length };
+  const values = { server: id, role: campaigns ? t("live.tally", tally) : tally.role };
   const label = down ? t("live.restart", values) : t("live.kill", values);
   const first = Math.max(frame.firstIndex, Math.max(...frame.servers.map((each) => each.log.at(-1)?.index ?? 0)) - ENTRIES + 1);
   const side = place.y < 0 ? -1 : 1;
@@ -73,7 +75,9 @@ function Server({ server, frame, engine, act }) {
     <circle class="body" r=${SERVER} />
     <text class="name" y=${down ? 9 : 2}>${id}</text>
     ${!down && html`<text class="term" y="19">${t(`term.${engine}`, { term })}</text>`}
-    <text class="role" y=${side * 60 + 5}>${roleText(server)}</text>
+    <text class="role" y=${side * 60 + 5}>${tally.role}${campaigns && ` ${tally.votes}/${tally.all}`}</text>
+    ${campaigns && frame.servers.map((voter, column) => html`<circle key=${`v${voter.id}`} class=${votes.includes(voter.id) ? "vote granted" : "vote"}
+      r="4" cy="-27" transform="rotate(${(column - 2) * 24})" />`)}
     ${Array.from({ length: ENTRIES }, (_, column) => {
       const entry = log.find(({ index }) => index === first + column);
       return html`<rect key=${first + column} class=${entryClass(entry)} x=${column * 14 - 41} y=${side * 79 - 6} width="11" height="11" rx="2.5" />`;
@@ -101,7 +105,7 @@ function Link({ one, other, cut, act }) {
 }
 
 /** What moves between frames. Only this is drawn again for each picture of the browser. */
-function Moving({ playback }) {
+function Moving({ playback, onMessage }) {
   const [, setTime] = useState();
   useEffect(() => {
     let next = requestAnimationFrame(function draw() {
@@ -116,7 +120,7 @@ function Moving({ playback }) {
   // Of the messages that a server sends at one instant, one shows its name.
   const named = messages.filter(({ answer, purpose }) => !answer && purpose !== "heartbeat");
   const showsName = (message) => named.findLast(({ from, flight }) => from === message.from && flight[0] === message.flight[0]) === message;
-  return html`<g class="moving" aria-hidden="true">
+  return html`<g class="moving">
     ${servers.filter(({ timer }) => timer).map(({ id, timer }) => {
       const left = 1 - partOf(timer, now);
       return html`<circle key=${id} class=${left < 0.3 ? "timer low" : "timer"} r=${TIMER} pathLength="1"
@@ -125,7 +129,10 @@ function Moving({ playback }) {
     ${messages.map((message) => {
       const { number, from, to, purpose, answer, flight, name } = message;
       const place = along(from, to, still ? STILL.way : partOf(flight, now), LANE);
-      return html`<g key=${`m${number}`} transform=${move(place)}>
+      // A press stops the clock, or the message would be gone before the click ends. Tab skips messages that move.
+      return html`<g key=${`m${number}`} class="packet" transform=${move(place)} ...${button(t("live.message", { name, from, to }), () => onMessage(messages, message))}
+        tabindex=${playback.paused ? 0 : -1} onPointerDown=${() => playback.set({ paused: true })}>
+        <circle class="reach" r="13" />
         <circle class="dot ${purpose} ${answer ? "answer" : ""}" r=${purpose === "heartbeat" ? 5 : 8} />
         ${showsName(message) && html`<text y="-14">${name}</text>`}
       </g>`;

@@ -3,6 +3,7 @@
 // Each of a lesson's `steps` has a sentence, and ends with the step `to` of the run. `change` is a command, or something
 // that happens to a message, at the decisive step (`later` means after it): the one that the run marks, or the first
 // whose text has `at`. `other` is another run to compare with. `facts` are what the texts claim; see `course-tests.js`.
+// `picture` chooses what the stage shows; see `Stage`.
 
 import { html, useEffect, useLayoutEffect, useRef, useState } from "preact";
 import { Clients, ClientsLegend, operationsOf } from "quorate/course/clients";
@@ -121,8 +122,9 @@ function RunLesson({ lesson, number }) {
   const title = lesson.change && `${t("run.changed")}: ${pick(lesson.change.text)}`;
   const scenes = isChanged ? scenesFrom(changed, change.after, title, pick(lesson.change.outcome) || t("scene.end")) : scenesOf(lesson, original);
   const place = isChanged ? { if: formatChange(change), step: change.after + 2 } : { step: placeOfLesson(lesson, original) + 1 };
-  return html`<${Scenes} scenes=${scenes} of=${recording} legend=${html`<${Legend} recording=${recording} />`} picture=${(scene) => html`<${Stage} recording=${recording} scene=${scene} />`}>
-    ${lesson.change ? html`<${Button} aria-pressed=${wantsChange} onClick=${() => setWantsChange(!wantsChange)}>${title}<//>` : html`<${Other} other=${lesson.other} number=${number} />`}
+  return html`<${Scenes} scenes=${scenes} of=${recording} legend=${html`<${Legend} recording=${recording} picture=${lesson.picture} />`} picture=${(scene) => html`<${Stage} recording=${recording} scene=${scene} picture=${lesson.picture} />`}>
+    ${lesson.change && html`<${Button} aria-pressed=${wantsChange} onClick=${() => setWantsChange(!wantsChange)}>${title}<//>`}
+    ${lesson.other && html`<${Other} other=${lesson.other} number=${number} />`}
     <a class="button" href=${address("run", lesson.scenario, { ...place, lesson: number })}>${t("course.play")}</a>
     ${error && html`<p class="problem" role="alert">${error.message}</p>`}
   <//>`;

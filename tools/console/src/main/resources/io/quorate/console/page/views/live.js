@@ -1,7 +1,8 @@
 // The start page: five servers that run by themselves, and faults that the user causes.
 
-import { html, useEffect, useReducer } from "preact";
+import { html, useEffect, useReducer, useState } from "preact";
 import { useKeys } from "quorate/keyboard";
+import { MessageDialog } from "quorate/live/message";
 import { Playback, SPEEDS } from "quorate/live/playback";
 import { Ring, entryClass, roleText, toggle } from "quorate/live/ring";
 import "quorate/live/words";
@@ -57,9 +58,19 @@ function Cluster() {
   const act = (action) => () => playback.act(action);
   const pause = () => playback.set({ paused: !paused });
   const [first, ...others] = frame.servers.map((server) => ({ key: server.id, run: act(toggle(server)) }));
+  const [opened, setOpened] = useState();
+  const openMessage = (messages, message = messages[0]) => {
+    if (message) {
+      playback.set({ paused: true });
+      setOpened({ messages, first: message });
+    } else {
+      say(t("live.no-message"));
+    }
+  };
   useKeys([
     { key: " ", help: "live.pause-help", run: pause },
     { key: "n", help: "live.step", run: () => playback.step() },
+    { key: "m", help: "live.message-help", run: () => openMessage(playback.pauseAtMessages()) },
     { key: "r", help: "live.request", run: act("request") },
     { key: "o", help: "live.open", run: open },
     { ...first, help: "live.kill-help" },
@@ -79,9 +90,10 @@ function Cluster() {
       </div>
     </header>
     ${error && html`<${Failure} error=${error} retry=${retry} />`}
+    ${opened && html`<${MessageDialog} engine=${playback.engine} ...${opened} onClose=${() => setOpened(undefined)} />`}
     <div class="live-stage">
       <div class="live-picture">
-        <${Ring} playback=${playback} />
+        <${Ring} playback=${playback} onMessage=${openMessage} />
         <${Clock} pause=${pause} />
       </div>
       <${News} />
@@ -169,6 +181,7 @@ function Legend() {
     [dot("election", 6), t("live.election")],
     [dot("log", 6), t("live.replication")],
     [dot("heartbeat answer", 5), t("live.answer")],
+    [html`<circle class="vote granted" r="4" />`, t("live.vote")],
     [slot("durable"), t("live.uncommitted")],
     [slot("committed"), t("live.committed")],
   ];
