@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 success; 1 refused; 64 invalid options.",
       "",
       "Example:",
-      "  quorate recover-quorum --data-dir n2.etcd --compare n4.etcd --yes"
+      "  quorate recover-quorum --data-dir n2.quorate --compare n4.quorate --yes"
     })
 final class RecoverQuorumCommand extends OfflineCommand {
   @Option(
@@ -64,8 +64,8 @@ final class RecoverQuorumCommand extends OfflineCommand {
       hideParamSyntax = true,
       paramLabel = "DIR,...",
       description =
-          "Data directories of other surviving servers. The command refuses if one has a longer"
-              + " log.")
+          "Data directories of other surviving servers. The command shows their logs, and"
+              + " refuses if one is longer.")
   private List<Path> compared = List.of();
 
   @Option(names = "--yes", description = "Recover. Without it, nothing changes.")
@@ -119,11 +119,18 @@ final class RecoverQuorumCommand extends OfflineCommand {
           recovery.transactions().stream().map(Interruption::of).toList();
       List<String> report = new ArrayList<>(recovery.plan(others));
       report.addAll(table(transactions));
+      List<String> objections = new ArrayList<>();
+      recovery.objection(others, othersAreLost).ifPresent(objections::add);
+      for (Path folder : compared) {
+        compare(recovery, folder, report).ifPresent(objections::add);
+      }
       report.forEach(out::println);
       if (json) {
         show(true, transactions, (_, _) -> {});
       }
-      refuseIfUnsafe(recovery, others);
+      if (!objections.isEmpty()) {
+        throw new CheckFailedException("refused: " + objections.getFirst());
+      }
       if (yes) {
         recovery.execute(folder(), "quorate recover-quorum", intention(report));
         out.printf(
@@ -158,32 +165,30 @@ final class RecoverQuorumCommand extends OfflineCommand {
     return lines;
   }
 
-  private void refuseIfUnsafe(QuorumRecovery recovery, List<OtherMember> others)
+  /// Adds the logs of another survivor to the report.
+  ///
+  /// @return why that directory forbids the recovery of this one
+  private Optional<String> compare(QuorumRecovery recovery, Path folder, List<String> report)
       throws IOException {
-    Optional<String> objection = recovery.objection(others, othersAreLost);
-    if (objection.isPresent()) {
-      throw new CheckFailedException("refused: " + objection.get());
+    Path log = Files.isDirectory(folder.resolve("wal")) ? folder.resolve("wal") : folder;
+    if (!Files.isDirectory(log)) {
+      throw usageError("--compare %s contains no server data".formatted(folder));
     }
-    for (Path folder : compared) {
-      Path log = Files.isDirectory(folder.resolve("wal")) ? folder.resolve("wal") : folder;
-      if (!Files.isDirectory(log)) {
-        throw usageError("--compare %s contains no server data".formatted(folder));
+    if (Files.isSameFile(log, log())) {
+      throw usageError("--compare %s is the directory of --data-dir".formatted(folder));
+    }
+    try (QuorumRecovery other = QuorumRecovery.open(log)) {
+      if (other.identity().clusterId() != recovery.identity().clusterId()) {
+        return Optional.of("%s has the data of another cluster".formatted(folder));
       }
-      if (Files.isSameFile(log, log())) {
-        throw usageError("--compare %s is the directory of --data-dir".formatted(folder));
-      }
-      try (QuorumRecovery other = QuorumRecovery.open(log)) {
-        if (other.identity().clusterId() != recovery.identity().clusterId()) {
-          throw new CheckFailedException(
-              "refused: %s has the data of another cluster".formatted(folder));
-        }
-        Optional<String> behind = recovery.behind(other);
-        if (behind.isPresent()) {
-          throw new CheckFailedException(
-              "refused: %s has a longer log (%s: %s); recover that server instead"
-                  .formatted(folder, behind.get(), other.logs().get(behind.get())));
-        }
-      }
+      report.add("For comparison, %s holds the data of %s:".formatted(folder, other.identity()));
+      other.damage().ifPresent(damage -> report.add("  the data are damaged: " + damage));
+      other.logs().forEach((name, extent) -> report.add("  %s: %s".formatted(name, extent)));
+      return recovery
+          .behind(other)
+          .map(name ->
+              "%s has a longer log (%s: %s); recover that server instead"
+                  .formatted(folder, name, other.logs().get(name)));
     }
   }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
           + " deletes the state and keeps the log. At its next start the server fetches snapshots"
           + " from other members before it serves requests. --data-dir may also be the directory of an embedded node."
     },
-    footer = {"", "Example:", "  quorate repair --data-dir n3.etcd"})
+    footer = {"", "Example:", "  quorate repair --data-dir n3.quorate"})
 final class RepairCommand extends OfflineCommand {
   private RepairCommand() {}
 

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,36 @@ class RecoverQuorumCommandTest {
         .contains("--compare %s is the directory of --data-dir".formatted(own));
     assertThat(recover(own, folder.resolve("none"))).isEqualTo(64);
     assertThat(printed.toString(UTF_8)).contains("none contains no server data");
+  }
+
+  @Test
+  void the_logs_of_a_compared_directory_are_shown_whether_or_not_they_are_longer()
+      throws IOException {
+    Path newer = data("newer");
+    Path older = folder.resolve("older");
+    try (Stream<Path> files = Files.walk(newer)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, older.resolve(newer.relativize(file)));
+      }
+    }
+    data("newer"); // another election lengthens the logs
+
+    assertThat(recover(newer, older)).isZero();
+    List<String> newerFirst = logsOfClusterState();
+    assertThat(printed.toString(UTF_8)).contains("For comparison, " + older);
+    assertThat(newerFirst).hasSize(2).doesNotHaveDuplicates();
+
+    assertThat(recover(older, newer)).isEqualTo(1);
+    assertThat(printed.toString(UTF_8)).contains(newer + " has a longer log");
+    assertThat(logsOfClusterState()).isEqualTo(newerFirst.reversed());
+  }
+
+  private List<String> logsOfClusterState() {
+    return printed
+        .toString(UTF_8)
+        .lines()
+        .filter(line -> line.startsWith("  cluster state:"))
+        .toList();
   }
 
   @Test
