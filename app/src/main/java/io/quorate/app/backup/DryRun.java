@@ -1,6 +1,7 @@
 package io.quorate.app.backup;
 
 import io.quorate.server.backup.Restore;
+import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -12,8 +13,6 @@ import java.util.stream.Stream;
 record DryRun(Path folder) implements AutoCloseable {
   // The formulas of docs/sizing.md.
   private static final long MIB = 1 << 20;
-  private static final long MEMORY_BYTES_MIN = 256 * MIB;
-  private static final long OFF_HEAP_BYTES = 144 * MIB;
   private static final long LOG_BYTES = 640 * MIB;
 
   /// Creates the directory in `place`, or in its nearest ancestor that exists.
@@ -42,7 +41,7 @@ record DryRun(Path folder) implements AutoCloseable {
           result.leases(),
           result.users(),
           result.bytesInUse(),
-          Math.max(MEMORY_BYTES_MIN, (result.heapBytes() + OFF_HEAP_BYTES) * 16 / 15),
+          ServerLimits.memoryForHeap(result.heapBytes()),
           LOG_BYTES + 3 * result.bytesInUse());
     }
 

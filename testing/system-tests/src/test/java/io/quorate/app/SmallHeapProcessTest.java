@@ -123,7 +123,7 @@ class SmallHeapProcessTest {
       assertThat(server.lastLogLines())
           .doesNotContain("\tat ")
           .contains("MiB is too small for its data")
-          .contains("QUORATE_JAVA_OPTS=-Xmx");
+          .contains("QUORATE_MEMORY=256m");
     }
   }
 

@@ -43,7 +43,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       "quorate: this member has no memory for the changes at present; try again";
 
   private static final String TOO_MANY =
-      "quorate: this member has no memory for more watchers; cancel some, or give it a larger heap";
+      "quorate: this member has no memory for more watchers; cancel some, or raise its QUORATE_MEMORY";
 
   /// The memory of a watcher besides its keys.
   private static final int WATCHER_BYTES = 450;

@@ -89,8 +89,8 @@ public final class OutOfMemoryHandler {
             + heapMebibytes
             + " MiB is too small for its data ("
             + reason
-            + "); start it with a larger heap: QUORATE_JAVA_OPTS=-Xmx"
-            + 2 * heapMebibytes
-            + "m";
+            + "); start it with QUORATE_MEMORY="
+            + Math.ceilDiv(ServerLimits.memoryForHeap(2 * heapBytes), 1 << 20)
+            + "m, and without a heap size in QUORATE_JAVA_OPTS";
   }
 }

@@ -45,6 +45,15 @@ public record ServerLimits(
   /// Memory for connections that one request in progress needs, with a margin.
   private static final int REQUEST_BYTES = 64 << 10;
 
+  // The launcher's formula for QUORATE_MEMORY; see docs/sizing.md.
+  private static final long MEMORY_BYTES_MIN = 256L << 20;
+  private static final long OFF_HEAP_BYTES = 144L << 20;
+
+  /// The `QUORATE_MEMORY`, in bytes, that gives a server at least this heap.
+  public static long memoryForHeap(long heapBytes) {
+    return Math.max(MEMORY_BYTES_MIN, (heapBytes + OFF_HEAP_BYTES) * 16 / 15);
+  }
+
   /// The limits for the current process. Its caches grow only into a budget that was given: they
   /// would fill any account, and the heap may be a quarter of the machine.
   public static ServerLimits ofProcess() {

@@ -10,13 +10,13 @@ class OutOfMemoryHandlerTest {
     assertThat(OutOfMemoryHandler.message("Java heap space", 256 << 20))
         .isEqualTo(
             "stopping the server, because a heap of 256 MiB is too small for its data (Java heap"
-                + " space); start it with a larger heap: QUORATE_JAVA_OPTS=-Xmx512m");
+                + " space); start it with QUORATE_MEMORY=700m, and without a heap size in QUORATE_JAVA_OPTS");
   }
 
   @Test
   void no_larger_heap_is_suggested_for_too_many_threads() {
     assertThat(OutOfMemoryHandler.message("unable to create native thread", 256 << 20))
-        .doesNotContain("-Xmx");
+        .doesNotContain("QUORATE_MEMORY");
   }
 
   @Test
