@@ -24,7 +24,20 @@
         <include>LICENSE</include>
         <include>*.md</include>
         <include>docs/**</include>
+        <!-- What the manual links to. -->
+        <include>examples/projects/**</include>
+        <include>examples/src/main/**</include>
+        <include>libraries/api/src/main/protobuf/**</include>
+        <include>libraries/checker/src/main/resources/io/quorate/checker/example-histories/**</include>
+        <include>surface/**</include>
+        <include>tools/library-bench/README.md</include>
+        <include>tools/library-bench/transactions/README.md</include>
       </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+        <exclude>**/build/**</exclude>
+        <exclude>**/.gradle/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -11,8 +11,10 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,25 @@ class ArchiveProcessTest {
     for (String page : List.of("README.md", "docs/README.md", "docs/internals/log.md")) {
       assertThat(installation.resolve(page)).isNotEmptyFile();
     }
+  }
+
+  @Test
+  void the_links_of_the_manual_lead_to_installed_files() throws IOException {
+    Pattern link = Pattern.compile("]\\((?!https?:)([^)#]+)");
+    List<Path> targets = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(installation.toRealPath())) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        link.matcher(Files.readString(page))
+            .results()
+            .forEach(found -> targets.add(page.resolveSibling(found.group(1))));
+      }
+    }
+
+    assertThat(targets)
+        .isNotEmpty()
+        .filteredOn(Files::notExists)
+        .as("files that archive.xml lacks")
+        .isEmpty();
   }
 
   @Test
