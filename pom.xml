@@ -118,6 +118,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
+    <mermaid.version>11.6.0</mermaid.version>
     <jetcd.version>0.8.7</jetcd.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <curator.version>5.9.0</curator.version>
@@ -303,6 +304,11 @@
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>selenium</artifactId>
         <version>${axe.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>mermaid</artifactId>
+        <version>${mermaid.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>

@@ -32,6 +32,18 @@
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Draws the diagrams of the documents. Its script contains its dependencies. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>mermaid</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- A script that checks whether everybody can use a page. Nothing else of it is used. -->
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>

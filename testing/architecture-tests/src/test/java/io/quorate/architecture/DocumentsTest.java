@@ -95,6 +95,26 @@ class DocumentsTest {
   }
 
   @Test
+  void mechanisms_have_a_row_for_each_service_of_the_survey() {
+    Stream<String> services =
+        Project.text("docs/internals/mechanisms.md")
+            .lines()
+            .filter(row -> row.startsWith("| M12."));
+
+    assertThat(String.join("\n", services.toList()))
+        .contains("etcd", "Chubby", "ZooKeeper", "GFS", "Zab", "Boxwood");
+  }
+
+  @Test
+  void mechanisms_name_existing_folders() {
+    assertThat(
+            Pattern.compile("the (?:folder|directory) `?([\\w/-]+)")
+                .matcher(Project.text("docs/internals/mechanisms.md"))
+                .results())
+        .allSatisfy(found -> assertThat(Project.ROOT.resolve(found.group(1))).isDirectory());
+  }
+
+  @Test
   void the_map_names_existing_members() {
     List<String> members =
         Project.quotedWords(Project.text("ARCHITECTURE.md")).stream()
