@@ -183,8 +183,7 @@ public final class LostValues {
       replaceMember();
     }
     if (troubles.contains(Trouble.DAMAGED_SNAPSHOT)) {
-      Machine damaged = anyMember();
-      restart(damaged, () -> damaged.disk().damageSnapshots(group));
+      restartWithDamagedSnapshot(anyMember());
     }
     victims.forEach(victim -> compare(victim, 1));
     awaitAgreement();
@@ -281,6 +280,21 @@ public final class LostValues {
     meanwhile.run();
     machine.start();
     awaitAgreement();
+  }
+
+  /// Sometimes the machine reaches only a removed member at first. Otherwise it would rarely get
+  /// that member's snapshot, which is taken on request.
+  private void restartWithDamagedSnapshot(Machine damaged) {
+    if (hasOutsiderState && random.nextBoolean()) {
+      for (Machine other : members) {
+        if (other != damaged) {
+          Link link = new Link(damaged.id(), other.id());
+          world.network().cut(link);
+          world.after(Duration.ofSeconds(2).toNanos(), () -> world.network().restore(link));
+        }
+      }
+    }
+    restart(damaged, () -> damaged.disk().damageSnapshots(group));
   }
 
   /// A member is cut off when it says that it lacks the value, so the others keep asking. It misses
