@@ -2,9 +2,14 @@ package io.quorate.app.backup;
 
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
+import io.quorate.client.Keyspace;
+import io.quorate.server.backup.ClusterSelection;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /// `quorate backup`.
 @Command(
@@ -31,18 +36,43 @@ import picocli.CommandLine.Command;
       "  quorate backup - | gzip > cluster.db.gz"
     })
 public final class BackupCommand extends BackupWriting {
+  @Option(
+      names = "--exclude",
+      paramLabel = "KEYSPACE",
+      split = ",",
+      description =
+          "Leave out these keyspaces, for example one that has lost its majority. The file then lacks their parts of transactions.")
+  private List<String> excluded = new ArrayList<>();
+
   @Override
   void fetch(EtcdClient client, OutputStream out) throws IOException {
     try {
       // etcd and earlier releases would send one keyspace, or none.
-      var _ = client.keyspaces();
-      client.backupCluster(out);
+      requireExcludable(client.keyspaces());
+      client.inKeyspace(new ClusterSelection(excluded).text()).backup(out);
     } catch (EtcdException e) {
       if (e.failure().code().equals("UNIMPLEMENTED") || e.failure().code().equals("NOT_FOUND")) {
         throw new IOException(
-            "this server cannot save a whole cluster: use 'quorate snapshot save'", e);
+            "this server cannot %s: use 'quorate snapshot save'"
+                .formatted(excluded.isEmpty() ? "save a whole cluster" : "exclude keyspaces"),
+            e);
       }
       throw e;
+    }
+    if (!excluded.isEmpty()) {
+      err().println("These keyspaces are not in the backup: " + String.join(", ", excluded));
+    }
+  }
+
+  private void requireExcludable(List<Keyspace> keyspaces) throws IOException {
+    for (String name : excluded) {
+      if (name.equals("default")) {
+        throw usageError("--exclude: every backup of a cluster has the keyspace 'default'");
+      }
+      if (keyspaces.stream().map(Keyspace::name).noneMatch(name::equals)) {
+        throw new IOException(
+            "--exclude: keyspace '%s' does not exist; see 'quorate keyspace list'".formatted(name));
+      }
     }
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /// etcd's `Maintenance.Snapshot`: sends a keyspace, with the users and members of the cluster, as a
 /// file in etcd's format.
 ///
-/// The name `*` selects all keyspaces; that needs the leaders of all.
+/// A [ClusterSelection] selects several keyspaces, each of which needs a leader.
 ///
 /// Without a leader, the file of one keyspace has the state of this server, as in etcd. So there is
 /// a backup even if the cluster has lost its majority.
@@ -40,7 +40,7 @@ public final class BackupService {
     CallScope scope = CallScope.current();
     Function<Keyspace, Requests<SnapshotRequest>> call =
         keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout, scope);
-    return name.equals(KeyspaceBackup.ALL)
+    return ClusterSelection.parse(name).isPresent()
         ? call.apply(selector.defaultKeyspace())
         : selector.stream(client, call);
   }

@@ -1,11 +1,13 @@
 package io.quorate.server.backup;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metadata.KeyspaceSelector;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The states of all keyspaces, such that each transaction is in all of them or in none.
@@ -34,15 +37,22 @@ final class ClusterCut implements AutoCloseable {
 
   private final CutParts replicas;
   private final ClusterState state;
+  private final ClusterSelection selection;
   private final AuthStore auth;
   private final KeyspaceBackup.Client client;
   private final Set<FailedReplica> failed = new HashSet<>();
   private final List<Part> parts = new ArrayList<>();
   private AuthState users;
 
-  ClusterCut(CutParts replicas, ClusterState state, AuthStore auth, KeyspaceBackup.Client client) {
+  ClusterCut(
+      CutParts replicas,
+      ClusterState state,
+      ClusterSelection selection,
+      AuthStore auth,
+      KeyspaceBackup.Client client) {
     this.replicas = replicas;
     this.state = state;
+    this.selection = selection;
     this.auth = auth;
     this.client = client;
     this.users = auth.latest().state();
@@ -79,7 +89,10 @@ final class ClusterCut implements AutoCloseable {
   }
 
   private List<KeyspaceEntry> entries() {
-    return Stream.concat(Stream.of(replicas.defaultEntry()), state.catalogue().entries().stream())
+    return Stream.concat(
+            Stream.of(replicas.defaultEntry()),
+            state.catalogue().entries().stream()
+                .filter(entry -> !selection.excluded().contains(entry.name())))
         .toList();
   }
 
@@ -94,7 +107,7 @@ final class ClusterCut implements AutoCloseable {
     close();
     for (KeyspaceEntry entry : entries()) {
       if (entry.isRestoring()) {
-        throw KeyspaceSelector.restoring(entry.name()).asRuntimeException();
+        throw cannotSave(entry.name(), KeyspaceSelector.restoring(entry.name()));
       }
       NodeId source =
           untriedSource(entry).orElseGet(() -> replicas.sources(entry.name()).getFirst());
@@ -126,10 +139,8 @@ final class ClusterCut implements AutoCloseable {
 
   private boolean attempt() {
     client.requireWanted();
-    parts.stream().map(part -> part.keys.read()).toList().forEach(BackupSource::await);
-    List<CompletableFuture<Boolean>> checks =
-        parts.stream().map(part -> part.keys.isUnchanged()).toList();
-    List<Boolean> unchanged = checks.stream().map(BackupSource::await).toList();
+    var _ = askAll(keys -> keys.read().thenApply(_ -> true));
+    List<Boolean> unchanged = askAll(CutPart::isUnchanged);
     AuthState before = users;
     users =
         BackupSource.await(
@@ -138,6 +149,33 @@ final class ClusterCut implements AutoCloseable {
                     reply.continueRead(outcome, latest -> done.accept(latest.state())))));
     replicas.refresh();
     return !unchanged.contains(false) && users.equals(before) && hasAllKeyspaces();
+  }
+
+  private List<Boolean> askAll(Function<CutPart, CompletableFuture<Boolean>> question) {
+    List<CompletableFuture<Boolean>> pending =
+        parts.stream().map(Part::keys).map(question).toList();
+    List<Boolean> answers = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      try {
+        answers.add(BackupSource.await(pending.get(i)));
+      } catch (StatusRuntimeException e) {
+        client.requireWanted();
+        throw cannotSave(parts.get(i).entry.name(), e.getStatus());
+      }
+    }
+    return answers;
+  }
+
+  private static StatusRuntimeException cannotSave(String name, Status cause) {
+    String reason = String.valueOf(cause.getDescription()).replace("quorate: ", "");
+    String remedy =
+        name.equals(Keyspaces.DEFAULT)
+            ? "'quorate snapshot save' saves what one member has"
+            : "'quorate backup --exclude %s' saves the others".formatted(name);
+    return cause
+        .withDescription(
+            "quorate: cannot save keyspace '%s' (%s); %s".formatted(name, reason, remedy))
+        .asRuntimeException();
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,9 +35,6 @@ import org.slf4j.LoggerFactory;
 /// at the next start.
 public final class KeyspaceBackup {
   private static final Logger LOG = LoggerFactory.getLogger(KeyspaceBackup.class);
-
-  /// Selects all keyspaces, in place of a name.
-  static final String ALL = "*";
 
   private static final String PREFIX = "backup-";
   private static final String SUFFIX = ".tmp";
@@ -96,7 +94,7 @@ public final class KeyspaceBackup {
 
   /// Passes a backup to `reader`. Takes as long as the client reads.
   ///
-  /// @param name of the keyspace, or [#ALL]
+  /// @param name of the keyspace, or the text of a [ClusterSelection]
   /// @throws io.grpc.StatusRuntimeException if there is no space, or the client has gone
   /// @throws io.quorate.server.rpc.ReadEndedException if there is no memory for such a long read
   public void read(String name, Keyspace keyspace, Client client, Reader reader)
@@ -124,8 +122,9 @@ public final class KeyspaceBackup {
       Files.createDirectories(folder);
       Path file = Files.createTempFile(folder, PREFIX, SUFFIX);
       try {
-        if (name.equals(ALL)) {
-          writeCluster(file, client);
+        Optional<ClusterSelection> selection = ClusterSelection.parse(name);
+        if (selection.isPresent()) {
+          writeCluster(file, selection.get(), client);
         } else {
           try (BackupRead read = new BackupRead(client)) {
             BackupContent content = source.read(name, keyspace, read);
@@ -167,8 +166,9 @@ public final class KeyspaceBackup {
   }
 
   /// Begins again with other replicas if one fails or moves away.
-  private void writeCluster(Path file, Client client) throws IOException {
-    try (ClusterCut cut = new ClusterCut(replicas, state, users, client)) {
+  private void writeCluster(Path file, ClusterSelection selection, Client client)
+      throws IOException {
+    try (ClusterCut cut = new ClusterCut(replicas, state, selection, users, client)) {
       while (true) {
         try {
           cut.take();

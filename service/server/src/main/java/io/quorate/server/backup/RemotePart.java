@@ -63,7 +63,7 @@ final class RemotePart implements CutPart {
   private synchronized void fail(String reason) {
     failure =
         Status.UNAVAILABLE.withDescription(
-            "quorate: cannot save keyspace '%s' from member %s: %s; see quorate status"
+            "quorate: the replica of '%s' at member %s has failed: %s; see quorate status"
                 .formatted(name, member, reason));
     response.completeExceptionally(failure.asRuntimeException());
   }
