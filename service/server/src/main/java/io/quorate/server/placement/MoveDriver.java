@@ -1,5 +1,6 @@
 package io.quorate.server.placement;
 
+import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
@@ -58,6 +59,17 @@ public final class MoveDriver {
     replicas.forEach((keyspace, replica) -> replica.advance(keyspace.entry().placement()));
   }
 
+  /// Compares members, because a snapshot changes the index of a configuration. Between its moves,
+  /// a keyspace on all members follows the cluster's membership without this driver.
+  static boolean isAtRest(Placement placement, Configuration current) {
+    return !placement.isMoving()
+        && (placement.isEverywhere()
+            || (!current.isJoint()
+                && current.learners().isEmpty()
+                && current.voters().size() == placement.members().size()
+                && placement.members().containsAll(current.voters())));
+  }
+
   private final class PlacedReplica {
     private final Group<?, ?> group;
     private final MemberDriver driver;
@@ -73,9 +85,8 @@ public final class MoveDriver {
 
     void advance(Placement placement) {
       Engine.Status status = group.status().engine();
-      boolean isAtRest =
-          !placement.isMoving() && status.configurationIndex() == placement.settledIndex();
-      if (!status.leads() || isAtRest || isSettling) {
+
+      if (!status.leads() || isAtRest(placement, status.configuration()) || isSettling) {
         return;
       }
       if (placement.leaving().contains(status.self()) && tryHandOver(placement)) {

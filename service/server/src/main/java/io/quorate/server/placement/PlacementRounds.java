@@ -47,6 +47,7 @@ public final class PlacementRounds {
   private final Duration electionTimeout;
   private final EventNames names;
   private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
+  private final MoveDeadlines deadlines = new MoveDeadlines();
   private Catalogue seenCatalogue = Catalogue.EMPTY;
   private PlacementSettings seenSettings = PlacementSettings.DEFAULT;
   private boolean usesPlacement;
@@ -82,6 +83,7 @@ public final class PlacementRounds {
     }
     if (!usesPlacement || !cluster.status().engine().leads()) {
       silentSinceNanos.clear();
+      deadlines.clear();
     } else if (!isRoundOpen && now - nextRoundNanos >= 0) {
       isRoundOpen = true;
       nextRoundNanos = now + electionTimeout.toNanos();
@@ -99,10 +101,23 @@ public final class PlacementRounds {
     List<GroupState> groups = new ArrayList<>(report.keyspaces(basis));
     groups.addFirst(ownGroups(members.size()));
     PlacementSettings settings = state.placementSettings();
-    new Planner(members, groups)
+    deadlines
+        .advance(
+            scheduler.nanoTime(), members, groups, group -> report.bytesInUse(group).orElse(0L))
+        .forEach(this::warn);
+    new Planner(members.stream().map(deadlines::restrict).toList(), groups)
         .next(settings.paused() ? 0 : settings.concurrentMoves())
         .filter(_ -> cluster.status().engine().leads())
         .ifPresentOrElse(this::submit, () -> isRoundOpen = false);
+  }
+
+  private void warn(MoveDeadlines.Miss miss) {
+    LOG.warn(
+        "member {} has not caught up with {} in {} s, and gets no replicas for {} minutes; check its log, disk and network",
+        describe(Set.of(miss.member())),
+        names.group(miss.group()).orElse("group " + miss.group()),
+        miss.limit().toSeconds(),
+        miss.pause().toMinutes());
   }
 
   private MemberState.Liveness livenessOfSilent(NodeId member) {

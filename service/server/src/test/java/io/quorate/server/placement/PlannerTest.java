@@ -173,6 +173,41 @@ class PlannerTest {
     }
   }
 
+  @Test
+  void a_target_that_never_catches_up_is_replaced_and_later_gets_more_time() {
+    MoveDeadlines deadlines = new MoveDeadlines();
+    addMembers("", "", "");
+    addGroup(2, 1, ids(1));
+    Planner.Move move = planner().next(1).orElseThrow();
+    assertThat(move.targets()).isEqualTo(ids(1, 2));
+    begin(move);
+
+    assertThat(targetsAt(0, deadlines)).isEmpty();
+    assertThat(targetsAt(129, deadlines)).isEmpty();
+    assertThat(targetsAt(130, deadlines)).contains(ids(1));
+    groups.put(move.group().number(), move.group());
+    assertThat(targetsAt(131, deadlines)).contains(ids(1, 3));
+    assertThat(targetsAt(730, deadlines)).contains(ids(1, 2));
+
+    begin(move);
+    assertThat(targetsAt(1000, deadlines)).isEmpty();
+    set(2, Liveness.SILENT, false);
+    assertThat(targetsAt(2000, deadlines)).isEmpty();
+    set(2, Liveness.UP, false);
+    assertThat(targetsAt(2259, deadlines)).isEmpty();
+    assertThat(targetsAt(2260, deadlines)).contains(ids(1));
+  }
+
+  /// A round in which each group has 40 MiB.
+  private Optional<Set<NodeId>> targetsAt(long second, MoveDeadlines deadlines) {
+    List<MemberState> polled = List.copyOf(members.values());
+    List<GroupState> all = List.copyOf(groups.values());
+    deadlines.advance(second * 1_000_000_000, polled, all, _ -> 40 << 20);
+    return new Planner(polled.stream().map(deadlines::restrict).toList(), all)
+        .next(1)
+        .map(Planner.Move::targets);
+  }
+
   private void disturb(Random random) {
     long member = 1 + random.nextInt(members.size());
     int replicas = random.nextInt(6);
