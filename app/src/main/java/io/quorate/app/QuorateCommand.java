@@ -331,7 +331,10 @@ final class QuorateCommand implements Runnable {
       return failed(command.getCommandSpec().qualifiedName(), e, command.getErr());
     }
     PrintWriter err = new LineWriter(command.getErr());
-    err.println(command.getCommandSpec().qualifiedName() + ": " + message(exception));
+    err.println(
+        command.getCommandSpec().qualifiedName()
+            + ": "
+            + Advice.withoutServerPrefix(message(exception)));
     if (exception instanceof CheckFailedException failed) {
       failed.details().lines().forEach(err::println);
     }

@@ -264,14 +264,14 @@ class KeyspacesProcessTest {
       assertThat(keyspace(cluster, "create", "orders")).isZero();
       assertThat(keyspace(cluster, "create", "orders")).isOne();
       assertThat(err.toString())
-          .contains("ALREADY_EXISTS: quorate: keyspace 'orders' already exists")
+          .contains("ALREADY_EXISTS: keyspace 'orders' already exists")
           .hasLineCount(1);
       assertThat(keyspace(cluster, "create", "default")).isOne();
       assertThat(err.toString()).contains("ALREADY_EXISTS");
       assertThat(keyspace(cluster, "create", "No Name")).isOne();
       assertThat(err.toString()).contains("invalid keyspace name 'No Name': use 1 to 64 of a-z");
       assertThat(keyspace(cluster, "drop", "stock")).isOne();
-      assertThat(err.toString()).contains("NOT_FOUND: quorate: keyspace 'stock' does not exist");
+      assertThat(err.toString()).contains("NOT_FOUND: keyspace 'stock' does not exist");
       assertThat(keyspace(cluster, "drop", "default")).isOne();
       assertThat(err.toString()).contains("cannot be dropped");
       assertThat(run("keyspace")).isEqualTo(USAGE);

@@ -306,22 +306,20 @@ class TransactionsProcessTest {
       assertThat(keyspace("create", "many" + i)).isZero();
       tooMany.addAll(List.of("put", "many" + i + "/k", "v"));
     }
-    assertFails(tooMany, "INVALID_ARGUMENT: quorate: a transaction over 17 keyspaces; at most 16");
+    assertFails(tooMany, "INVALID_ARGUMENT: a transaction over 17 keyspaces; at most 16");
     assertFails(
         List.of("run", "put", "north/k", "v", "put", "nowhere/k", "v"),
-        "INVALID_ARGUMENT: quorate: there is no keyspace nowhere");
-    assertFails(
-        List.of("run", "get", "nowhere/k"),
-        "NOT_FOUND: quorate: keyspace 'nowhere' does not exist");
+        "INVALID_ARGUMENT: there is no keyspace nowhere");
+    assertFails(List.of("run", "get", "nowhere/k"), "NOT_FOUND: keyspace 'nowhere' does not exist");
     assertFails(
         List.of("run", "put", "north/k", "v".repeat(1_600_000), "put", "south/k", "v"),
         "bytes in keyspace north; at most 1572864 are allowed");
     assertFails(
         List.of("resolve", "7/1/1", "--reason", "ann"),
-        "NOT_FOUND: quorate: there is no unfinished transaction 7/1/1");
+        "NOT_FOUND: there is no unfinished transaction 7/1/1");
     assertFails(
         List.of("resolve", "7/1/1", "--reason", " "),
-        "INVALID_ARGUMENT: quorate: a reason of at most 1000 characters is required");
+        "INVALID_ARGUMENT: a reason of at most 1000 characters is required");
     assertThat(run("txn", "list", "--endpoints", "127.0.0.1:1")).isOne();
     assertThat(err.toString()).contains("127.0.0.1:1: UNAVAILABLE").hasLineCount(1);
     assertThat(run("txn", "list", "--endpoints", "here")).isEqualTo(USAGE);

@@ -52,7 +52,15 @@ public final class Advice {
   private static final String USE_CLIENT_PORT =
       "use the client port of --listen-client-urls, 2379 by default";
 
+  /// A server begins its errors with its name, and the command does so, too.
+  private static final Pattern SERVER_PREFIX = Pattern.compile("(^|(?<=[A-Z]: ))quorate: ");
+
   private Advice() {}
+
+  /// The reason of a failure for a line that begins with the name of the command.
+  public static String withoutServerPrefix(String why) {
+    return SERVER_PREFIX.matcher(why).replaceAll("");
+  }
 
   /// The reason of a failure, with advice if there is any.
   ///

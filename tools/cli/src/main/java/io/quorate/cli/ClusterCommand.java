@@ -129,7 +129,7 @@ public abstract class ClusterCommand extends Subcommand {
 
   /// Prints the reason of a failure.
   protected final int failed(String why) {
-    err().println("quorate: " + Advice.addTo(why, dialled));
+    err().println("quorate: " + Advice.addTo(Advice.withoutServerPrefix(why), dialled));
     return FAILED;
   }
 

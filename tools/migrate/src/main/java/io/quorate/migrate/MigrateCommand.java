@@ -108,7 +108,11 @@ public final class MigrateCommand extends Subcommand {
     try {
       return zooKeeper == null ? migrateKeys() : migrateNodes(zooKeeper);
     } catch (EtcdException | MigrationException | IOException e) {
-      err().println("quorate: " + Advice.addAboutPort(String.valueOf(e.getMessage())));
+      err()
+          .println(
+              "quorate: "
+                  + Advice.addAboutPort(
+                      Advice.withoutServerPrefix(String.valueOf(e.getMessage()))));
       return FAILED;
     } catch (InterruptedException _) {
       return INTERRUPTED;
