@@ -155,6 +155,39 @@ class KeyspaceSettingsCommandsTest {
     }
   }
 
+  @Test
+  void a_restore_beyond_the_quota_changes_nothing() {
+    Path file = folder.resolve("cluster.db");
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      expect(0, "keyspace create a");
+      expect(0, "put --keyspace a k " + "v".repeat(2000));
+      expect(0, "backup " + file);
+      expect(0, "put --keyspace a k later");
+      await(0, "keyspace update a --quota-bytes 1000");
+
+      assertThat(expect(1, "keyspace restore a --replace " + file))
+          .contains("keyspace update a --quota-bytes")
+          .doesNotContain(": quorate:");
+      assertThat(expect(0, "get k --keyspace a")).contains("later");
+      assertThat(expect(1, "keyspace create b --replicas 3")).containsOnlyOnce("quorate:");
+    }
+  }
+
+  @Test
+  void a_backup_names_the_keyspaces_that_it_leaves_out() {
+    Path file = folder.resolve("cluster.db");
+    try (EtcdServer _ = LoneServer.start(folder, port)) {
+      expect(0, "keyspace create kept");
+      expect(0, "keyspace create omitted");
+
+      assertThat(expect(0, "backup --exclude omitted " + file))
+          .contains("kept", "not in the backup: omitted")
+          .containsOnlyOnce("omitted");
+      assertThat(expect(1, "backup --exclude typo " + file)).contains("'typo' does not exist");
+      expect(USAGE, "backup --exclude default " + file);
+    }
+  }
+
   /// Returns the output, with one space between the columns of tables.
   private String expect(int exitCode, String command) {
     return attempt(exitCode, command)

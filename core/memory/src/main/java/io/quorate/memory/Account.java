@@ -1,7 +1,10 @@
 package io.quorate.memory;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | method | when the account is full |
 /// | --- | --- |
-/// | [#reserve] | waits in one queue, in the order of arrival |
+/// | [#reserve] | waits; the accounts with reservations take turns |
 /// | [#tryAdd] | refuses |
 /// | [#add] | counts anyway, and the root [reclaims][#onOverdraft] memory from its holders |
 ///
@@ -33,7 +36,7 @@ public final class Account {
   private final AtomicLong bytes = new AtomicLong();
 
   // Only those of the root are used.
-  private final Queue<Waiter> waiters;
+  private final SequencedMap<Account, Queue<Waiter>> waiters;
   private volatile boolean hasWaiters;
   private volatile @Nullable Runnable reclaim;
 
@@ -45,7 +48,7 @@ public final class Account {
     this.parent = null;
     this.root = this;
     this.bytesMax = bytesMax;
-    this.waiters = new ArrayDeque<>(0);
+    this.waiters = new LinkedHashMap<>();
   }
 
   private Account(Account parent) {
@@ -111,15 +114,19 @@ public final class Account {
     return true;
   }
 
-  /// Reserves bytes as soon as all earlier reservations are granted and there is room. A request
-  /// for more than the limit gets the whole account, so every reservation is granted eventually.
+  /// Reserves bytes when this account's earlier reservations are granted, it has its turn, and
+  /// there is room. A part leaves an eighth of its bytes free, so a part that holds little need not
+  /// wait for one that holds much. A request for more than the limit gets the whole account, so
+  /// every reservation is granted eventually.
   ///
   /// @param granted gets a part with these bytes and has to [close][#close] it. It runs on the
   ///   calling thread or on one that reserves or releases memory, so it must neither block nor
   ///   throw
   public void reserve(long wanted, Consumer<Account> granted) {
     synchronized (waiters) {
-      waiters.add(new Waiter(Math.min(wanted, bytesMax), part(), granted));
+      waiters
+          .computeIfAbsent(this, _ -> new ArrayDeque<>(2))
+          .add(new Waiter(Math.min(wanted, bytesMax), part(), granted));
       root.hasWaiters = true;
     }
     root.serveWaiters();
@@ -175,18 +182,36 @@ public final class Account {
     }
   }
 
-  /// Charges the first reservation if it fits. Otherwise the calling thread stops serving.
+  /// Charges the next reservation if it fits. Otherwise the calling thread stops serving.
   private @Nullable Waiter takeWaiter() {
     synchronized (waiters) {
-      Waiter next = waiters.peek();
-      if (next == null || next.bytes > room()) {
+      Map.Entry<Account, Queue<Waiter>> turn = nextTurn();
+      if (turn == null) {
         isServing = false;
         return null;
       }
-      waiters.remove();
+      Waiter next = turn.getValue().remove();
+      if (turn.getValue().isEmpty()) {
+        waiters.remove(turn.getKey());
+      } else {
+        waiters.putLast(turn.getKey(), turn.getValue());
+      }
       hasWaiters = !waiters.isEmpty();
       next.reservation.count(next.bytes);
       return next;
     }
+  }
+
+  /// Only a part that still holds memory can be overtaken, so a large reservation does not starve.
+  private Map.@Nullable Entry<Account, Queue<Waiter>> nextTurn() {
+    for (Map.Entry<Account, Queue<Waiter>> queue : waiters.entrySet()) {
+      long held = queue.getKey().parent == null ? 0 : queue.getKey().bytes();
+      if (queue.getValue().element().bytes <= room() - held / 8) {
+        return queue;
+      } else if (held == 0) {
+        break;
+      }
+    }
+    return null;
   }
 }

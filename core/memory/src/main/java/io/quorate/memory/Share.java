@@ -8,11 +8,11 @@ public enum Share {
   CLIENTS(
       24,
       "connections, requests in progress, watchers, and responses that are not sent yet",
-      "the connection that holds most is closed"),
+      "the tenant that holds most loses its largest connection"),
   RESPONSES(
       7,
       "the parts of long responses that are being encoded, and requests that are being parsed",
-      "they wait in the order of their arrival"),
+      "they wait, and keyspaces take turns"),
   COMMANDS(7, "writes without an outcome", "further writes are refused, and clients retry"),
   LOG(
       10,

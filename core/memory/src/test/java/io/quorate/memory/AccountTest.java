@@ -130,4 +130,21 @@ class AccountTest {
     granted.get(1).close();
     assertThat(granted).extracting(Account::bytes).containsExactly(0L, 0L, 1L);
   }
+
+  @Test
+  void a_part_with_many_reservations_keeps_no_other_part_waiting() {
+    Account flooding = root.part();
+    List<Account> granted = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      flooding.reserve(10, granted::add);
+    }
+    Account small = root.part();
+    small.reserve(10, _ -> {});
+    assertThat(small.bytes()).isEqualTo(10);
+
+    Account large = root.part();
+    large.reserve(50, _ -> {});
+    List.copyOf(granted).forEach(Account::close);
+    assertThat(large.bytes()).isEqualTo(50);
+  }
 }

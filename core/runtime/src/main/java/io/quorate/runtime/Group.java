@@ -221,6 +221,22 @@ public final class Group<S extends StateMachine<R>, R> {
     return target.isPresent();
   }
 
+  /// The memory of the applied entries that this replica holds. To be called on the node's thread.
+  @API(status = INTERNAL)
+  public long appliedLogBytes() {
+    return replica.replaceableBytes();
+  }
+
+  /// Replaces these entries by a snapshot, unless a member that fetches a snapshot may need them.
+  /// To be called on the node's thread.
+  @API(status = INTERNAL)
+  public void shortenLog() {
+    if (!replica.isBeingFetched()) {
+      replica.shortenLog();
+      context.wakeUp();
+    }
+  }
+
   /// Whether this node's log has room for commands. To be called on the node's thread.
   @API(status = INTERNAL)
   public boolean hasLogRoom() {

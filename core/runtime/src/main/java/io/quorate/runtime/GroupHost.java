@@ -37,6 +37,9 @@ public interface GroupHost {
   /// See [io.quorate.runtime.node.Node#drop].
   void drop(long group);
 
+  /// See [io.quorate.runtime.node.Node#recordDrop].
+  void recordDrop(long group);
+
   /// See [io.quorate.runtime.node.Node#release].
   boolean release(long group, long settledIndex);
 

@@ -18,6 +18,7 @@ import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.observation.Observations;
 import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.recovery.GroupRestore;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.StateRepair;
 import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.runtime.register.RegisterLimits;
@@ -181,7 +182,13 @@ public final class LiveNode implements GroupHost, AutoCloseable {
           "%s holds the data of a node: a cluster is founded once, and later starts use LiveNode.reopen"
               .formatted(settings.directory));
     }
-    return open(settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), true);
+    return open(
+        settings,
+        Map::of,
+        _ -> Optional.empty(),
+        RebuildGuide.NONE,
+        Node.accountsFor(settings.options),
+        true);
   }
 
   /// As [#open(Settings)], but never creates a node.
@@ -239,7 +246,13 @@ public final class LiveNode implements GroupHost, AutoCloseable {
       LongFunction<Optional<StateMachine<?>>> stateMachines) {
     boolean isNewAndAlone = settings.members.size() == 1 && identity(settings.directory).isEmpty();
     LiveNode opened =
-        open(settings, others, stateMachines, Node.accountsFor(settings.options), true);
+        open(
+            settings,
+            others,
+            stateMachines,
+            RebuildGuide.NONE,
+            Node.accountsFor(settings.options),
+            true);
     opened.mayHaveLostDisk = isNewAndAlone;
     return opened;
   }
@@ -248,7 +261,12 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// end of this process, and not that of the operating system. For tests.
   public static LiveNode openWithoutSyncs(Settings settings) {
     return open(
-        settings, Map::of, _ -> Optional.empty(), Node.accountsFor(settings.options), false);
+        settings,
+        Map::of,
+        _ -> Optional.empty(),
+        RebuildGuide.NONE,
+        Node.accountsFor(settings.options),
+        false);
   }
 
   /// Opens a node that shares the accounts of its server.
@@ -260,9 +278,10 @@ public final class LiveNode implements GroupHost, AutoCloseable {
       Settings settings,
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines,
+      RebuildGuide guide,
       MemoryAccounts memory,
       boolean synced) {
-    NodeDirectory directory = NodeDirectory.open(settings, others, stateMachines, synced);
+    NodeDirectory directory = NodeDirectory.open(settings, others, stateMachines, guide, synced);
     try {
       return new LiveNode(settings, memory, directory);
     } catch (RuntimeException e) {
@@ -312,6 +331,12 @@ public final class LiveNode implements GroupHost, AutoCloseable {
       driver.eventLog.useNames(names);
       node.useNames(names);
     });
+  }
+
+  @Override
+  @API(status = INTERNAL)
+  public void recordDrop(long group) {
+    driver.onLoop(() -> node.recordDrop(group));
   }
 
   /// Leaves a group for good; see [Node#drop].

@@ -8,6 +8,7 @@ import io.quorate.runtime.rebuild.LiveDiskRebuild;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.NewNode;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
@@ -66,6 +67,7 @@ final class NodeDirectory implements AutoCloseable {
       LiveNode.Settings settings,
       Supplier<Map<NodeId, List<HostPort>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines,
+      RebuildGuide guide,
       boolean synced) {
     Path note = settings.directory().resolve(SECOND_CLUSTER);
     if (Files.exists(note)) {
@@ -74,7 +76,7 @@ final class NodeDirectory implements AutoCloseable {
                   + " To continue with this cluster instead, stop all nodes of the other one, and remove that file")
               .formatted(note));
     }
-    return open(settings, Optional.of(others), stateMachines, synced);
+    return open(settings, Optional.of(others), stateMachines, guide, synced);
   }
 
   /// @param others empty if the disk must be intact by now
@@ -82,6 +84,7 @@ final class NodeDirectory implements AutoCloseable {
       LiveNode.Settings settings,
       Optional<Supplier<Map<NodeId, List<HostPort>>>> others,
       LongFunction<Optional<StateMachine<?>>> stateMachines,
+      RebuildGuide guide,
       boolean synced) {
     FileDisk disk = openDisk(settings.directory(), synced);
     ExecutorService background =
@@ -96,7 +99,7 @@ final class NodeDirectory implements AutoCloseable {
         case Storage.Damaged(var damage) -> {
           LiveNode.Settings known =
               withMembers(settings, others.orElseThrow(damage::unrecoverable).get());
-          rebuild(known, damage, background, stateMachines);
+          rebuild(known, damage, background, stateMachines, guide);
         }
       }
     } catch (IOException e) {
@@ -109,7 +112,7 @@ final class NodeDirectory implements AutoCloseable {
       throw e;
     }
     release(background, disk);
-    return open(settings, Optional.empty(), stateMachines, synced);
+    return open(settings, Optional.empty(), stateMachines, guide, synced);
   }
 
   private static Storage read(FileDisk disk, ExecutorService background, LiveNode.Settings settings)
@@ -143,10 +146,11 @@ final class NodeDirectory implements AutoCloseable {
       LiveNode.Settings settings,
       Damage damage,
       ExecutorService background,
-      LongFunction<Optional<StateMachine<?>>> stateMachines)
+      LongFunction<Optional<StateMachine<?>>> stateMachines,
+      RebuildGuide guide)
       throws IOException {
     try (FileDisk disk = openDisk(settings.directory(), true)) {
-      LiveDiskRebuild.run(settings, damage, disk, new WalOptions(background), stateMachines);
+      LiveDiskRebuild.run(settings, damage, disk, new WalOptions(background), stateMachines, guide);
     }
   }
 

@@ -21,6 +21,7 @@ import io.quorate.runtime.event.NodeEvents;
 import io.quorate.runtime.observation.Observation;
 import io.quorate.runtime.observation.Observations;
 import io.quorate.runtime.observation.Seen;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.wal.DirectoryInUseException;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.ForeignLogException;
@@ -61,7 +62,13 @@ class LiveNodeTest {
   void a_command_is_charged_to_the_given_account_until_it_has_an_outcome() {
     MemoryAccounts memory = new MemoryAccounts(MemoryTable.ofHeap(1 << 30));
     try (LiveNode node =
-        LiveNode.open(settings(CLUSTER, SELF), Map::of, _ -> Optional.empty(), memory, false)) {
+        LiveNode.open(
+            settings(CLUSTER, SELF),
+            Map::of,
+            _ -> Optional.empty(),
+            RebuildGuide.NONE,
+            memory,
+            false)) {
       var outcome = node.host(GROUP, new Notes()).submit(Bytes.utf8("foo"));
       assertThat(memory.of(Share.COMMANDS).bytes()).isEqualTo(3);
       node.start();

@@ -28,8 +28,10 @@ public interface CallConnection {
   /// Counts memory that a call holds for as long as its client wants, until the call ends.
   ///
   /// @param bytes negative to release some
+  /// @param isAssured whether the bytes are within the share of the call's keyspace, and so are
+  ///   never refused
   /// @return false if there is no room; nothing is counted then
-  default boolean hold(long bytes) {
+  default boolean hold(long bytes, boolean isAssured) {
     return true;
   }
 
@@ -37,6 +39,9 @@ public interface CallConnection {
   default String address() {
     return ClientAddress.LOCAL;
   }
+
+  /// Notes that the connection belongs to the tenant with this keyspace.
+  default void assignTo(String keyspace) {}
 
   /// The same object for all calls of a connection.
   default Object identity() {

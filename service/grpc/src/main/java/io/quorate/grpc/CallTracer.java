@@ -3,6 +3,7 @@ package io.quorate.grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import io.quorate.memory.Account;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class CallTracer implements CallConnection {
   /// How much a client may leave unread on a stream before it counts as slow.
   private static final int UNREAD_BYTES = 1 << 20;
 
+  private final Channel channel;
   private final CallCounter counts;
   private final String address;
 
@@ -64,12 +66,14 @@ final class CallTracer implements CallConnection {
   /// @param unsentAnswers the part of that account for large answers that are not sent yet
   /// @param headerBytes of its request; the call keeps them as bytes and as text
   CallTracer(
+      Channel channel,
       CallCounter counts,
       MethodDescriptor<?, ?> method,
       String address,
       Account connection,
       Account unsentAnswers,
       int headerBytes) {
+    this.channel = channel;
     this.counts = counts;
     this.address = address;
     this.method = counts.started(method);
@@ -102,8 +106,8 @@ final class CallTracer implements CallConnection {
   }
 
   @Override
-  public boolean hold(long bytes) {
-    return ClientHeadroom.hold(memory, bytes);
+  public boolean hold(long bytes, boolean isAssured) {
+    return ClientHeadroom.hold(memory, bytes, isAssured);
   }
 
   /// A [LongAnswer] begins, which holds so much until the call ends.
@@ -119,6 +123,11 @@ final class CallTracer implements CallConnection {
   @Override
   public String address() {
     return address;
+  }
+
+  @Override
+  public void assignTo(String keyspace) {
+    channel.attr(ClientHeadroom.TENANT).set(keyspace);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.grpc;
 
+import io.netty.util.AttributeKey;
 import io.quorate.memory.Account;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -9,6 +10,10 @@ import org.slf4j.LoggerFactory;
 /// limit, at which the server closes connections.
 public final class ClientHeadroom {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHeadroom.class);
+
+  /// The keyspace to which the last confined call of a connection was confined.
+  public static final AttributeKey<String> TENANT =
+      AttributeKey.valueOf(ClientHeadroom.class, "tenant");
 
   /// Each call may hold this much, whatever the other calls hold.
   private static final long CALL_BYTES = 64 << 10;
@@ -27,9 +32,12 @@ public final class ClientHeadroom {
   /// Half of the account stays free for requests.
   ///
   /// @param bytes negative to release memory
+  /// @param isAssured whether the bytes are within the share of the call's keyspace, and so are
+  ///   never refused
   /// @return false if there is no room; nothing is charged then
-  public static boolean hold(Account call, long bytes) {
+  public static boolean hold(Account call, long bytes, boolean isAssured) {
     if (bytes > 0
+        && !isAssured
         && call.bytes() + bytes > CALL_BYTES
         && call.room() - bytes < call.bytesMax() / 2) {
       warn(call.bytesMax());

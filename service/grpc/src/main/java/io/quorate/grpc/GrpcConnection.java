@@ -290,6 +290,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
     clientCalls.accept(method.getMethodDescriptor());
     CallTracer tracer =
         new CallTracer(
+            context.channel(),
             server.counts(),
             method.getMethodDescriptor(),
             address,

@@ -18,13 +18,13 @@ class ClientHeadroomTest {
   @Test
   void calls_hold_half_of_the_account_and_beyond_that_only_a_little_each() {
     Account large = clients.part();
-    assertThat(ClientHeadroom.hold(large, 400_000)).isTrue();
-    assertThat(ClientHeadroom.hold(large, 1)).isFalse();
+    assertThat(ClientHeadroom.hold(large, 400_000, false)).isTrue();
+    assertThat(ClientHeadroom.hold(large, 1, false)).isFalse();
 
     Account small = clients.part();
-    assertThat(ClientHeadroom.hold(small, 64 << 10)).isTrue();
-    assertThat(ClientHeadroom.hold(small, 1)).isFalse();
-    assertThat(ClientHeadroom.hold(large, -1)).isTrue();
+    assertThat(ClientHeadroom.hold(small, 64 << 10, false)).isTrue();
+    assertThat(ClientHeadroom.hold(small, 1, false)).isFalse();
+    assertThat(ClientHeadroom.hold(large, -1, false)).isTrue();
     assertThat(clients.bytes()).isEqualTo(399_999 + (64 << 10));
   }
 }

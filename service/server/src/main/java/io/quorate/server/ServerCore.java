@@ -411,7 +411,7 @@ public final class ServerCore {
             keyspaces,
             selector,
             membership,
-            new KeyspaceUrls(options.addresses(), memberCalls),
+            new KeyspaceUrls(options.addresses(), memberCalls, node::memberVersions),
             limits,
             electionTimeout,
             alarms,

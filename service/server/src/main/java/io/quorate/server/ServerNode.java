@@ -14,6 +14,7 @@ import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.flags.EtcdVersion;
@@ -90,9 +91,11 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
                 settings,
                 () -> others(localMember, options, tls),
                 _ -> Optional.of(KvStateMachine.ofStoredKeyspace()),
+                CatalogueGuide.of(localMember.self()),
                 accounts,
                 true)
-            : LiveNode.open(settings, Map::of, _ -> Optional.empty(), accounts, false);
+            : LiveNode.open(
+                settings, Map::of, _ -> Optional.empty(), RebuildGuide.NONE, accounts, false);
     try {
       pin.ifPresent(version -> pin(live, version));
       if (!localMember.founder()) {

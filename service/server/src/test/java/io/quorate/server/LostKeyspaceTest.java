@@ -5,6 +5,10 @@ import static io.quorate.server.TestServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.etcd.DeleteRangeRequest;
@@ -17,12 +21,15 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.SnapshotRequest;
+import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.client.EtcdClient;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.backup.ClusterSelection;
 import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.PlacementCommand;
@@ -32,14 +39,17 @@ import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// Disaster recovery of keyspaces that are on only some members.
 @SlowTest
@@ -125,12 +135,23 @@ class LostKeyspaceTest {
   }
 
   @Test
-  void a_keyspace_without_a_majority_is_dropped_by_force() {
+  void a_keyspace_without_a_majority_is_left_out_of_a_backup_and_dropped_by_force()
+      throws IOException {
     try (PlacedCluster cluster = new PlacedCluster(3, folder);
         EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
       int lost = cluster.server(2).server().core().cluster().status().engine().leads() ? 1 : 2;
       cluster.create("orders", 0, lost);
       cluster.kill(lost);
+
+      var drop =
+          KeyspacesGrpc.newFutureStub(cluster.server(0).channel())
+              .drop(DropKeyspaceRequest.newBuilder().setName("orders").build());
+      assertThatThrownBy(() -> client.backupCluster(OutputStream.nullOutputStream()))
+          .hasMessageContainingAll("cannot save keyspace 'orders'", "--exclude orders");
+      client
+          .inKeyspace(new ClusterSelection(List.of("orders")).text())
+          .backup(OutputStream.nullOutputStream());
+      assertThatThrownBy(drop::get).hasMessageContaining("--force");
 
       client.keyspaceAdmin().forceDrop("orders");
 
@@ -235,6 +256,60 @@ class LostKeyspaceTest {
       assertThat(alone.kv(0, "there").range(ALL).getCount()).isOne();
       client.dropKeyspace("unwanted");
       client.backupCluster(OutputStream.nullOutputStream());
+    }
+  }
+
+  @Test
+  void a_rebuild_names_a_keyspace_whose_only_replica_is_lost_and_ends_when_it_is_restored()
+      throws Exception {
+    CompletableFuture<String> report = new CompletableFuture<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().contains("(keyspace sole)")) {
+              report.complete(event.getFormattedMessage());
+            }
+          }
+        };
+    appender.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.runtime.rebuild.DiskRebuild");
+    logger.setLevel(Level.WARN);
+    logger.addAppender(appender);
+    try (PlacedCluster cluster = new PlacedCluster(3, folder);
+        EtcdClient client = EtcdClient.of(cluster.endpoint(0), TIMEOUT)) {
+      cluster.create("sole", 2);
+      put(cluster.kv(2, "sole"), "k", 100, 0);
+      put(cluster.kv(2, "sole"), "l", 1, 0);
+      Path file = save(cluster, 2, "sole");
+      cluster.kill(2);
+      damage(folder.resolve("m2/wal"), "v".repeat(100));
+
+      var restart =
+          CompletableFuture.runAsync(() -> cluster.restart(2), Thread.ofPlatform().daemon()::start);
+
+      assertThat(report.get()).contains("quorate keyspace restore", "--force");
+      assertThat(restart).isNotDone();
+      var _ = new KeyspaceUpload(client.keyspaceAdmin(), "sole").run(file, "sole", true, 0);
+      restart.get();
+      assertThat(cluster.kv(2, "sole").range(ALL).getCount()).isEqualTo(2);
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(null);
+    }
+  }
+
+  /// Flips a bit of a text in the files that contain it.
+  private static void damage(Path directory, String text) throws IOException {
+    try (var files = Files.newDirectoryStream(directory, Files::isRegularFile)) {
+      for (Path file : files) {
+        byte[] content = Files.readAllBytes(file);
+        int at = new String(content, StandardCharsets.ISO_8859_1).indexOf(text);
+        if (at >= 0) {
+          content[at] ^= 1;
+          Files.write(file, content);
+        }
+      }
     }
   }
 }

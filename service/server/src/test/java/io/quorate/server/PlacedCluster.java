@@ -34,6 +34,7 @@ final class PlacedCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final List<TestServer> servers = new ArrayList<>();
+  private final IntFunction<TestServer> starter;
   private final Set<TestServer> killed = new HashSet<>();
 
   PlacedCluster(int size, Path folder) {
@@ -50,17 +51,21 @@ final class PlacedCluster implements AutoCloseable {
   }
 
   private PlacedCluster(List<Integer> ports, Path folder, IntFunction<List<String>> flagsOfMember) {
+    starter =
+        i ->
+            TestServer.member(
+                i,
+                ports,
+                folder.resolve("m" + i),
+                Stream.concat(
+                        Stream.of(
+                            "--heartbeat-interval=50",
+                            "--election-timeout=1000",
+                            "--bcrypt-cost=4"),
+                        flagsOfMember.apply(i).stream())
+                    .toArray(String[]::new));
     for (int i = 0; i < ports.size(); i++) {
-      servers.add(
-          TestServer.member(
-              i,
-              ports,
-              folder.resolve("m" + i),
-              Stream.concat(
-                      Stream.of(
-                          "--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4"),
-                      flagsOfMember.apply(i).stream())
-                  .toArray(String[]::new)));
+      servers.add(starter.apply(i));
     }
     servers.forEach(each -> each.await("the registration", each.server().ready()::isDone));
     submit(
@@ -133,6 +138,12 @@ final class PlacedCluster implements AutoCloseable {
 
   static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /// Starts a killed member. Returns when it has rebuilt a damaged disk, and is registered.
+  void restart(int member) {
+    servers.set(member, starter.apply(member));
+    server(member).await("the registration", server(member).server().ready()::isDone);
   }
 
   void kill(int member) {

@@ -21,6 +21,7 @@ import io.quorate.api.etcd.AuthDisableRequest;
 import io.quorate.api.etcd.AuthEnableRequest;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGetRequest;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.CompactionRequest;
@@ -381,5 +382,27 @@ class TenantsTest {
       members = send(json(address + "/v3/cluster/member/list", "full", "{}")).body();
       assertThat(members).contains("peerURLs").doesNotContain(cluster.endpoint(0) + "\"");
     }
+  }
+
+  @Test
+  void a_tenant_sees_no_figures_of_the_member_or_of_the_default_keyspace() {
+    var described =
+        ReplicaGrpc.newBlockingStub(as("b")).describe(DescribeRequest.getDefaultInstance());
+    assertThat(described.getMemoryList()).isEmpty();
+    assertThat(described.getDiskBytes()).isZero();
+
+    var login = AuthenticateRequest.newBuilder().setName("b").setPassword("b").build();
+    assertThat(
+            AuthGrpc.newBlockingStub(cluster.server(0).channel())
+                .authenticate(login)
+                .getHeader()
+                .getRevision())
+        .isZero();
+    assertThat(
+            AuthGrpc.newBlockingStub(as("b"))
+                .userGet(AuthUserGetRequest.newBuilder().setName("b").build())
+                .getHeader()
+                .getRevision())
+        .isZero();
   }
 }

@@ -272,6 +272,16 @@ public final class Node {
     left(group, replica);
   }
 
+  /// Records the end of a group of which this node has no replica. A peer that rebuilds its disk
+  /// may have had the only replica, and waits until some node says that the group was dropped.
+  public void recordDrop(long group) {
+    if (!hasDropped(group)) {
+      recovery.drop(group);
+      writes.add(log.codec().encodeDropped(group));
+      context.wakeUp();
+    }
+  }
+
   /// Gives up the replica of a group that lives on, hosted or not: its log, files and memory. Its
   /// open requests end as with [#drop]. The group can be [hosted][#host] again at once. After a
   /// crash the replica is there as before, or released.

@@ -19,6 +19,7 @@ import io.quorate.runtime.peer.PeerVersions;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.SalvagedMetadata;
 import io.quorate.runtime.snapshot.SnapshotFetcher;
 import io.quorate.runtime.snapshot.SnapshotSender;
@@ -120,6 +121,7 @@ public final class DiskRebuild {
   private boolean answering;
   private final CoordinatorRecords coordinator;
   private final LogRepair log;
+  private RebuildGuide guide = RebuildGuide.NONE;
   private long now;
   private long askAt;
 
@@ -191,6 +193,10 @@ public final class DiskRebuild {
             .map(copy -> new CopyComparison(self, copy.inventory(), options, number, this::send));
     this.coordinator = salvaged.coordinator();
     this.log = new LogRepair(disk, logOptions, damage.identity());
+  }
+
+  void useGuide(RebuildGuide given) {
+    guide = given;
   }
 
   /// Where peers can be reached, as far as the disk or other peers say.
@@ -395,19 +401,20 @@ public final class DiskRebuild {
     SnapshotFetcher.Target target = sources.chooseNext(missing, peers.nodes());
     fetcher.begin(
         target,
-        sources.loaderFor(target),
+        sources.loaderFor(target, guide),
         result -> fetchEnded(target.group(), target.source(), result));
   }
 
   private void fetchEnded(long group, NodeId source, SnapshotFetcher.Result result) {
     switch (result) {
-      case SnapshotFetcher.Fetched(var snapshot, var metadata, _, var sourceEpoch) -> {
+      case SnapshotFetcher.Fetched(var snapshot, var metadata, var addListing, var sourceEpoch) -> {
         LOG.info(
             "disk rebuild: got a snapshot of group {} at {} from {}",
             group,
             snapshot.index(),
             source);
         groups.fetched(group, metadata.head(), sourceEpoch);
+        addListing.run();
         states.received(snapshot);
         sources.fetchedFrom(source);
         askAt = now;
@@ -520,9 +527,17 @@ public final class DiskRebuild {
         damage,
         awaited(),
         comparison
-            .filter(_ -> !groups.areKnown() || !groups.toRejoin().isEmpty())
+            .filter(_ -> !groups.areKnown() || groups.awaitAllLeaders())
             .map(copies -> ". " + copies.advice())
-            .orElse(""));
+            .orElseGet(this::remedy));
+  }
+
+  private String remedy() {
+    if (groups.areKnown() && (fetcher.arrivingIndex() != 0 || groups.areComplete())) {
+      return "";
+    }
+    String remedy = groups.areKnown() ? guide.groupRemedy() : guide.nodeRemedy();
+    return remedy.isEmpty() ? "" : ". " + remedy;
   }
 
   private String awaited() {
@@ -531,21 +546,26 @@ public final class DiskRebuild {
     }
     if (!groups.unknownToPeers().isEmpty()) {
       return "a node that hosts the groups %s: no peer that has answered knows them"
-          .formatted(groups.unknownToPeers());
+          .formatted(groups.unknownToPeers().stream().map(groups::nameOf).toList());
     }
     if (!groups.toRejoin().isEmpty()) {
       return "the leaders of the groups %s to let it rejoin; objections: %s; nodes that are not connected, or run a release without disk rebuild and have to be upgraded if they lead: %s"
           .formatted(
-              groups.toRejoin(),
+              groups.toRejoin().stream().map(groups::nameOf).toList(),
               groups.objections(),
               peers.nodes().stream().filter(peer -> !letsRejoin(peer)).toList());
     }
     return fetcher
         .target()
         .map(target ->
-            "a snapshot of group %d that reaches %d, from %s"
-                .formatted(target.group(), target.atLeast(), target.source()))
-        .orElse("a peer that has the snapshots");
+            "a snapshot of group %s that reaches %d, from %s"
+                .formatted(groups.nameOf(target.group()), target.atLeast(), target.source()))
+        .or(() ->
+            groups
+                .missingSnapshot()
+                .map(missing ->
+                    "a peer that has a snapshot of group " + groups.nameOf(missing.group())))
+        .orElse("its new log");
   }
 
   // ---- network and background

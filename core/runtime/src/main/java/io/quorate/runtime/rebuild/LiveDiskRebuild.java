@@ -17,6 +17,7 @@ import io.quorate.runtime.node.PeerConnections;
 import io.quorate.runtime.port.BackgroundThreads;
 import io.quorate.runtime.port.LoopTask;
 import io.quorate.runtime.recovery.Damage;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.snapshot.SnapshotStore;
@@ -97,13 +98,15 @@ public final class LiveDiskRebuild implements AutoCloseable {
       Damage damage,
       FileDisk disk,
       WalOptions logOptions,
-      LongFunction<Optional<StateMachine<?>>> stateMachines)
+      LongFunction<Optional<StateMachine<?>>> stateMachines,
+      RebuildGuide guide)
       throws IOException {
     try (LiveDiskRebuild live =
         new LiveDiskRebuild(settings, damage, disk, logOptions, stateMachines)) {
       if (live.rebuild.hasNoPeers()) {
         throw damage.unrecoverable();
       }
+      live.rebuild.useGuide(guide);
       live.start();
       var _ = live.end.join();
     } catch (CompletionException e) {

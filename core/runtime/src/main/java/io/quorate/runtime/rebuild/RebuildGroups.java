@@ -15,6 +15,7 @@ import io.quorate.runtime.codec.PeerMessage.ReplicaSummary;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.LoggedMembers;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.ReleaseRecords;
 import io.quorate.runtime.recovery.SalvagedMetadata;
 import io.quorate.runtime.version.ClusterVersion;
@@ -69,7 +70,9 @@ final class RebuildGroups {
   /// Why leaders do not let this node rejoin, by group.
   private final Map<Long, Reason> objections = new TreeMap<>();
 
-  /// The groups of which the damaged disk still holds something.
+  private final Map<Long, String> names = new TreeMap<>();
+
+  /// The groups of which the damaged disk still holds something, or should.
   private final Set<Long> onDisk = new TreeSet<>();
 
   /// The groups that this node has dropped, or that all members have dropped meanwhile.
@@ -178,6 +181,21 @@ final class RebuildGroups {
   void fetched(long group, SnapshotHead head, Optional<Engine.Epoch> committedIn) {
     snapshots.put(group, head);
     committedIn.ifPresent(epoch -> needs.computeIfPresent(group, (_, need) -> need.inEpoch(epoch)));
+  }
+
+  void addListing(RebuildGuide.Listing listing) {
+    names.putAll(listing.names());
+    if (logIsDamaged) {
+      onDisk.addAll(listing.heldGroups());
+      onDisk.removeAll(foreign);
+    }
+  }
+
+  /// As in `1000 (keyspace orders)`.
+  String nameOf(long group) {
+    return names.containsKey(group)
+        ? "%d (%s)".formatted(group, names.get(group))
+        : Long.toString(group);
   }
 
   // ---- what is missing

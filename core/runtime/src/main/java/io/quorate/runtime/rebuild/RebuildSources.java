@@ -3,8 +3,10 @@ package io.quorate.runtime.rebuild;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.rebuild.RebuildGroups.MissingSnapshot;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.snapshot.SnapshotFetcher;
 import io.quorate.wal.snapshot.StateFile;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,8 +65,8 @@ final class RebuildSources {
         missing.group(), Math.max(missing.atLeast(), refusedIndex + 1), source);
   }
 
-  /// The loader only checks the source: the node reads the state when it starts.
-  SnapshotFetcher.Loader loaderFor(SnapshotFetcher.Target target) {
+  /// The loader checks the source and consults the guide: the node reads the state when it starts.
+  SnapshotFetcher.Loader loaderFor(SnapshotFetcher.Target target, RebuildGuide guide) {
     return new SnapshotFetcher.Loader() {
       @Override
       public Optional<String> check(SnapshotHead head) {
@@ -76,8 +78,9 @@ final class RebuildSources {
       }
 
       @Override
-      public Runnable load(InputStream content, List<StateFile.Part> files) {
-        return () -> {};
+      public Runnable load(InputStream content, List<StateFile.Part> files) throws IOException {
+        RebuildGuide.Listing listing = guide.reader().read(target.group(), content);
+        return () -> groups.addListing(listing);
       }
     };
   }

@@ -51,6 +51,7 @@ import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.GroupLog;
+import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
 import io.quorate.runtime.version.ClusterVersion;
@@ -444,6 +445,26 @@ class DiskRebuildTest {
     later();
     give(new SnapshotHead(5, 4, MEMBERS), "one");
     assertThat(current().isComplete()).isFalse();
+  }
+
+  @Test
+  void a_group_that_only_a_fetched_snapshot_lists_is_awaited_until_it_is_dropped()
+      throws IOException {
+    begin(withDamagedLog(raftLog()));
+    current()
+        .useGuide(
+            new RebuildGuide((_, _) -> new RebuildGuide.Listing(Map.of(), Set.of(OTHER)), "", ""));
+    receive(TWO, answer(standing(5, 3)));
+    receive(THREE, answer(standing(5, 3)));
+    decided(GROUP, 4);
+    later();
+    give(new SnapshotHead(5, 4, MEMBERS), "one");
+    assertThat(current().isComplete()).isFalse();
+
+    receive(TWO, answer(Set.of(OTHER), standing(5, 4)));
+    receive(THREE, answer(standing(5, 4)));
+
+    assertThat(current().isComplete()).isTrue();
   }
 
   @Test

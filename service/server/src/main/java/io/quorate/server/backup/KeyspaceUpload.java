@@ -36,11 +36,11 @@ public final class KeyspaceUpload {
   public record Result(
       int keys, int leases, long savedRevision, long revision, boolean mayBeBehind) {}
 
-  private record Position(long revision, int sub) {}
+  private record KeyVersion(long revision, int sub, long footprint) {}
 
   private final KeyspaceAdmin cluster;
   private final ContinueRestoreRequest.Builder part;
-  private final Map<Bytes, Position> lastVersions = new HashMap<>();
+  private final Map<Bytes, KeyVersion> lastVersions = new HashMap<>();
   private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
   private long partBytes;
 
@@ -74,6 +74,7 @@ public final class KeyspaceUpload {
               BeginRestoreRequest.newBuilder()
                   .setName(part.getName())
                   .setReplace(replaces)
+                  .setBytes(lastVersions.values().stream().mapToLong(KeyVersion::footprint).sum())
                   .build()));
       leaseSeconds.forEach((id, seconds) -> {
         part.addLeasesBuilder().setId(id).setTtl(seconds);
@@ -115,7 +116,8 @@ public final class KeyspaceUpload {
         lastVersions.remove(change.key());
       } else {
         lastVersions.put(
-            Bytes.wrap(change.key().toArray()), new Position(change.modRevision(), sub));
+            Bytes.wrap(change.key().toArray()),
+            new KeyVersion(change.modRevision(), sub, change.footprint()));
       }
     });
     if (lastVersions.containsKey(Tree.MARKER)) {
@@ -125,7 +127,8 @@ public final class KeyspaceUpload {
 
   /// The keys of one revision are in the same part.
   private void add(KeyValue change, int sub) {
-    if (!new Position(change.modRevision(), sub).equals(lastVersions.get(change.key()))) {
+    if (!new KeyVersion(change.modRevision(), sub, change.footprint())
+        .equals(lastVersions.get(change.key()))) {
       return;
     }
     if (change.modRevision() > part.getRevision() && partBytes + change.footprint() > PART_BYTES) {

@@ -50,6 +50,7 @@ import io.quorate.server.auth.Role;
 import io.quorate.server.auth.User;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
@@ -144,6 +145,11 @@ final class AuthService {
     return keyspace.header(keyspace.changes().revision());
   }
 
+  /// The revision is that of the default keyspace, which a tenant must not see.
+  private ResponseHeader headerFor(boolean isTenant) {
+    return isTenant ? keyspace.header() : header();
+  }
+
   /// Answers from the current users.
   private <A> void read(Reply<A> reply, Consumer<AuthState> done) {
     users.refresh(outcome -> reply.continueRead(outcome, latest -> done.accept(latest.state())));
@@ -196,12 +202,13 @@ final class AuthService {
   }
 
   private void status(AuthStatusRequest request, Reply<AuthStatusResponse> reply) {
+    boolean isTenant = CallScope.current().isConfined();
     read(
         reply,
         state ->
             reply.answer(
                 AuthStatusResponse.newBuilder()
-                    .setHeader(header())
+                    .setHeader(headerFor(isTenant))
                     .setEnabled(state.enabled())
                     .setAuthRevision(state.revision())
                     .build()));
@@ -209,6 +216,7 @@ final class AuthService {
 
   /// Clients that get the error for disabled users continue without a token.
   private void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
+    boolean isTenant = CallScope.current().isConfined();
     read(
         reply,
         state -> {
@@ -225,7 +233,9 @@ final class AuthService {
                       token ->
                           reply.answer(
                               AuthenticateResponse.newBuilder()
-                                  .setHeader(header())
+                                  .setHeader(
+                                      headerFor(
+                                          isTenant || state.binding(request.getName()).isPresent()))
                                   .setToken(token)
                                   .build())));
         });
@@ -299,6 +309,7 @@ final class AuthService {
   }
 
   private void getUser(AuthUserGetRequest request, Reply<AuthUserGetResponse> reply) {
+    boolean isTenant = CallScope.current().isConfined();
     read(
         reply,
         state -> {
@@ -308,7 +319,7 @@ final class AuthService {
           } else {
             reply.answer(
                 AuthUserGetResponse.newBuilder()
-                    .setHeader(header())
+                    .setHeader(headerFor(isTenant))
                     .addAllRoles(user.get().roles())
                     .build());
           }

@@ -73,14 +73,17 @@ final class ClusterService {
         .addAllMembers(messages(members));
   }
 
-  /// Clients replace their endpoints by the listed URLs, so these must lead to the same keyspace.
+  /// Clients replace their endpoints by the listed URLs, so these must lead to the same keyspace. A
+  /// member of release 0.4 keeps the URLs that it lists itself, so clients must not do that before
+  /// the upgrade has ended.
   private void listAtAddress(String name, List<Member> members, Reply<MemberListResponse> reply) {
     keyspaceUrls.refresh(
         name,
         members,
         () -> {
           MemberListResponse.Builder list = listOf(members);
-          list.getMembersBuilderList()
+          list.getMembersBuilderList().stream()
+              .filter(member -> keyspaceUrls.canBeAsked(member.getID()))
               .forEach(member ->
                   member.clearClientURLs().addAllClientURLs(keyspaceUrls.of(member.getID(), name)));
           reply.answer(list.build());

@@ -39,7 +39,6 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
             selector,
             workers.watches(),
             new WatchLimits(limits.watchBytesMax()),
-            workers.responses(),
             RequestLimits.messageBytesMax(limits.requestBytesMax()));
     Function<Keyspace, LockQueue> queues =
         each ->

@@ -3,6 +3,8 @@ package io.quorate.server.etcd;
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
+import io.quorate.runtime.peer.MemberVersion;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.flags.Addresses;
 import io.quorate.server.flags.HttpUrl;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,11 +30,13 @@ public final class KeyspaceUrls {
   private record Key(long member, String keyspace) {}
 
   private final MemberCalls calls;
+  private final Supplier<List<MemberVersion>> versions;
 
   /// The last response of each member, which stands in while it is down.
   private final Map<Key, List<String>> known = new ConcurrentHashMap<>();
 
-  public KeyspaceUrls(Addresses own, MemberCalls calls) {
+  public KeyspaceUrls(Addresses own, MemberCalls calls, Supplier<List<MemberVersion>> versions) {
+    this.versions = versions;
     this.calls = calls;
     calls.serve(
         METHOD, (_, name, respond) -> respond.accept(Bytes.utf8(lines(own, name.toUtf8()))));
@@ -68,6 +73,10 @@ public final class KeyspaceUrls {
           }
         };
     for (Member member : members) {
+      if (!canBeAsked(member.id())) {
+        ended.run();
+        continue;
+      }
       calls.call(
           new NodeId(member.id()),
           METHOD,
@@ -81,6 +90,14 @@ public final class KeyspaceUrls {
           });
     }
     ended.run();
+  }
+
+  /// False for a member that is known to run a release before 0.5.
+  boolean canBeAsked(long member) {
+    return versions.get().stream()
+        .filter(version -> version.id().value() == member)
+        .flatMap(version -> version.release().stream())
+        .allMatch(ClusterState::supportsPlacement);
   }
 
   /// Empty if the member has no address of this keyspace, or has never responded.

@@ -84,7 +84,7 @@ final class KvService {
   }
 
   private void range(RangeRequest message, Reply<RangeResponse> reply) {
-    range(message, new KvReply<>(reply, this::rangeMessage, workers, limits));
+    range(message, new KvReply<>(reply, this::rangeMessage, workers, limits, keyspace.responses()));
   }
 
   private void rangeStream(RangeRequest message, Reply<RangeStreamResponse> reply) {
@@ -95,7 +95,8 @@ final class KvService {
             response ->
                 RangeStreamResponse.newBuilder().setRangeResponse(rangeMessage(response)).build(),
             workers,
-            limits));
+            limits,
+            keyspace.responses()));
   }
 
   private RangeResponse rangeMessage(KvResponse response) {
@@ -176,7 +177,7 @@ final class KvService {
           request,
           request.isSerializable(),
           view -> (KvResult) view.read(request),
-          new KvReply<>(reply, answer, workers, limits));
+          new KvReply<>(reply, answer, workers, limits, keyspace.responses()));
     } else {
       write(message, request, reply, answer);
     }
@@ -245,7 +246,11 @@ final class KvService {
       reply.fail(Errors.of(KvError.REQUEST_TOO_LARGE));
       return;
     }
-    new ClientWrite(keyspace, options, new KvReply<>(reply, answer, workers, limits), null)
+    new ClientWrite(
+            keyspace,
+            options,
+            new KvReply<>(reply, answer, workers, limits, keyspace.responses()),
+            null)
         .begin(command);
   }
 

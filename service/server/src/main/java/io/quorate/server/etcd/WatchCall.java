@@ -221,6 +221,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     if (!closed && stream != null) {
       counts.streams.decrement();
       counts.watchers.add(-held.size());
+      held.values().forEach(bytes -> keyspace.watcherShare().add(-bytes));
       held.clear();
     }
     closed = true;
@@ -230,7 +231,8 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     fragmented.remove(id);
     Integer bytes = held.remove(id);
     if (bytes != null) {
-      var _ = client.hold(-bytes);
+      var _ = client.hold(-bytes, false);
+      keyspace.watcherShare().add(-bytes);
       counts.watchers.decrement();
     }
   }
@@ -263,7 +265,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       refuse(watchers, "mvcc: watcher range is empty");
     } else if (id != 0 && watchers.has(known, id)) {
       refuse(watchers, "mvcc: duplicate watch ID provided on the WatchStream");
-    } else if (!client.hold(bytes)) {
+    } else if (!client.hold(bytes, keyspace.watcherShare().covers(bytes))) {
       counts.refused.increment();
       refuse(watchers, TOO_MANY);
     } else {
@@ -274,6 +276,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
         id = nextId++;
       }
       held.put(id, bytes);
+      keyspace.watcherShare().add(bytes);
       counts.watchers.increment();
       if (request.getFragment()) {
         fragmented.add(id);

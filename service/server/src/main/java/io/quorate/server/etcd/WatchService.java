@@ -6,7 +6,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientAddress;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.Watchers;
-import io.quorate.memory.Account;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metadata.CredentialsMetadata;
@@ -32,7 +31,7 @@ public final class WatchService {
   private final KeyspaceSelector selector;
   private final Executor executor;
   private final WatchLimits limits;
-  private final Account memory;
+
   private final int fragmentBytesMax;
 
   /// By replica: a keyspace that returns to this member has the same group, but another feed.
@@ -42,18 +41,14 @@ public final class WatchService {
   private volatile boolean isStopped;
 
   /// @param executor delivers the changes
-  /// @param memory for messages with all changes of a large revision
   /// @param fragmentBytesMax the size from which on messages are divided, if the client accepts it
   public WatchService(
-      KeyspaceSelector selector,
-      Executor executor,
-      WatchLimits limits,
-      Account memory,
-      int fragmentBytesMax) {
+      KeyspaceSelector selector, Executor executor, WatchLimits limits, int fragmentBytesMax) {
+
     this.selector = selector;
     this.executor = executor;
     this.limits = limits;
-    this.memory = memory;
+
     this.fragmentBytesMax = fragmentBytesMax;
   }
 
@@ -133,7 +128,11 @@ public final class WatchService {
             keyspace.changes(),
             _ ->
                 new WatchDispatcher<>(
-                    keyspace.changes(), executor, EventMessage::encode, limits, memory));
+                    keyspace.changes(),
+                    executor,
+                    EventMessage::encode,
+                    limits,
+                    keyspace.responses()));
     if (isStopped) {
       stop(dispatcher);
     }

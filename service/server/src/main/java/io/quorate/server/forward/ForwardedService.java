@@ -29,13 +29,19 @@ public final class ForwardedService {
 
   private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
 
+  /// An eighth of the window of a call.
+  private static final long RESERVE_BYTES_PER_CALL = 32 << 10;
+
   /// A client's connection to another member.
   private record Connection(NodeId member, long id) {}
 
   private final ForwardingParts parts;
   private final Map<String, ApiMethod> methods = new HashMap<>();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
-  private int openCalls;
+
+  /// The numbers of open calls by keyspace, without zeros.
+  private final Map<String, Integer> openCalls = new HashMap<>();
+
   private boolean hasDeclinedLongEnough;
   private volatile boolean wasCalled;
   private volatile boolean isStopped;
@@ -54,9 +60,10 @@ public final class ForwardedService {
     NodeId self = parts.calls().self();
     NodeId leader = replica.flatMap(found -> found.status().engine().leader()).orElse(self);
     ReplicaEnd end =
-        new ReplicaEnd(stream, leader, metadata, parts.clients().part(), this::callEnded);
+        new ReplicaEnd(
+            stream, leader, metadata, parts.clients().part(), () -> callEnded(context.keyspace()));
     wasCalled = true;
-    openCalls++;
+    int otherCalls = openCalls.merge(context.keyspace(), 1, Integer::sum) - 1;
 
     ApiMethod method = methods.get(request.body().method());
     // If the keyspace was dropped during the search, the caller's own services report that.
@@ -70,7 +77,7 @@ public final class ForwardedService {
         && replica.isPresent()
         && isLeaderless(replica.get(), method)) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
-    } else if (!end.memory().tryAdd(encoded.length())) {
+    } else if (!leavesRoomForOthers(otherCalls) || !end.memory().tryAdd(encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
       return execute(method, request, new Connection(caller, request.client()), end);
@@ -106,13 +113,20 @@ public final class ForwardedService {
     };
   }
 
-  private void callEnded() {
-    openCalls--;
+  /// This member cannot close the connections of forwarded calls. Instead, the keyspace with most
+  /// calls is refused first, when a quarter of the account is left.
+  private boolean leavesRoomForOthers(int calls) {
+    return parts.clients().room()
+        >= Math.min(calls * RESERVE_BYTES_PER_CALL, parts.clients().bytesMax() / 4);
+  }
+
+  private void callEnded(String keyspace) {
+    openCalls.computeIfPresent(keyspace, (_, count) -> count == 1 ? null : count - 1);
     completeIfDrained();
   }
 
   private void completeIfDrained() {
-    if (hasDeclinedLongEnough && openCalls == 0) {
+    if (hasDeclinedLongEnough && openCalls.isEmpty()) {
       parts.scheduler().execute(() -> drained.complete(true)); // after the last result is sent
     }
   }

@@ -112,8 +112,8 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   }
 
   @Override
-  public boolean hold(long bytes) {
-    return ClientHeadroom.hold(end.memory(), bytes);
+  public boolean hold(long bytes, boolean isAssured) {
+    return ClientHeadroom.hold(end.memory(), bytes, isAssured);
   }
 
   @Override

@@ -108,6 +108,14 @@ public final class Alarms implements MetricSource {
         isDefault(keyspace) && !scope.isConfined() ? keyspaces.all() : List.of(keyspace);
     List<String> reasons = new ArrayList<>(keyspaces.shortages(shown));
     reasons.addAll(shortages.get());
+    if (scope.binding().isPresent() && !reasons.isEmpty()) {
+      reasons.clear(); // they have figures of the whole member
+      reasons.add(
+          keyspace
+              .size()
+              .quotaShortage()
+              .orElse("this member lacks memory or disk space; ask its operator"));
+    }
     if (isDefault(keyspace) && !lacksSpace(keyspace) && inLog().has(AlarmList.Type.NOSPACE)) {
       reasons.add("keyspace default refuses puts until 'etcdctl alarm disarm'");
     }

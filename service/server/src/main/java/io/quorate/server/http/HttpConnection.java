@@ -389,8 +389,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
-    public boolean hold(long bytes) {
-      return ClientHeadroom.hold(reservation, bytes);
+    public boolean hold(long bytes, boolean isAssured) {
+      return ClientHeadroom.hold(reservation, bytes, isAssured);
     }
 
     @Override

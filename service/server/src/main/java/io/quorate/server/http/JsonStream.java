@@ -58,8 +58,8 @@ final class JsonStream<A> implements Answers<A> {
   }
 
   @Override
-  public boolean hold(long bytes) {
-    return responder.hold(bytes);
+  public boolean hold(long bytes, boolean isAssured) {
+    return responder.hold(bytes, isAssured);
   }
 
   @Override

@@ -40,7 +40,7 @@ public interface Responder extends Consumer<Response> {
   default void onClose(Runnable action) {}
 
   /// See [io.quorate.grpc.CallConnection#hold].
-  default boolean hold(long bytes) {
+  default boolean hold(long bytes, boolean isAssured) {
     return true;
   }
 

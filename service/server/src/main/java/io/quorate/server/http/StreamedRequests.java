@@ -49,7 +49,7 @@ final class StreamedRequests<Q> {
   /// @param text that part
   void begin(Queue<Q> first, Bytes text) {
     long bytes = JsonGateway.bytesToRead(text);
-    if (reply.hold(bytes)) {
+    if (reply.hold(bytes, false)) {
       heldBytes = bytes;
       arrived.addAll(first);
       passNext();
@@ -70,7 +70,7 @@ final class StreamedRequests<Q> {
   private void pass() {
     try {
       if (arrived.isEmpty()) {
-        var _ = reply.hold(-heldBytes);
+        var _ = reply.hold(-heldBytes, false);
         heldBytes = 0;
         reply.readOn(next -> next.ifPresentOrElse(this::readLater, call::end));
       } else {

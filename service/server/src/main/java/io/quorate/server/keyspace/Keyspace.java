@@ -16,6 +16,7 @@ import io.quorate.server.keyspace.request.KeyspaceHistory;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.keyspace.space.Compactor;
+import io.quorate.server.keyspace.space.IdleFlush;
 import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.metrics.MetricSource;
@@ -40,6 +41,7 @@ public final class Keyspace {
   private final KvGroup keys;
   private final LocalKeys local;
   private final Account responses;
+  private final WatcherShare watcherShare;
   private final OpenViews views;
   private final KeyspaceSize size;
   private final LocalParticipant participant;
@@ -47,6 +49,7 @@ public final class Keyspace {
   private final KeyspaceHistory history;
 
   private final Compactor compactor;
+  private final IdleFlush idleFlush;
   private final KeyspaceRequests requests;
   private final LongSupplier now;
 
@@ -66,8 +69,10 @@ public final class Keyspace {
     this.clusterId = clusterId;
     this.keys = keys;
     this.compactor = new Compactor(keys, entry.quota(), memory.resident(), now.getAsLong());
+    this.idleFlush = new IdleFlush(keys, now.getAsLong());
     this.local = local;
-    this.responses = memory.accounts().of(Share.RESPONSES);
+    this.responses = memory.accounts().of(Share.RESPONSES).part();
+    this.watcherShare = new WatcherShare(memory.accounts().of(Share.CLIENTS).bytesMax());
     this.views = views;
     this.size = new KeyspaceSize(entry, keys, memory.resident());
     ReadReservations reservations = new ReadReservations(keys, now);
@@ -150,7 +155,11 @@ public final class Keyspace {
     return size;
   }
 
-  /// The server's account for responses that are being built.
+  public WatcherShare watcherShare() {
+    return watcherShare;
+  }
+
+  /// This keyspace's part of the account for responses that are being built.
   public Account responses() {
     return responses;
   }
@@ -235,6 +244,9 @@ public final class Keyspace {
     }
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
+    if (entry.group() != Keyspaces.DEFAULT_GROUP) { // only further keyspaces can be many
+      idleFlush.maintain(now.getAsLong());
+    }
     compactor.maintain(entry.limits().retention().orElse(compaction), now.getAsLong());
   }
 

@@ -29,6 +29,7 @@ import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.placement.PlacementReport;
+import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -208,6 +209,12 @@ public final class KeyspaceService {
               drop -> {
                 switch (drop) {
                   case KeyspaceChanges.Drop.Answered(var outcome) -> answered.accept(outcome);
+                  case KeyspaceChanges.Drop.Unavailable() ->
+                      reply.fail(
+                          Errors.withoutEffect(
+                              Status.UNAVAILABLE.withDescription(
+                                  "quorate: keyspace '%s' was not dropped: it has no leader; start its members, or drop it with --force"
+                                      .formatted(name))));
                   case KeyspaceChanges.Drop.Prepared(var transactions) ->
                       reply.fail(
                           Status.FAILED_PRECONDITION.withDescription(

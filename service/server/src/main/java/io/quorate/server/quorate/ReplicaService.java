@@ -65,14 +65,14 @@ public final class ReplicaService {
   }
 
   private void describe(DescribeRequest request, Reply<DescribeResponse> reply) {
-    Supplier<GroupHealthSummary> shown = CallScope.current().isConfined() ? this::ownGroup : groups;
+    boolean isConfined = CallScope.current().isConfined();
     keyspace
         .requests()
         .readStaleness(
             reply,
             (revision, staleness) ->
                 reply.answerBy(
-                    threads, () -> reply.answer(description(revision, staleness, shown.get()))));
+                    threads, () -> reply.answer(description(revision, staleness, isConfined))));
   }
 
   private GroupHealthSummary ownGroup() {
@@ -83,8 +83,7 @@ public final class ReplicaService {
         List.of(health), settings.now().getAsLong(), settings.electionTimeout());
   }
 
-  private DescribeResponse description(
-      long revision, Staleness staleness, GroupHealthSummary shown) {
+  private DescribeResponse description(long revision, Staleness staleness, boolean isConfined) {
     ReplicaStatus status = keyspace.status();
     long now = settings.now().getAsLong();
     DescribeResponse.Builder builder =
@@ -100,14 +99,14 @@ public final class ReplicaService {
             .setBehindMs(status.behind(now).toMillis())
             .setSnapshotIndex(status.snapshotIndex())
             .setSnapshotBytes(status.snapshotBytes())
-            .setDiskBytes(diskBytes.getAsLong())
+            .setDiskBytes(isConfined ? keyspace.size().bytesInUse() : diskBytes.getAsLong())
             .setElectionTimeoutMs(settings.electionTimeout().toMillis())
             .setBroadcastUs(micros(status.broadcastTime()))
             .setLeadersLost(status.leadersLost())
             .setHostedMs(Duration.ofNanos(now - status.hostedAt()).toMillis())
             .setLeaseDriftPercent(settings.leaseDriftPercent())
             .setLeaderPriority(settings.leaderPriority())
-            .setGroups(message(shown))
+            .setGroups(message(isConfined ? ownGroup() : groups.get()))
             .setFileCheck(message(keyspace.fileHealth()))
             .setRelease(ClusterVersion.LATEST.toString())
             .setClusterVersion(settings.clusterVersion().get().toString());
@@ -119,7 +118,7 @@ public final class ReplicaService {
           .setPin(member.pin().map(ClusterVersion::toString).orElse(""))
           .setTakesPart(member.takesPart());
     }
-    for (Share share : Share.values()) {
+    for (Share share : isConfined ? List.<Share>of() : List.of(Share.values())) {
       Account account = settings.memory().of(share);
       builder
           .addMemoryBuilder()

@@ -15,6 +15,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.OpenCall;
@@ -63,11 +64,22 @@ public final class RestoreService {
   private void replace(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {
     String name = request.getName();
     KeyspaceEntry former = state.catalogue().byName().get(name);
+    Quota quota = former == null ? Quota.DEFAULT : former.quota();
     if (former != null && !former.isRestoring() && !request.getReplace()) {
       reply.fail(
           Status.ALREADY_EXISTS.withDescription(
               "quorate: keyspace '%s' already exists; --replace deletes its data on all members"
                   .formatted(name)));
+    } else if (!quota.allows(request.getBytes(), 0)) {
+      reply.fail(
+          Status.FAILED_PRECONDITION.withDescription(
+              "quorate: the keys take %d bytes, and keyspace '%s' may have %d; run 'quorate keyspace %s %s --quota-bytes BYTES', then restore with --replace"
+                  .formatted(
+                      request.getBytes(),
+                      name,
+                      quota.bytes(),
+                      former == null ? "create" : "update",
+                      name)));
     } else {
       keyspaces
           .changes()

@@ -152,7 +152,7 @@ public final class SessionService {
         new ClientWrite(
             keyspace,
             options,
-            new KvReply<>(reply, this::answer, workers, limits),
+            new KvReply<>(reply, this::answer, workers, limits, keyspace.responses()),
             new ClientWrite.Numbering(session, message.getNumber(), message.getLowest()));
     if (message.getEnd()) {
       write.submit(command, NOTHING);

@@ -3,14 +3,20 @@ package io.quorate.server.rpc;
 import io.grpc.Status;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.state.ResponseSize;
+import io.quorate.memory.Account;
 import java.util.function.Function;
 
 /// Sends a response that may contain keys: a short one as a message, a long one through a
 /// [ResponseCursor].
 ///
 /// @param message converts a response to its message
+/// @param memory the keyspace's part of the account for responses
 public record KvReply<A>(
-    Reply<A> reply, Function<KvResponse, A> message, WorkerThreads workers, RequestLimits limits) {
+    Reply<A> reply,
+    Function<KvResponse, A> message,
+    WorkerThreads workers,
+    RequestLimits limits,
+    Account memory) {
   /// Sends the response of an executed write. Takes little time, so the node's thread may call it.
   public void sendWritten(KvResponse response) {
     if (isShort(response) && !ResponseSize.hasCursor(response)) {
@@ -55,8 +61,7 @@ public record KvReply<A>(
       ResponseShape shape = ResponseShape.of((KvResponse.OfOperation) response, message);
       if (encoder.fits(shape)) {
         reply.answerInParts(
-            new ResponseCursor(
-                response, shape, encoder, view, workers.responses(), workers.large()));
+            new ResponseCursor(response, shape, encoder, view, memory, workers.large()));
         return;
       }
     }

@@ -48,7 +48,7 @@ public record StreamMethod<Q, A>(
     }
 
     /// See [CallConnection#hold].
-    default boolean hold(long bytes) {
+    default boolean hold(long bytes, boolean isAssured) {
       return true;
     }
 
@@ -184,8 +184,8 @@ public record StreamMethod<Q, A>(
     }
 
     @Override
-    public boolean hold(long bytes) {
-      return unread.hold(bytes);
+    public boolean hold(long bytes, boolean isAssured) {
+      return unread.hold(bytes, isAssured);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.api.keyspace.PlacementRequest;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.ReadAgainRequest;
+import io.quorate.grpc.CallConnection;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.metadata.CallScope;
@@ -54,6 +55,7 @@ public final class Boundary {
             unary.handler().accept(request, reply);
             return;
           }
+          CallConnection.KEY.get().assignTo(scope.keyspace());
           refusal(scope)
               .or(() ->
                   keyspacesIn(request).flatMap(name -> scope.refusal(name).stream()).findFirst())
@@ -68,7 +70,11 @@ public final class Boundary {
         stream.method(),
         client -> {
           CallScope scope = CallScope.current();
-          Optional<Status> refusal = scope.isConfined() ? refusal(scope) : Optional.empty();
+          if (!scope.isConfined()) {
+            return stream.call().apply(client);
+          }
+          CallConnection.KEY.get().assignTo(scope.keyspace());
+          Optional<Status> refusal = refusal(scope);
           if (refusal.isEmpty()) {
             return stream.call().apply(client);
           }

@@ -27,7 +27,8 @@ public final class PartsReply implements Reply<Message> {
             this,
             sample.message(),
             WorkerThreads.of(Runnable::run, account),
-            new RequestLimits(128, 1 << 20, 1 << 30))
+            new RequestLimits(128, 1 << 20, 1 << 30),
+            account)
         .sendRead(sample.response(), view);
   }
 

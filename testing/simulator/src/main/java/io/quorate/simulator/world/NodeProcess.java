@@ -259,6 +259,12 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   @Override
+  public void recordDrop(long number) {
+    node.recordDrop(number);
+    scheduleRun();
+  }
+
+  @Override
   public boolean release(long number, long settledIndex) {
     boolean isReleased = node.release(number, settledIndex);
     if (isReleased) {

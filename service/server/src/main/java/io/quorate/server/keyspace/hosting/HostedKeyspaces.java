@@ -338,7 +338,18 @@ public final class HostedKeyspaces implements Keyspaces {
         now.ofGroup(group).ifPresent(this::tryRelease);
       }
     }
+    recordDrops(now);
     seen = now; // last, so that a failure repeats on the next call, which stops the server
+  }
+
+  /// Every member records the end of a keyspace, because all of its holders may be down.
+  private void recordDrops(Catalogue now) {
+    for (KeyspaceEntry former : seen.entries()) {
+      KeyspaceEntry present = now.byName().get(former.name());
+      if (present == null || present.group() != former.group()) {
+        node.recordDrop(former.group());
+      }
+    }
   }
 
   private boolean isHolder(KeyspaceEntry entry) {
@@ -366,6 +377,7 @@ public final class HostedKeyspaces implements Keyspaces {
     // Every server has the default keyspace, so an empty one needs no memory kept for it.
     int users = hosted.size() - (find(DEFAULT).orElseThrow().size().bytesInUse() == 0 ? 1 : 0);
     hosted.values().forEach(each -> each.shareMemory(users > 1));
+    hosted.values().forEach(each -> each.watcherShare().divideAmong(hosted.size()));
     hosted.values().forEach(each -> each.maintain(compaction, sessionIds, nodeQuotasAreSupported));
     leasesAreSupported = isUsed(Keyspace::hasUsedLeases) || isKnownToAll(Version.LEASES);
     usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);

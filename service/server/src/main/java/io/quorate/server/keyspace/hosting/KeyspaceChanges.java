@@ -250,6 +250,9 @@ public final class KeyspaceChanges {
   public sealed interface Drop {
     record Answered(Outcome<KeyspaceAnswer> outcome) implements Drop {}
 
+    /// The keyspace was not dropped, because its group does not answer.
+    record Unavailable() implements Drop {}
+
     /// The keyspace was not dropped, because these transactions are prepared in it.
     record Prepared(List<TransactionId> transactions) implements Drop {
       public Prepared {
@@ -302,8 +305,7 @@ public final class KeyspaceChanges {
             case KeyspaceLock.Result.Acquired(var lock) -> drop(keyspace, lock, reply);
             case KeyspaceLock.Result.Conflicting(var transactions) ->
                 reply.accept(new Drop.Prepared(transactions));
-            case KeyspaceLock.Result.Unavailable() ->
-                reply.accept(new Drop.Answered(new Outcome.Refused<>(Reason.NO_LEADER)));
+            case KeyspaceLock.Result.Unavailable() -> reply.accept(new Drop.Unavailable());
           }
         });
   }

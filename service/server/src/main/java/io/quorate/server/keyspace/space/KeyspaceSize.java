@@ -105,6 +105,11 @@ public final class KeyspaceSize {
           "keyspace %s takes %,d of %,d bytes of resident memory, and the rest is kept for other keyspaces; revoke leases, delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
               .formatted(name, keys.replica().residentBytes(), resident.bytesMax()));
     }
+    return quotaShortage();
+  }
+
+  /// As [#shortage], for the quota alone.
+  public Optional<String> quotaShortage() {
     long used = bytesInUse();
     return quota().isReached(used)
         ? Optional.of(
