@@ -16,7 +16,7 @@ class HtmlExportTest {
   }
 
   @Test
-  void the_file_contains_all_modules_and_loads_nothing() throws IOException {
+  void the_file_contains_all_modules_that_need_no_cluster_and_loads_nothing() throws IOException {
     String file = export("{}");
     assertThat(file).doesNotContainPattern("(src|href)=\"(?!data:)").contains("default-src 'none'");
     assertThat(
@@ -25,7 +25,10 @@ class HtmlExportTest {
                 .results()
                 .map((MatchResult module) ->
                     new String(Base64.getDecoder().decode(module.group(1)))))
-        .hasSameSizeAs(PageFiles.modules().keySet())
+        .hasSameSizeAs(
+            PageFiles.modules().values().stream()
+                .filter(name -> !PageFiles.isClusterModule(name))
+                .toList())
         .contains(new String(PageFiles.read("preact.js")));
   }
 
