@@ -137,6 +137,12 @@
 # Additional addresses for metrics and health.
 #listen-metrics-urls: ''
 
+# Requests that take longer are logged.
+#warning-unary-request-duration: 300ms
+
+# Requests that take longer to apply or to read are logged.
+#warning-apply-duration: 100ms
+
 # ---- Logging
 
 # Logging library. The only allowed value selects the server's own.
@@ -199,6 +205,10 @@
 # Preference of this server as a leader. A leader with a lower priority transfers its leadership to
 # this server.
 #quorate-leader-priority: 0
+
+# Requests that a keyspace may always have in progress while others are active. 0 holds no request
+# back.
+#quorate-keyspace-window: 32
 
 # Speed limit for fetching snapshots from other servers, for all keyspaces together, in MiB per
 # second.

@@ -34,7 +34,7 @@ final class PrefixTree {
     PrefixTree node = this;
     node.count(weighted);
     for (ByteString step : path(weighted.sample().keys())) {
-      node = node.children.computeIfAbsent(step, PrefixTree::new);
+      node = node.children.computeIfAbsent(step, _ -> new PrefixTree(step));
       node.count(weighted);
     }
   }
