@@ -146,6 +146,7 @@ class ZooKeeperSettingsTest {
     }
   }
 
+  /// To be called when the server runs. Earlier, another test may still be initializing logback.
   private static ListAppender<ILoggingEvent> captureAudit() {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
@@ -159,9 +160,10 @@ class ZooKeeperSettingsTest {
 
   @Test
   void the_common_audit_log_has_logins_and_acls_but_no_other_writes() throws IOException {
-    ListAppender<ILoggingEvent> lines = captureAudit();
+    ListAppender<ILoggingEvent> lines;
     try (TestServer server = start("--audit-log=stderr");
         RawTreeClient client = RawTreeClient.connected(port)) {
+      lines = captureAudit();
       client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));
       client.call(RawTreeClient.CREATE, new Record().text("/n").text("").open().i32(0));
       client.call(RawTreeClient.SET_ACL, new Record().text("/n").open().i32(-1));
@@ -181,9 +183,10 @@ class ZooKeeperSettingsTest {
 
   @Test
   void the_audit_log_names_who_has_changed_what_without_secrets() throws IOException {
-    ListAppender<ILoggingEvent> lines = captureAudit();
+    ListAppender<ILoggingEvent> lines;
     try (TestServer server = start("--zookeeper-audit-log=stderr");
         RawTreeClient client = RawTreeClient.connected(port)) {
+      lines = captureAudit();
       client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));
       client.call(RawTreeClient.CREATE, new Record().text("/n-").text("").open().i32(3));
       client.call(
