@@ -107,8 +107,7 @@ class TroubleshootingProcessTest {
 
   @Test
   void the_console_names_all_three() throws Exception {
-    try (Console console =
-        new Console(List.of(login("root", 0)), OptionalInt.of(0), false)) {
+    try (Console console = new Console(List.of(login("root", 0)), OptionalInt.of(0), false)) {
       hammerAndList(10);
 
       assertNamesBusyClients(get(console.address(), "/api/activity?seconds=60"));
