@@ -21,9 +21,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// The console as `--endpoints` opens it, in a real browser.
 @SystemTest
+@ResourceLock("browser")
 class ClusterPagesBrowserTest {
   @RegisterExtension
   static final QuorateServer SERVER = QuorateServer.start(1, "--zookeeper-listen=127.0.0.1:0");
