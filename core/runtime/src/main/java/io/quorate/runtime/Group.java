@@ -237,6 +237,13 @@ public final class Group<S extends StateMachine<R>, R> {
     }
   }
 
+  /// How much this replica has stored of the snapshot that it fetches; 0 without a fetch. To be
+  /// called on the node's thread.
+  @API(status = INTERNAL)
+  public long fetchedBytes() {
+    return replica.fetchedBytes();
+  }
+
   /// Whether this node's log has room for commands. To be called on the node's thread.
   @API(status = INTERNAL)
   public boolean hasLogRoom() {

@@ -928,6 +928,16 @@ class SnapshotsTest {
   }
 
   @Test
+  void a_replica_reports_how_much_it_has_fetched() throws IOException {
+    TestNode node = fetching();
+    Source source = new Source(3, 32, "word");
+    node.receive(TWO, source.block(0));
+    assertThat(node.group().fetchedBytes()).isEqualTo(source.block(0).content().length());
+    source.answer(node);
+    assertThat(node.group().fetchedBytes()).isZero();
+  }
+
+  @Test
   void a_damaged_block_is_requested_again() throws IOException {
     TestNode node = fetching();
     Source source = new Source(3, 32, "word");

@@ -538,6 +538,10 @@ public final class Replica<S extends StateMachine<R>, R> {
     return snapshots.isBeingFetched();
   }
 
+  public long fetchedBytes() {
+    return snapshots.fetchedBytes();
+  }
+
   public void shortenLog() {
     snapshots.shortenLog();
   }

@@ -121,6 +121,11 @@ public final class SnapshotFetcher {
     return current == null ? 0 : current.index;
   }
 
+  /// How much of the arriving snapshot is stored; 0 without a fetch.
+  public long fetchedBytes() {
+    return current == null ? 0 : current.storedBytes;
+  }
+
   // ---- messages and time
 
   public void arrived(NodeId from, SnapshotBlock block) {

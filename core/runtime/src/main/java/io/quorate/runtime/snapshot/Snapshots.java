@@ -301,6 +301,10 @@ public final class Snapshots {
     return !disk.isLogFull() && (sender.isSending() || engine.hasCatchingUpFollower());
   }
 
+  public long fetchedBytes() {
+    return fetcher.fetchedBytes();
+  }
+
   /// The node's log has grown too long because of this group, so it has to keep nothing. If the
   /// newest snapshot covers everything, it may be another member's: then the entries may have come
   /// by the log as well, and may not be durable there yet.

@@ -14,6 +14,7 @@ import java.util.List;
 record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
   /// @param voters empty if the replica has not joined its group yet
   /// @param operationsPerSecond the average of some minutes
+  /// @param fetchedBytes of the snapshot that the replica is fetching
   record Replica(
       long group,
       long epoch,
@@ -21,7 +22,8 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
       long configurationIndex,
       List<NodeId> voters,
       long bytes,
-      long operationsPerSecond) {}
+      long operationsPerSecond,
+      long fetchedBytes) {}
 
   Bytes encode() {
     Encoder out = new Encoder().flag(acceptsReplicas).u32(replicas.size());
@@ -29,7 +31,7 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
       out.u64(replica.group).u64(replica.epoch).flag(replica.leads).u64(replica.configurationIndex);
       out.u16(replica.voters.size());
       replica.voters.forEach(voter -> out.u64(voter.value()));
-      out.u64(replica.bytes).u64(replica.operationsPerSecond);
+      out.u64(replica.bytes).u64(replica.operationsPerSecond).u64(replica.fetchedBytes);
     }
     return out.toBytes();
   }
@@ -40,7 +42,15 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
     List<Replica> replicas = new ArrayList<>();
     for (int count = in.u32(); count > 0; count--) {
       replicas.add(
-          new Replica(in.u64(), in.u64(), in.flag(), in.u64(), readVoters(in), in.u64(), in.u64()));
+          new Replica(
+              in.u64(),
+              in.u64(),
+              in.flag(),
+              in.u64(),
+              readVoters(in),
+              in.u64(),
+              in.u64(),
+              in.u64()));
     }
     return new MemberReport(acceptsReplicas, replicas);
   }

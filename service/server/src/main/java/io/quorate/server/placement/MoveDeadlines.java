@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongUnaryOperator;
 
 /// Limits the time in which the target of a move must become a voter. A member that misses a
 /// deadline accepts no replicas for a while, so the [Planner] cancels its moves and chooses others.
 ///
-/// Time counts only while the target answers and the group has a leader. Each miss doubles the
-/// member's next limit and pause, so a slow transfer succeeds in a later attempt.
+/// Time counts only while the target answers and the group has a leader. It begins anew whenever
+/// the target has more of a snapshot than ever before in this move. So a transfer may be slow, but
+/// may not start over forever. Each miss doubles the member's next limit and pause.
 final class MoveDeadlines {
   private static final Duration LIMIT_MIN = Duration.ofMinutes(2);
   private static final long BYTES_PER_SECOND = 4 << 20;
@@ -24,20 +24,24 @@ final class MoveDeadlines {
 
   private record Target(long group, NodeId member) {}
 
+  private record Wait(Duration time, long fetchedBytesMax) {
+    Wait plusNanos(long nanos) {
+      return new Wait(time.plusNanos(nanos), fetchedBytesMax);
+    }
+  }
+
   private final Map<NodeId, Integer> factors = new HashMap<>();
   private final Map<NodeId, Long> pausedUntilNanos = new HashMap<>();
-  private Map<Target, Duration> waits = Map.of();
+  private Map<Target, Wait> waits = Map.of();
   private long lastRoundNanos;
 
   /// To be called in each round. Returns the deadlines that have just been missed.
-  ///
-  /// @param bytes the size of a group
   List<Miss> advance(
-      long nowNanos, List<MemberState> members, List<GroupState> groups, LongUnaryOperator bytes) {
+      long nowNanos, List<MemberState> members, List<GroupState> groups, PlacementReport report) {
     long elapsedNanos = nowNanos - lastRoundNanos;
     lastRoundNanos = nowNanos;
     pausedUntilNanos.values().removeIf(end -> nowNanos - end >= 0);
-    Map<Target, Duration> earlier = waits;
+    Map<Target, Wait> earlier = waits;
     waits = new HashMap<>();
     List<Miss> misses = new ArrayList<>();
     for (GroupState group : groups) {
@@ -46,17 +50,18 @@ final class MoveDeadlines {
           continue;
         }
         Target target = new Target(group.number(), member.id());
-        Duration before = earlier.get(target);
-        Duration waited =
-            before == null
-                ? Duration.ZERO
+        Wait before = earlier.get(target);
+        long fetchedBytes = report.fetchedBytes(group.number(), member.id());
+        Wait waited =
+            before == null || fetchedBytes > before.fetchedBytesMax
+                ? new Wait(Duration.ZERO, fetchedBytes)
                 : before.plusNanos(member.isUp() && group.hasLeader() ? elapsedNanos : 0);
         waits.put(target, waited);
         Duration limit =
             LIMIT_MIN
-                .plusSeconds(bytes.applyAsLong(group.number()) / BYTES_PER_SECOND)
+                .plusSeconds(report.bytesInUse(group.number()).orElse(0L) / BYTES_PER_SECOND)
                 .multipliedBy(factorOf(member.id()));
-        if (waited.compareTo(limit) >= 0) {
+        if (waited.time.compareTo(limit) >= 0) {
           misses.add(new Miss(group.number(), member.id(), limit, pause(member.id(), nowNanos)));
         }
       }

@@ -73,6 +73,17 @@ public final class PlacementReport {
     return Optional.ofNullable(newest.get(group)).map(MemberReport.Replica::bytes);
   }
 
+  /// How much a member has of the snapshot that it fetches; 0 without a fetch or an answer.
+  long fetchedBytes(long group, NodeId member) {
+    MemberReport answer = answers.get(member);
+    return answer == null
+        ? 0
+        : answer.replicas().stream()
+            .filter(replica -> replica.group() == group)
+            .mapToLong(MemberReport.Replica::fetchedBytes)
+            .sum();
+  }
+
   /// The best members for a new keyspace.
   public SortedSet<NodeId> founders(ClusterState state, int replicas) {
     return new Planner(

@@ -101,10 +101,7 @@ public final class PlacementRounds {
     List<GroupState> groups = new ArrayList<>(report.keyspaces(basis));
     groups.addFirst(ownGroups(members.size()));
     PlacementSettings settings = state.placementSettings();
-    deadlines
-        .advance(
-            scheduler.nanoTime(), members, groups, group -> report.bytesInUse(group).orElse(0L))
-        .forEach(this::warn);
+    deadlines.advance(scheduler.nanoTime(), members, groups, report).forEach(this::warn);
     new Planner(members.stream().map(deadlines::restrict).toList(), groups)
         .next(settings.paused() ? 0 : settings.concurrentMoves())
         .filter(_ -> cluster.status().engine().leads())

@@ -54,7 +54,8 @@ public final class ReplicaReporter {
               status.configurationIndex(),
               status.configuration().voters(),
               keyspace.size().bytesInUse(),
-              Math.round(rate.perSecond)));
+              Math.round(rate.perSecond),
+              keyspace.keys().group().fetchedBytes()));
     }
     return new MemberReport(acceptsReplicas.getAsBoolean(), replicas);
   }

@@ -9,6 +9,7 @@ import io.quorate.server.placement.Planner.Move;
 import io.quorate.server.placement.Planner.Reason;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -198,11 +199,37 @@ class PlannerTest {
     assertThat(targetsAt(2260, deadlines)).contains(ids(1));
   }
 
-  /// A round in which each group has 40 MiB.
+  @Test
+  void a_slow_transfer_is_cancelled_only_when_it_gets_no_further() {
+    MoveDeadlines deadlines = new MoveDeadlines();
+    addMembers("", "", "");
+    addGroup(2, 1, ids(1));
+    begin(planner().next(1).orElseThrow());
+
+    for (int second = 0; second <= 3000; second += 10) {
+      assertThat(targetsAt(second, (long) (second / 100) << 20, deadlines)).isEmpty();
+    }
+    assertThat(targetsAt(3100, 1 << 20, deadlines)).isEmpty();
+    assertThat(targetsAt(3130, 2 << 20, deadlines)).contains(ids(1));
+  }
+
   private Optional<Set<NodeId>> targetsAt(long second, MoveDeadlines deadlines) {
+    return targetsAt(second, 0, deadlines);
+  }
+
+  /// A round in which the only group has 40 MiB at member 1, and member 2 fetches it.
+  private Optional<Set<NodeId>> targetsAt(long second, long fetchedBytes, MoveDeadlines deadlines) {
     List<MemberState> polled = List.copyOf(members.values());
     List<GroupState> all = List.copyOf(groups.values());
-    deadlines.advance(second * 1_000_000_000, polled, all, _ -> 40 << 20);
+    long group = all.getFirst().number();
+    var source = new MemberReport.Replica(group, 1, true, 1, List.copyOf(ids(1)), 40 << 20, 0, 0);
+    var target = new MemberReport.Replica(group, 1, false, 0, List.of(), 0, 0, fetchedBytes);
+    PlacementReport report =
+        new PlacementReport(
+            Map.of(
+                new NodeId(1), new MemberReport(true, List.of(source)),
+                new NodeId(2), new MemberReport(true, List.of(target))));
+    deadlines.advance(second * 1_000_000_000, polled, all, report);
     return new Planner(polled.stream().map(deadlines::restrict).toList(), all)
         .next(1)
         .map(Planner.Move::targets);
