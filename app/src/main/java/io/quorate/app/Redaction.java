@@ -14,8 +14,8 @@ final class Redaction {
   private static final List<Pattern> SECRETS =
       List.of(
           // The keys of slow requests and audit lines, in both log formats.
-          Pattern.compile("(\"(?:key|range[-_]end)\":\")(?:[^\"\\\\\\n]|\\\\.)*+"),
-          Pattern.compile("( (?:key|range[-_]end)=)\\S+"),
+          Pattern.compile("(\"(?:key|range[-_]end|znode)\":\")(?:[^\"\\\\\\n]|\\\\.)*+"),
+          Pattern.compile("( (?:key|range[-_]end|znode)=)(?:\"(?:[^\"\\\\\\n]|\\\\.)*+\"|\\S+)"),
           // A key may contain any text, so the last end counts.
           Pattern.compile(
               "(values of the keys ).*(?=; write them again|, and commands that need them wait)"),

@@ -38,6 +38,8 @@ class SupportCommandTest {
             {"level":"WARN","message":"keyspace shop has lost values of the keys hunter2, a; write them again, then compact"}
             {"level":"WARN","message":"keyspace shop lacks values of the keys hunter2, a; write them again hunter2, and commands that need them wait; start the members c, which may have them, or remove them"}
             administrative change role=a key=hunter2 range_end=hunter2 result=success
+            audit znode="/a hunter2" operation=create
+            {"msg":"audit","znode":"/hunter2"}
             cannot reach http://ann:hunter2@10.0.0.1:2379/
             password=hunter2 and "password": "hunter2 b" and Authorization: Bearer hunter2
             quorate get k --password hunter2

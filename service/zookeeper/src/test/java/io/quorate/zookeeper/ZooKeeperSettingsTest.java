@@ -188,6 +188,7 @@ class ZooKeeperSettingsTest {
         RawTreeClient client = RawTreeClient.connected(port)) {
       lines = captureAudit();
       client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));
+      client.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("password-alone"));
       client.call(RawTreeClient.CREATE, new Record().text("/n-").text("").open().i32(3));
       client.call(
           RawTreeClient.SET_ACL,

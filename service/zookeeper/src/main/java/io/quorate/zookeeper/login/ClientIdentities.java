@@ -157,12 +157,23 @@ public final class ClientIdentities {
     }
   }
 
-  /// The identities as clients and the audit log see them: without the hashes of passwords.
+  /// The identities as their client sees them: without the hashes of passwords.
   public static List<Identity> shown(List<Identity> identities) {
     return identities.stream()
         .filter(each -> !each.equals(WITHOUT_ACLS))
         .map(each ->
             each.scheme().equals(DIGEST) ? new Identity(DIGEST, each.id().split(":", 2)[0]) : each)
         .toList();
+  }
+
+  /// The identities as logs and operators see them. A digest login without a colon is left out,
+  /// because its name is its whole secret.
+  public static List<Identity> logged(List<Identity> identities) {
+    return shown(identities.stream().filter(each -> !isPasswordAlone(each)).toList());
+  }
+
+  private static boolean isPasswordAlone(Identity identity) {
+    return identity.scheme().equals(DIGEST)
+        && digest(Bytes.utf8(identity.id().split(":", 2)[0])).equals(identity.id());
   }
 }

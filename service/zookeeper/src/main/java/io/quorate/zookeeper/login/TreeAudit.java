@@ -98,7 +98,7 @@ public final class TreeAudit {
 
   private Stream<AuditLine> lines(long session, Write write) {
     List<TreeChange> changes = changes(write.request);
-    List<Identity> identities = ClientIdentities.shown(write.request.identities());
+    List<Identity> identities = ClientIdentities.logged(write.request.identities());
     String user =
         identities.stream()
             .map(Identity::id)

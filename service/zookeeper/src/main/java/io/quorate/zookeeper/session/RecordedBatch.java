@@ -122,7 +122,7 @@ final class RecordedBatch {
     /// The user is the client's last login. The first identity is its IP address.
     @Override
     public Requester requester() {
-      List<Identity> shown = ClientIdentities.shown(received.identities());
+      List<Identity> shown = ClientIdentities.logged(received.identities());
       return new Requester(address, shown.size() > 1 ? shown.getLast().id() : "");
     }
 
