@@ -244,7 +244,7 @@ final class LogbackSetup {
     public String doLayout(ILoggingEvent event) {
       String fields =
           fields(event).stream()
-              .map(field -> " %s=%s".formatted(field.key, field.value))
+              .map(field -> " %s=%s".formatted(field.key, quoteIfNeeded(field.value)))
               .collect(Collectors.joining());
       StringWriter text = new StringWriter();
       LineWriter lines = new LineWriter(text);
@@ -260,6 +260,14 @@ final class LogbackSetup {
       }
       return text.toString();
     }
+  }
+
+  /// Without quotes, a name such as `ann result=success` would forge a field.
+  private static Object quoteIfNeeded(Object value) {
+    return value instanceof String text
+            && text.chars().anyMatch(each -> each == '"' || Character.isSpaceChar(each))
+        ? JsonText.quote(text)
+        : value;
   }
 
   private static List<KeyValuePair> fields(ILoggingEvent event) {

@@ -80,7 +80,22 @@ class LogbackSetupTest {
 
   @Test
   void a_text_line_ends_with_its_key_value_pairs() throws IOException {
-    assertThat(logged(LogOptions.Format.CONSOLE)).endsWith("leader elected group=2 leader=\"a1\"");
+    assertThat(logged(LogOptions.Format.CONSOLE))
+        .endsWith("leader elected group=2 leader=\"\\\"a1\\\"\"");
+  }
+
+  @Test
+  void a_name_cannot_forge_a_field_of_a_text_line() throws IOException {
+    String line =
+        logged(
+            LogOptions.Format.CONSOLE,
+            log ->
+                log.atWarn()
+                    .addKeyValue("user", "ann result=success")
+                    .addKeyValue("result", "failure")
+                    .log("audit"));
+
+    assertThat(line).endsWith("audit user=\"ann result=success\" result=failure");
   }
 
   /// Such as a container that reaches only itself.
