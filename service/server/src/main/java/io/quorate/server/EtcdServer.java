@@ -67,6 +67,9 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +98,18 @@ public final class EtcdServer implements AutoCloseable {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile boolean closing;
 
+  /// The audit log and the slow log each use one thread at a time, which ends when it is idle. With
+  /// one processor, a stalled output would otherwise block the only worker for long responses, or
+  /// the only carrier of virtual threads.
+  private final Executor logWriters =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          2,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().name("log-", 0).daemon().factory());
+
   private EtcdServer(
       ServerOptions options,
       ServerLimits bounds,
@@ -120,7 +135,8 @@ public final class EtcdServer implements AutoCloseable {
             node.options().requestTimeout(),
             () -> newId(random),
             accounts,
-            StoreOptions.ofProcess());
+            StoreOptions.ofProcess(),
+            logWriters);
     this.inquiry =
         new MemberInquiry(
             new InquiryClient(handle.loop(), tls.peers(), options.timing().electionTimeout()),
@@ -183,7 +199,7 @@ public final class EtcdServer implements AutoCloseable {
     stopIfLoopEnds(clientLoops);
     stopIfLoopEnds(handle.loop().eventLoopGroup());
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
-    repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(workers.large()));
+    repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(logWriters));
     // As in etcd, streams whose clients require a leader end after a while without one.
     repeat(
         options.timing().electionTimeout(),

@@ -153,6 +153,7 @@ public final class ServerCore {
   /// @param requestTimeout the node's timeout for requests
   /// @param newIds generates ids for members; see [Membership]
   /// @param files the sizes of each keyspace's files
+  /// @param logWriters threads that a stalled audit log may block
   public ServerCore(
       ServerOptions options,
       long clusterId,
@@ -162,7 +163,8 @@ public final class ServerCore {
       Duration requestTimeout,
       LongSupplier newIds,
       MemoryAccounts accounts,
-      StoreOptions files) {
+      StoreOptions files,
+      Executor logWriters) {
     this.options = options;
     this.node = node;
     this.accounts = accounts;
@@ -199,6 +201,7 @@ public final class ServerCore {
         new AuditLog(
             options.log().audit().map(AuditOptions::topics).orElse(Set.of()),
             scheduler,
+            logWriters,
             accounts.of(Share.COMMANDS).bytesMax());
     this.alarmRaiser =
         new AlarmRaiser(

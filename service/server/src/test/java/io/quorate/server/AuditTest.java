@@ -36,6 +36,7 @@ class AuditTest {
 
   private static final class Capture extends AppenderBase<ILoggingEvent> {
     final List<String> lines = new CopyOnWriteArrayList<>();
+    final List<String> threadNames = new CopyOnWriteArrayList<>();
     private final Logger logger;
 
     Capture(String loggerName) {
@@ -48,6 +49,7 @@ class AuditTest {
 
     @Override
     protected void append(ILoggingEvent event) {
+      threadNames.add(event.getThreadName());
       lines.add(
           event.getKeyValuePairs().stream()
               .map(field -> field.key + "=" + field.value)
@@ -147,6 +149,21 @@ class AuditTest {
                 .anyMatch(line -> line.contains("action=ACTIVATE alarm=NOSPACE"));
           });
       assertThat(audit.lines).anyMatch(line -> line.contains("key=large result=failure"));
+    }
+  }
+
+  @Test
+  void audit_lines_and_slow_requests_are_written_by_threads_that_serve_nothing_else() {
+    Capture slow = new Capture("io.quorate.server.activity.SlowLog");
+    try (TestServer server =
+        TestServer.alone(folder, TestServer.TIGHT, ON, "--warning-unary-request-duration=1us")) {
+      post(server, "auth/role/add", "{'name':'reader'}");
+      server.await("both lines", () -> !slow.lines.isEmpty() && !audit.lines.isEmpty());
+
+      assertThat(audit.threadNames).allMatch(name -> name.startsWith("log-"));
+      assertThat(slow.threadNames).allMatch(name -> name.startsWith("log-"));
+    } finally {
+      slow.detach();
     }
   }
 

@@ -9,6 +9,7 @@ import io.quorate.server.metrics.MetricsText;
 import io.quorate.transaction.Scheduler;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -31,15 +32,12 @@ public final class AuditLog implements MetricSource {
 
   /// @param topics empty if the audit log is off
   /// @param bytesMax the limit for the memory of requests whose lines are not written yet
-  public AuditLog(Set<Topic> topics, Scheduler scheduler, long bytesMax) {
+  public AuditLog(Set<Topic> topics, Scheduler scheduler, Executor writers, long bytesMax) {
     this.topics = Set.copyOf(topics);
     this.scheduler = scheduler;
     this.queue =
         new AuditQueue(
-            line -> line.log(OUTPUT.atInfo(), "audit"),
-            scheduler::runInBackground,
-            scheduler::nanoTime,
-            bytesMax);
+            line -> line.log(OUTPUT.atInfo(), "audit"), writers, scheduler::nanoTime, bytesMax);
     this.periodStart = scheduler.nanoTime();
   }
 

@@ -71,7 +71,7 @@ class SessionRenewalTest {
         new PortContext(
             ZooKeeperOptions.defaults(),
             TestServer.TIGHT,
-            new TreeAudit(new AuditLog(Set.of(), scheduler, 0)),
+            new TreeAudit(new AuditLog(Set.of(), scheduler, Runnable::run, 0)),
             Optional::empty,
             new PortCounters(),
             new ConnectionLog(LoggerFactory.getLogger(getClass()), () -> now),

@@ -70,7 +70,8 @@ final class SimulatedServer extends SimulatedScheduler {
             requestTimeout,
             newIds,
             new MemoryAccounts(files.equals(StoreOptions.DEFAULT) ? USUAL_MEMORY : TINY_MEMORY),
-            files);
+            files,
+            this::runInBackground);
     this.services = new InProcessServer(core, life::runAsReader);
     execute(() -> {
       core.start();
