@@ -26,25 +26,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// Quorate's `Activity` service, used by `quorate top` and the console. Answers from local state,
 /// and also while the node's thread is stuck: then the response says what it lacks.
-///
-/// @param hosted the keyspaces of which this member has a replica, the default one first
 @SuppressWarnings("exports") // only the server uses it
-public record ActivityService(
-    String memberName,
-    CallRecorder recorder,
-    Supplier<List<Keyspace>> hosted,
-    WatchService watches,
-    GroupHost node,
-    MemoryAccounts accounts,
-    WorkerThreads workers) {
+public final class ActivityService {
   private static final int DEFAULT_WINDOW_SECONDS = 10;
   private static final int WATCHERS_MAX = 20;
   private static final int OMISSIONS_MAX = 5;
   private static final long SEARCH_TIMEOUT_MILLIS = 1000;
+
+  private final String memberName;
+  private final CallRecorder recorder;
+  private final Supplier<List<Keyspace>> hosted;
+  private final WatchService watches;
+  private final GroupHost node;
+  private final MemoryAccounts accounts;
+  private final WorkerThreads workers;
+  private final SharedSearches<ActivityResponse> running = new SharedSearches<>();
+
+  /// @param hosted the keyspaces of which this member has a replica, the default one first
+  public ActivityService(
+      String memberName,
+      CallRecorder recorder,
+      Supplier<List<Keyspace>> hosted,
+      WatchService watches,
+      GroupHost node,
+      MemoryAccounts accounts,
+      WorkerThreads workers) {
+    this.memberName = memberName;
+    this.recorder = recorder;
+    this.hosted = hosted;
+    this.watches = watches;
+    this.node = node;
+    this.accounts = accounts;
+    this.workers = workers;
+  }
 
   public UnaryMethod<ActivityRequest, ActivityResponse> method() {
     return new UnaryMethod<>(ActivityGrpc.getRecentMethod(), this::recent);
@@ -70,7 +87,7 @@ public record ActivityService(
     List<CompletableFuture<ActivityResponse>> searches =
         hosted.get().stream()
             .filter(keyspace -> isShown.test(keyspace.entry().group()))
-            .flatMap(keyspace -> Stream.of(findLocks(keyspace), findWatchers(keyspace)))
+            .map(keyspace -> running.joinOrBegin(keyspace.entry().group(), () -> search(keyspace)))
             .toList();
     Runnable respond =
         () -> {
@@ -94,6 +111,13 @@ public record ActivityService(
             window.samples().stream().filter(each -> isShown.test(each.sample().group())).toList())
         .writeTo(response, window.end());
     return response;
+  }
+
+  private CompletableFuture<ActivityResponse> search(Keyspace keyspace) {
+    return findLocks(keyspace)
+        .thenCombine(
+            findWatchers(keyspace),
+            (locks, watchers) -> locks.toBuilder().mergeFrom(watchers).build());
   }
 
   private CompletableFuture<ActivityResponse> findLocks(Keyspace keyspace) {

@@ -50,7 +50,9 @@ final class LockSearch {
   private final RequestActivity activity;
   private final CompletableFuture<List<HeldLock>> result = new CompletableFuture<>();
   private final LongRead read;
-  private final Map<Long, Iterable<Bytes>> keysByLease = new LinkedHashMap<>();
+
+  /// Emptied at the end, because a cancelled search may stay in the queue of its thread for long.
+  private volatile Map<Long, Iterable<Bytes>> keysByLease = Map.of();
 
   LockSearch(Keyspace keyspace, RequestActivity activity) {
     this.keyspace = keyspace;
@@ -76,22 +78,28 @@ final class LockSearch {
                 call.answerBy(readers, () -> search(call));
               }
             });
-    var _ = result.whenComplete((_, _) -> read.end());
+    var _ =
+        result.whenComplete((_, _) -> {
+          read.end();
+          keysByLease = Map.of();
+        });
     return result;
   }
 
   /// Runs on the node's thread, and reads no key. Returns false if there are too many leases.
   private boolean capture(KvStore store) {
-    if (store.leasesAfter(0).isEmpty()) {
+    if (result.isDone() || store.leasesAfter(0).isEmpty()) {
       return true;
     }
     var _ = read.begin(store);
+    Map<Long, Iterable<Bytes>> captured = new LinkedHashMap<>();
     for (Lease lease : store.leasesAfter(0)) {
-      if (keysByLease.size() == LEASES_MAX) {
+      if (captured.size() == LEASES_MAX) {
         return false;
       }
-      keysByLease.put(lease.id(), store.keysOf(lease.id()));
+      captured.put(lease.id(), store.keysOf(lease.id()));
     }
+    keysByLease = captured;
     return true;
   }
 
