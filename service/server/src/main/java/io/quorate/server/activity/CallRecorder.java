@@ -11,7 +11,6 @@ import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.UnlockRequest;
@@ -23,6 +22,7 @@ import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.ReadAgainRequest;
 import io.quorate.grpc.ClientAddress;
 import io.quorate.server.activity.FinishedRequest.Kind;
+import io.quorate.server.admission.RequestKind;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Caller;
 import io.quorate.server.auth.Credentials;
@@ -31,7 +31,6 @@ import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.UnaryMethod;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the unary calls of gRPC and of the JSON gateway to the [RequestActivity].
@@ -99,7 +98,7 @@ public record CallRecorder(RequestActivity activity, AuthStore users, Logins log
     return switch (request) {
       case PutRequest _ -> Kind.WRITE;
       case RangeRequest _ -> Kind.READ;
-      case TxnRequest txn -> writes(txn) ? Kind.WRITE : Kind.READ;
+      case TxnRequest txn -> RequestKind.isReadOnly(txn) ? Kind.READ : Kind.WRITE;
       case DeleteRangeRequest _,
           CompactionRequest _,
           LeaseGrantRequest _,
@@ -115,18 +114,5 @@ public record CallRecorder(RequestActivity activity, AuthStore users, Logins log
       case LockRequest _, CampaignRequest _ -> Kind.WAIT;
       default -> Kind.READ;
     };
-  }
-
-  private static boolean writes(TxnRequest txn) {
-    return writes(txn.getSuccessList()) || writes(txn.getFailureList());
-  }
-
-  private static boolean writes(List<RequestOp> operations) {
-    for (RequestOp each : operations) {
-      if (each.hasRequestTxn() ? writes(each.getRequestTxn()) : !each.hasRequestRange()) {
-        return true;
-      }
-    }
-    return false;
   }
 }

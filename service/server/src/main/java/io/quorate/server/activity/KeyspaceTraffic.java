@@ -1,6 +1,7 @@
 package io.quorate.server.activity;
 
 import io.quorate.server.activity.FinishedRequest.Kind;
+import io.quorate.server.metrics.Histogram;
 import io.quorate.server.metrics.MetricsText;
 import java.util.EnumMap;
 import java.util.List;
@@ -14,11 +15,6 @@ import java.util.stream.Stream;
 public final class KeyspaceTraffic {
   private static final String LABEL = "keyspace";
 
-  /// The bounds double from 0.5 ms to 8.192 s, and the last bucket has none.
-  private static final int BUCKETS = 16;
-
-  private static final long FIRST_BOUND_NANOS = 500_000;
-
   final String name;
   final long group;
 
@@ -26,8 +22,9 @@ public final class KeyspaceTraffic {
   private final LongAdder failures = new LongAdder();
   private final LongAdder receivedBytes = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();
-  private final LongAdder totalNanos = new LongAdder();
-  private final List<LongAdder> durations = Stream.generate(LongAdder::new).limit(BUCKETS).toList();
+
+  /// From 0.5 ms to 8.192 s.
+  private final Histogram durations = new Histogram(500_000, 15, 1e9);
 
   KeyspaceTraffic(String name, long group) {
     this.name = name;
@@ -43,17 +40,8 @@ public final class KeyspaceTraffic {
       failures.increment();
     }
     if (request.kind() != Kind.WAIT) {
-      int bucket = 0;
-      while (durationNanos > boundNanos(bucket)) {
-        bucket++;
-      }
-      durations.get(bucket).increment();
-      totalNanos.add(durationNanos);
+      durations.add(durationNanos);
     }
-  }
-
-  private static long boundNanos(int bucket) {
-    return bucket == BUCKETS - 1 ? Long.MAX_VALUE : FIRST_BOUND_NANOS << bucket;
   }
 
   static void write(List<KeyspaceTraffic> all, MetricsText text) {
@@ -84,9 +72,6 @@ public final class KeyspaceTraffic {
         "quorate_keyspace_request_duration_seconds",
         MetricsText.Kind.HISTOGRAM,
         "Duration of reads and writes.");
-    for (KeyspaceTraffic each : all) {
-      List<Long> counts = each.durations.stream().map(LongAdder::sum).toList();
-      text.durations(counts, KeyspaceTraffic::boundNanos, each.totalNanos.sum(), LABEL, each.name);
-    }
+    all.forEach(each -> each.durations.writeTo(text, LABEL, each.name));
   }
 }

@@ -26,7 +26,7 @@ import io.quorate.server.keyspace.request.ReadOptions;
 import java.util.List;
 
 /// What a request is to the limits of its keyspace.
-enum RequestKind {
+public enum RequestKind {
   /// A read that the replica answers alone.
   LOCAL_READ,
 
@@ -68,6 +68,11 @@ enum RequestKind {
       case LockRequest _, CampaignRequest _, CommitRequest _, ReadAgainRequest _ -> BLOCKING;
       default -> UNLIMITED;
     };
+  }
+
+  /// Whether neither branch puts or deletes a key.
+  public static boolean isReadOnly(TxnRequest txn) {
+    return ofTxn(txn) == READ;
   }
 
   private static RequestKind ofTxn(TxnRequest txn) {

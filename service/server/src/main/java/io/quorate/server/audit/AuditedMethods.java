@@ -3,10 +3,10 @@ package io.quorate.server.audit;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.etcd.AlarmRequest;
 import io.quorate.api.etcd.DowngradeRequest;
-import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
+import io.quorate.server.admission.RequestKind;
 import io.quorate.server.flags.AuditOptions.Topic;
 import java.util.Optional;
 import java.util.Set;
@@ -62,13 +62,7 @@ public final class AuditedMethods {
           downgrade.getAction() == DowngradeRequest.DowngradeAction.VALIDATE;
       case ConfigurePlacementRequest placement -> placement.getPolicy().getSerializedSize() == 0;
       case ContinueRestoreRequest part -> !part.getLast();
-      case TxnRequest txn ->
-          txn.getSuccessList().stream().allMatch(AuditedMethods::isExempt)
-              && txn.getFailureList().stream().allMatch(AuditedMethods::isExempt);
-      case RequestOp operation ->
-          operation.hasRequestTxn()
-              ? isExempt(operation.getRequestTxn())
-              : operation.hasRequestRange();
+      case TxnRequest txn -> RequestKind.isReadOnly(txn);
       default -> false;
     };
   }
