@@ -3,9 +3,17 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.activity.ActivityGrpc;
+import io.quorate.api.activity.ActivityRequest;
+import io.quorate.api.activity.ActivityResponse;
+import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.api.etcd.MemberListResponse;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.Json;
@@ -20,6 +28,7 @@ import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import io.quorate.zookeeper.client.NodeRequest;
 import io.quorate.zookeeper.client.ZooKeeperClient;
+import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -126,6 +135,7 @@ class TopCommandTest {
     Endpoint port = Endpoint.parse(cluster.nodes().getLast().zooKeeperAddress());
     try (ZooKeeperClient client = new ZooKeeperClient(port, TIMEOUT, 0).awaitSession()) {
       client.authenticate("digest", "ann:password");
+      client.authenticate("digest", "password-alone");
       client.call(NodeRequest.create("/jobs", Bytes.wrap(new byte[5000])));
       client.call(NodeRequest.getData("/jobs"));
       client.call(NodeRequest.exists("/none"));
@@ -154,5 +164,58 @@ class TopCommandTest {
     assertThat(partial.out()).contains("Missing " + closed);
     assertThat(top(" --keyspace none").err()).contains("keyspace 'none' does not exist");
     assertThat(top(" --window 2m").err()).contains("--window", "from 1s to 60s");
+  }
+
+  @Test
+  void a_member_is_missing_if_another_server_answers_at_its_address() throws Exception {
+    var named =
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+            .addService(new FirstMember())
+            .addService(new MisleadingList())
+            .build()
+            .start();
+    try {
+      CommandRun run =
+          CommandRun.of(
+              "top --once --command-timeout 30s --endpoints 127.0.0.1:" + named.getPort());
+
+      assertThat(run.out()).contains("1 of 2 members", "member 2 advertises this address");
+      assertThat(run.code()).isOne();
+    } finally {
+      named.shutdownNow();
+    }
+  }
+
+  private static final class FirstMember extends ActivityGrpc.ActivityImplBase {
+    @Override
+    public void recent(ActivityRequest request, StreamObserver<ActivityResponse> client) {
+      client.onNext(ActivityResponse.newBuilder().setMemberId(1).build());
+      client.onCompleted();
+    }
+  }
+
+  /// The address of member 2 belongs to another cluster.
+  private static final class MisleadingList extends ClusterGrpc.ClusterImplBase {
+    @Override
+    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
+      MemberListResponse.Builder list = MemberListResponse.newBuilder();
+      list.addMembersBuilder().setID(2).addClientURLs(cluster.uris().getFirst().toString());
+      client.onNext(list.build());
+      client.onCompleted();
+    }
+  }
+
+  @Test
+  void binary_prefixes_stay_distinct() {
+    for (byte first : new byte[] {-1, -2}) {
+      cluster
+          .nodes()
+          .getFirst()
+          .client()
+          .put(Bytes.wrap(new byte[] {first, '/'}), Bytes.EMPTY)
+          .orElseThrow();
+    }
+
+    assertThat(report().prefixes()).extracting(each -> each.prefix()).contains("\\xff/", "\\xfe/");
   }
 }

@@ -40,7 +40,7 @@ public final class ControlCharacters {
   }
 
   /// All escaped characters are below U+10000.
-  private static boolean isEscaped(int codePoint) {
+  static boolean isEscaped(int codePoint) {
     return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.LINE_SEPARATOR,

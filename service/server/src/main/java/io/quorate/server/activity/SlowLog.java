@@ -1,6 +1,7 @@
 package io.quorate.server.activity;
 
 import io.quorate.bytes.ControlCharacters;
+import io.quorate.bytes.KeyText;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -69,9 +70,9 @@ final class SlowLog {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("method", request.method());
     fields.put("keyspace", request.keyspace());
-    fields.put("key", escape(request.keys().key().toStringUtf8()));
-    fields.put("range-end", escape(request.keys().rangeEnd().toStringUtf8()));
-    fields.put("user", escape(request.requester().user()));
+    fields.put("key", KeyText.escape(request.keys().key().toByteArray()));
+    fields.put("range-end", KeyText.escape(request.keys().rangeEnd().toByteArray()));
+    fields.put("user", ControlCharacters.escape(request.requester().user()));
     fields.put("client", request.requester().address());
     fields.put("status", request.status());
     fields.put("request-bytes", request.receivedBytes());
@@ -84,11 +85,6 @@ final class SlowLog {
       line = line.addKeyValue(field.getKey(), field.getValue());
     }
     line.log("slow request");
-  }
-
-  /// In the log format `console`, a space would begin another field.
-  private static String escape(String text) {
-    return ControlCharacters.escape(text).replace(" ", "\\u0020");
   }
 
   private static String millis(long nanos) {

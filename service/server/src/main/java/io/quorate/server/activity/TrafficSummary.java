@@ -40,7 +40,8 @@ final class TrafficSummary {
 
   /// @param now in the node's nanoseconds
   void writeTo(ActivityResponse.Builder response, long now) {
-    for (Row<String> row : busiest(counted, Sample::method)) {
+    // No method is left out, because clients add these rows up to the totals.
+    for (Row<String> row : allRows(counted, Sample::method)) {
       response
           .addMethodsBuilder()
           .setKeyspace(row.keyspace)
@@ -88,7 +89,7 @@ final class TrafficSummary {
   }
 
   /// The row with the most requests comes first.
-  private static <T> List<Row<T>> busiest(List<Weighted> samples, Function<Sample, T> name) {
+  private static <T> List<Row<T>> allRows(List<Weighted> samples, Function<Sample, T> name) {
     Map<InKeyspace<T>, List<Weighted>> groups = new LinkedHashMap<>();
     for (Weighted each : samples) {
       var key = new InKeyspace<>(each.sample().keyspace(), name.apply(each.sample()));
@@ -98,6 +99,11 @@ final class TrafficSummary {
     groups.forEach(
         (key, group) -> rows.add(new Row<>(key.keyspace, key.name, group, traffic(group))));
     rows.sort(Comparator.comparingLong(row -> -row.traffic.getRequests()));
+    return rows;
+  }
+
+  private static <T> List<Row<T>> busiest(List<Weighted> samples, Function<Sample, T> name) {
+    List<Row<T>> rows = allRows(samples, name);
     rows.subList(Math.min(ROWS_MAX, rows.size()), rows.size())
         .sort(
             Comparator.comparingLong(

@@ -1,7 +1,7 @@
 package io.quorate.server.audit;
 
 import com.google.protobuf.ByteString;
-import java.util.HexFormat;
+import io.quorate.bytes.KeyText;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -48,18 +48,10 @@ public final class AuditLine {
     return withIf(id != 0, name, Long.toHexString(id));
   }
 
-  /// Adds a key, unless it is empty. Spaces, backslashes and bytes other than printable ASCII
-  /// become `\xNN`.
+  /// Adds a key, unless it is empty.
   AuditLine withKey(String name, ByteString key) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < Math.min(key.size(), KEY_BYTES_MAX); i++) {
-      byte next = key.byteAt(i);
-      if (next > ' ' && next <= '~' && next != '\\') {
-        text.append((char) next);
-      } else {
-        text.append("\\x").append(HexFormat.of().toHexDigits(next));
-      }
-    }
+    String text =
+        KeyText.escape(key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray());
     return withIf(!key.isEmpty(), name, text + (key.size() > KEY_BYTES_MAX ? CUT : ""));
   }
 

@@ -173,7 +173,7 @@ class RequestActivityTest {
     finish(call, 412 * MILLI);
     assertThat(flushLog())
         .containsExactly(
-            "method=KV/Put keyspace=default key=a\\n\\u001b[2J\\u0020user=root user=ann"
+            "method=KV/Put keyspace=default key=a\\x0a\\x1b[2J\\x20user=root user=ann"
                 + " client=10.0.0.7:5 status=OK request-bytes=42 response-bytes=0 took=412.000ms"
                 + " admission=10.000ms consensus=300.000ms disk=100.000ms apply=2.000ms");
   }
@@ -226,5 +226,19 @@ class RequestActivityTest {
     groups.remove("quiet");
     activity.forgetDropped();
     assertThat(metrics()).doesNotContain("quiet");
+  }
+
+  @Test
+  void the_methods_of_many_keyspaces_add_up_to_all_requests() {
+    for (int i = 0; i < 150; i++) {
+      groups.put("k" + i, 2000L + i);
+      finish(begin("k" + i, Kind.READ, "c", RequestKeys.NONE, 1), 50 * MILLI);
+    }
+
+    assertThat(
+            report().getMethodsList().stream()
+                .mapToLong(each -> each.getTraffic().getRequests())
+                .sum())
+        .isEqualTo(150);
   }
 }

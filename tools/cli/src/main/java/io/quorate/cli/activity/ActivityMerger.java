@@ -13,6 +13,7 @@ import io.quorate.api.activity.MethodActivity;
 import io.quorate.api.activity.PrefixActivity;
 import io.quorate.api.activity.SlowRequest;
 import io.quorate.api.activity.Traffic;
+import io.quorate.bytes.KeyText;
 import io.quorate.cli.activity.ActivityReport.Client;
 import io.quorate.cli.activity.ActivityReport.Contender;
 import io.quorate.cli.activity.ActivityReport.Latency;
@@ -99,7 +100,7 @@ final class ActivityMerger {
               response.getMemberName(),
               rates(each.getTraffic(), seconds),
               each.getMethod(),
-              each.getPrefix().toStringUtf8()));
+              text(each.getPrefix())));
     }
   }
 
@@ -122,7 +123,7 @@ final class ActivityMerger {
                 key.keyspace, key.name, rates, latency(latencies.getOrDefault(key, List.of())))));
     List<Prefix> prefixRows = new ArrayList<>();
     prefixes.forEach(
-        (key, rates) -> prefixRows.add(new Prefix(key.keyspace, key.name.toStringUtf8(), rates)));
+        (key, rates) -> prefixRows.add(new Prefix(key.keyspace, text(key.name), rates)));
     return new ActivityReport(
         window.toSeconds(),
         List.copyOf(members),
@@ -189,8 +190,8 @@ final class ActivityMerger {
         request.getClient().getAddress(),
         request.getClient().getUser(),
         member,
-        request.getKey().toStringUtf8(),
-        request.getRangeEnd().toStringUtf8(),
+        text(request.getKey()),
+        text(request.getRangeEnd()),
         request.getReceivedBytes(),
         request.getSentBytes(),
         request.getStatus(),
@@ -205,8 +206,8 @@ final class ActivityMerger {
         watcher.getClient().getAddress(),
         watcher.getClient().getUser(),
         member,
-        watcher.getKey().toStringUtf8(),
-        watcher.getRangeEnd().toStringUtf8(),
+        text(watcher.getKey()),
+        text(watcher.getRangeEnd()),
         watcher.getLagRevisions());
   }
 
@@ -217,7 +218,7 @@ final class ActivityMerger {
             .toList();
     return new Lock(
         lock.getKeyspace(),
-        lock.getName().toStringUtf8(),
+        text(lock.getName()),
         queue.getFirst(),
         lock.getWaiters(),
         queue.subList(1, queue.size()));
@@ -228,5 +229,10 @@ final class ActivityMerger {
         leaseClients.getOrDefault(
             new InKeyspace<>(keyspace, lease), ClientIdentity.getDefaultInstance());
     return new Contender(Long.toHexString(lease), client.getAddress(), client.getUser());
+  }
+
+  /// Replacement characters would make different binary keys look alike.
+  private static String text(ByteString key) {
+    return key.isValidUtf8() ? key.toStringUtf8() : KeyText.escape(key.toByteArray());
   }
 }

@@ -25,6 +25,8 @@ public final class ClusterActivity implements AutoCloseable {
 
   private record Answer(Endpoint endpoint, @Nullable ActivityResponse response, String error) {}
 
+  private record Advertised(long memberId, Endpoint endpoint) {}
+
   private final List<Endpoint> endpoints;
   private final Duration timeout;
   private final Map<Endpoint, EtcdClient> clients = new ConcurrentHashMap<>();
@@ -49,16 +51,20 @@ public final class ClusterActivity implements AutoCloseable {
             .setWindowSeconds((int) window.toSeconds())
             .build();
     ActivityMerger merger = new ActivityMerger();
-    refreshMembers(askAll(endpoints, request, merger), merger);
-    var _ = askAll(otherEndpoints(merger), request, merger);
+    List<Endpoint> answered =
+        addAnswers(Concurrently.map(endpoints, endpoint -> ask(endpoint, request)), merger);
+    refreshMembers(answered, merger);
+    var _ =
+        addAnswers(
+            Concurrently.map(otherMembers(answered, merger), member -> askMember(member, request)),
+            merger);
     return merger.report(window);
   }
 
   /// Returns the endpoints that have answered.
-  private List<Endpoint> askAll(
-      List<Endpoint> asked, ActivityRequest request, ActivityMerger merger) {
+  private List<Endpoint> addAnswers(List<Answer> answers, ActivityMerger merger) {
     List<Endpoint> answered = new ArrayList<>();
-    for (Answer answer : Concurrently.map(asked, endpoint -> ask(endpoint, request))) {
+    for (Answer answer : answers) {
       if (answer.response == null) {
         merger.addFailure(answer.endpoint.toString(), answer.error);
       } else {
@@ -67,6 +73,18 @@ public final class ClusterActivity implements AutoCloseable {
       }
     }
     return answered;
+  }
+
+  /// An address such as `localhost`, or that of a load balancer, may lead to another server.
+  private Answer askMember(Advertised member, ActivityRequest request) {
+    Answer answer = ask(member.endpoint, request);
+    return answer.response == null || answer.response.getMemberId() == member.memberId
+        ? answer
+        : new Answer(
+            member.endpoint,
+            null,
+            "member %x advertises this address, but another server answers; add its own address to --endpoints"
+                .formatted(member.memberId));
   }
 
   private Answer ask(Endpoint endpoint, ActivityRequest request) {
@@ -98,21 +116,25 @@ public final class ClusterActivity implements AutoCloseable {
   }
 
   /// A member without an address has never started, so it has no clients.
-  private List<Endpoint> otherEndpoints(ActivityMerger merger) {
+  private List<Advertised> otherMembers(List<Endpoint> answered, ActivityMerger merger) {
     Endpoint first = endpoints.getFirst();
-    List<Endpoint> others = new ArrayList<>();
+    List<Advertised> others = new ArrayList<>();
     for (ClusterMember member : members) {
       if (!merger.hasMember(member.id()) && !member.clientUrls().isEmpty()) {
         String url = member.clientUrls().getFirst();
         try {
           Endpoint parsed = Endpoint.parse(url);
-          others.add(new Endpoint(parsed.host(), parsed.port(), first.tls(), first.credentials()));
+          others.add(
+              new Advertised(
+                  member.id(),
+                  new Endpoint(parsed.host(), parsed.port(), first.tls(), first.credentials())));
         } catch (IllegalArgumentException e) {
           merger.addFailure(url, String.valueOf(e.getMessage()));
         }
       }
     }
-    others.removeAll(endpoints);
+    // The report already has the failures of named endpoints.
+    others.removeIf(each -> endpoints.contains(each.endpoint) && !answered.contains(each.endpoint));
     return others;
   }
 

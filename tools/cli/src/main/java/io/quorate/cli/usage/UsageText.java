@@ -1,5 +1,6 @@
 package io.quorate.cli.usage;
 
+import io.quorate.bytes.KeyText;
 import io.quorate.cli.Table;
 import io.quorate.cli.operate.GoSize;
 import io.quorate.cli.usage.SpaceUsage.Entry;
@@ -74,17 +75,8 @@ final class UsageText {
     String text =
         entry.nameBase64() == null
             ? entry.name()
-            : escaped(Base64.getDecoder().decode(entry.nameBase64()));
+            : KeyText.escape(Base64.getDecoder().decode(entry.nameBase64()));
     return shortened(text) + (entry.truncated() ? "..." : "");
-  }
-
-  private static String escaped(byte[] binary) {
-    StringBuilder text = new StringBuilder();
-    for (byte each : binary) {
-      text.append(
-          each >= ' ' && each <= '~' ? Character.toString(each) : "\\x%02x".formatted(each));
-    }
-    return text.toString();
   }
 
   private static String shortened(String text) {
