@@ -13,6 +13,12 @@ public record Requester(String address, String user) {
     user = user.substring(0, Math.min(user.length(), USER_LENGTH_MAX));
   }
 
+  /// The same user on any port of the same host.
+  Requester onAnyPort() {
+    int colon = address.lastIndexOf(':');
+    return colon < 0 ? this : new Requester(address.substring(0, colon) + ":*", user);
+  }
+
   ClientIdentity toMessage() {
     return ClientIdentity.newBuilder().setAddress(address).setUser(user).build();
   }

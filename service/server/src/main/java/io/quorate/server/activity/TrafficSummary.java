@@ -9,9 +9,11 @@ import io.quorate.server.activity.Sample.Weighted;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -23,6 +25,7 @@ final class TrafficSummary {
   private static final int ROWS_MAX = 50;
 
   private static final int SLOWEST_MAX = 20;
+  private static final int CONNECTIONS_OF_HOST_MAX = 10;
 
   private record InKeyspace<T>(String keyspace, T name) {}
 
@@ -49,7 +52,7 @@ final class TrafficSummary {
           .setTraffic(row.traffic)
           .addAllLatencies(latencies(row.samples));
     }
-    for (Row<Requester> row : busiest(counted, Sample::requester)) {
+    for (Row<Requester> row : clients()) {
       Row<String> method = busiest(row.samples, Sample::method).getFirst();
       List<Row<ByteString>> used = busiest(withKeys(method.samples), this::prefix);
       response
@@ -74,6 +77,32 @@ final class TrafficSummary {
         .distinct()
         .limit(SLOWEST_MAX)
         .forEach(sample -> response.addSlowest(message(sample, now)));
+  }
+
+  /// The minor connections of a host share a row. Otherwise a script that connects for each request
+  /// would appear as many idle clients.
+  private List<Row<Requester>> clients() {
+    Set<Requester> major = new HashSet<>();
+    for (Row<Requester> host : busiest(counted, sample -> sample.requester().onAnyPort())) {
+      List<Row<Requester>> connections = busiest(host.samples, Sample::requester);
+      for (Row<Requester> each : connections) {
+        if (connections.size() <= CONNECTIONS_OF_HOST_MAX
+            || each.traffic.getRequests() * CONNECTIONS_OF_HOST_MAX > host.traffic.getRequests()
+            || bytes(each.traffic) * CONNECTIONS_OF_HOST_MAX > bytes(host.traffic)) {
+          major.add(each.name);
+        }
+      }
+    }
+    return busiest(
+        counted,
+        sample ->
+            major.contains(sample.requester())
+                ? sample.requester()
+                : sample.requester().onAnyPort());
+  }
+
+  private static long bytes(Traffic traffic) {
+    return traffic.getReceivedBytes() + traffic.getSentBytes();
   }
 
   private static List<Weighted> withKeys(List<Weighted> samples) {
@@ -105,9 +134,7 @@ final class TrafficSummary {
   private static <T> List<Row<T>> busiest(List<Weighted> samples, Function<Sample, T> name) {
     List<Row<T>> rows = allRows(samples, name);
     rows.subList(Math.min(ROWS_MAX, rows.size()), rows.size())
-        .sort(
-            Comparator.comparingLong(
-                row -> -row.traffic.getReceivedBytes() - row.traffic.getSentBytes()));
+        .sort(Comparator.comparingLong(row -> -bytes(row.traffic)));
     return rows.subList(0, Math.min(2 * ROWS_MAX, rows.size()));
   }
 

@@ -139,6 +139,20 @@ class RequestActivityTest {
   }
 
   @Test
+  void a_script_that_connects_for_each_request_is_one_client() {
+    for (int i = 0; i < 30; i++) {
+      finish(begin("10.0.0.1:" + (4000 + i), "/k", 10), 100 * MILLI);
+      finish(begin("10.0.0.1:99", "/k", 10), 100 * MILLI);
+    }
+    finish(begin("10.0.0.2:99", "/k", 10), 1);
+
+    assertThat(report().getClientsList())
+        .extracting(each -> each.getClient().getAddress(), each -> each.getTraffic().getRequests())
+        .containsExactlyInAnyOrder(
+            tuple("10.0.0.1:*", 30L), tuple("10.0.0.1:99", 30L), tuple("10.0.0.2:99", 1L));
+  }
+
+  @Test
   void keys_add_up_by_folder_and_a_folder_absorbs_its_many_subfolders() {
     for (int i = 0; i < 30; i++) {
       finish(begin("c", "/users/" + i + "/name", 10), 1);
