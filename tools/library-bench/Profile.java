@@ -16,7 +16,7 @@ import jdk.jfr.consumer.RecordingFile;
 ///
 ///     java tools/library-bench/Profile.java [--at-least PERCENT] FILE.jfr...
 ///
-/// docs/performance.md says how to record the files.
+/// docs/internals/profile.md says how to record the files.
 final class Profile {
   /// Calls, with the calls that they make.
   private static final class Calls {

@@ -8,24 +8,24 @@ public enum Share {
   CLIENTS(
       24,
       "connections, requests in progress, watchers, and responses that are not sent yet",
-      "the tenant that holds most loses its largest connection"),
+      "the tenant that uses the most memory loses its largest connection"),
   RESPONSES(
       7,
       "the parts of long responses that are being encoded, and requests that are being parsed",
       "they wait, and keyspaces take turns"),
-  COMMANDS(7, "writes without an outcome", "further writes are refused, and clients retry"),
+  COMMANDS(7, "writes in flight", "further writes are refused, and clients retry"),
   LOG(
       10,
       "committed log entries that are not applied yet, or that no snapshot has replaced",
       "replicas take snapshots; a follower takes no entries until it has applied earlier ones"),
   PAGES(
       10,
-      "changed pages of keys and values that are in no file yet",
+      "changed pages of keys and values that are not on disk yet",
       "a replica stops applying, writes its pages, and continues"),
   VIEWS(
       10,
       "old pages of keys that long reads still need",
-      "the reads that hold most fail, and clients retry; the oldest read continues"),
+      "the reads that use the most memory fail, and clients retry; the oldest read continues"),
   CACHES(10, "pages of keys and values that are also in files", "the least used pages are evicted"),
   RESIDENT(
       22,
