@@ -33,7 +33,7 @@ final class Console implements AutoCloseable {
   ///
   /// @param endpoints of the cluster
   /// @param writes whether the console may change the cluster
-  record Info(String version, List<String> endpoints, boolean writes) {}
+  record ConsoleInfo(String version, List<String> endpoints, boolean writes) {}
 
   private final List<Endpoint> members;
   private final boolean allowsWrites;
@@ -89,8 +89,8 @@ final class Console implements AutoCloseable {
     return cluster;
   }
 
-  private Info info() {
-    return new Info(
+  private ConsoleInfo info() {
+    return new ConsoleInfo(
         Quorate.version(), members.stream().map(Endpoint::toString).toList(), allowsWrites);
   }
 
