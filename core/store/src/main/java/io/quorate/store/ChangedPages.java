@@ -5,6 +5,7 @@ import io.quorate.kv.mvcc.KeyTree;
 import io.quorate.memory.Account;
 import io.quorate.runtime.StateFiles;
 import io.quorate.wal.DiskFullException;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +178,7 @@ final class ChangedPages {
 
   private boolean hasWritten(Checkpoint checkpoint, long revision) throws IOException {
     try {
-      var _ = keyFiles.write(checkpoint, revision);
+      var _ = keyFiles.write(checkpoint, revision, Kind.BLOCKING_CHECKPOINT);
       return true;
     } catch (DiskFullException _) {
       return false;

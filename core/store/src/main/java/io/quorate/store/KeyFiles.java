@@ -169,10 +169,10 @@ final class KeyFiles {
   // ---- writing, by one thread at a time
 
   /// @throws io.quorate.wal.DiskFullException if there is no room
-  Saved write(Checkpoint checkpoint, long revision) throws IOException {
+  Saved write(Checkpoint checkpoint, long revision, Kind kind) throws IOException {
     InvariantViolation.unless(!isWriting.getAndSet(true), "two writers have the files of the keys");
     long firstFile = firstFileToKeep();
-    Writer writer = new Writer(firstFile);
+    Writer writer = new Writer(firstFile, kind);
     boolean isWritten = false;
     try {
       Checkpoint.Roots roots = checkpoint.write(writer, firstFile);
@@ -245,13 +245,13 @@ final class KeyFiles {
     private final List<Durable> files = new ArrayList<>(KeyFiles.this.files());
     private List<NodeFile> all = files.stream().<NodeFile>map(Durable::file).toList();
     private final List<StateFile> created = new ArrayList<>();
-    private final CopyRateLimit.Copy pace =
-        stateFiles.rateLimit().begin(Kind.CHECKPOINT, options.copiedBytesPerSecond());
+    private final CopyRateLimit.Copy pace;
     private @Nullable KeyFile file;
     private boolean isSynced = true;
 
     /// If this snapshot fails, nobody knows what it has left in the open file.
-    Writer(long firstFile) {
+    Writer(long firstFile, Kind kind) {
+      pace = stateFiles.rateLimit().begin(kind, options.copiedBytesPerSecond());
       file = open != null && open.number() >= firstFile ? open : null;
       open = null;
     }

@@ -7,6 +7,7 @@ import io.quorate.kv.state.KvSnapshot;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.SnapshotSink;
 import io.quorate.runtime.StateMachine;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +47,7 @@ final class StateView implements StateMachine.View {
   /// Writes the keys that have changed.
   private KeyFiles.Saved keys() throws IOException {
     if (keys == null) {
-      keys = keyFiles.write(checkpoint.orElseThrow(), log.revision());
+      keys = keyFiles.write(checkpoint.orElseThrow(), log.revision(), Kind.CHECKPOINT);
     }
     return keys;
   }

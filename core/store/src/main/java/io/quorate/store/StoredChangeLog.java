@@ -8,6 +8,7 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.version.Format;
+import io.quorate.wal.snapshot.CopyRateLimit.Kind;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -311,7 +312,7 @@ final class StoredChangeLog implements ChangeLog {
       return;
     }
     try {
-      var _ = keyFiles.write(keys.checkpoint(), lastRevision);
+      var _ = keyFiles.write(keys.checkpoint(), lastRevision, Kind.CHECKPOINT);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -45,6 +45,9 @@ public final class CopyRateLimit {
     SNAPSHOT,
     /// Changed keys, which take memory until they are written.
     CHECKPOINT,
+    /// A checkpoint within a command. It does not rest, since all clients of its keyspace wait.
+    BLOCKING_CHECKPOINT,
+
     /// The search for damage that a command or another member has met.
     REPAIR,
     /// Cleaning and scrubbing.
@@ -56,8 +59,8 @@ public final class CopyRateLimit {
       return this == MAINTENANCE || this == FETCH;
     }
 
-    private boolean computes() {
-      return this != SNAPSHOT && this != FETCH;
+    private boolean rests() {
+      return this != SNAPSHOT && this != BLOCKING_CHECKPOINT && this != FETCH;
     }
   }
 
@@ -143,14 +146,14 @@ public final class CopyRateLimit {
         return;
       }
       long now = clock.getAsLong();
-      if (kind.computes()) {
+      if (kind.rests()) {
         workNanosSinceRest += Math.min(now - pageBeganAt, PAGE_WORK_NANOS_MAX);
       }
       long leadNanos = charge(bytes, beganAt, now) - now;
       long restNanos = REST_PER_WORK * workNanosSinceRest;
       boolean endsTurn = bytesOfTurn == 0; // the wait for the disk's rate is not reported again
       if (restNanos >= SHORTEST_REST_NANOS
-          || leadNanos > (kind.computes() && !endsTurn ? LEAD_NANOS_MAX : 0)) {
+          || leadNanos > (kind.rests() && !endsTurn ? LEAD_NANOS_MAX : 0)) {
         sleep.accept(Math.max(leadNanos, restNanos));
         now = clock.getAsLong();
         workNanosSinceRest = 0;

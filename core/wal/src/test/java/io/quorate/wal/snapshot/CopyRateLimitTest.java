@@ -86,6 +86,11 @@ class CopyRateLimitTest {
   }
 
   @Test
+  void a_checkpoint_does_not_rest_while_a_command_waits_for_it() {
+    assertThat(restMillisAfter(Kind.BLOCKING_CHECKPOINT, 5)).isZero();
+  }
+
+  @Test
   void a_slow_scrub_keeps_its_rate_with_few_sleeps() {
     Copy scrub = disk.begin(Kind.MAINTENANCE, 2 * MIB);
     int sleeps = 0;
