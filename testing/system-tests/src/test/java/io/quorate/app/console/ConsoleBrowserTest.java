@@ -496,10 +496,10 @@ class ConsoleBrowserTest {
     assertThat(found).isEmpty();
   }
 
-  /// With `-Dquorate.rewrite=true` it draws the picture in the README again.
+  /// With `-Dquorate.rewrite=true` it draws the picture in the manual again.
   @Test
   @RewriteTask
-  void the_readme_shows_the_live_cluster() throws IOException, InterruptedException {
+  void the_manual_shows_the_live_cluster() throws IOException, InterruptedException {
     choose("light", "en");
     show("", ".ring");
     chrome.runAsync(
