@@ -4,6 +4,7 @@ import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.StandardOutput;
 import io.quorate.server.ServerCommandLine;
 import io.quorate.server.flags.LogOptions;
+import io.quorate.server.process.HugePages;
 import io.quorate.server.process.MarkingTrigger;
 import io.quorate.server.process.OutOfMemoryHandler;
 import java.io.PrintStream;
@@ -56,5 +57,6 @@ final class ServerCommand implements Callable<Integer> {
     });
     OutOfMemoryHandler.watchHeap();
     MarkingTrigger.startIfRequested();
+    HugePages.startIfRequested();
   }
 }
