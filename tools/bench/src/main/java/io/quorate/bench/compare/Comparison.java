@@ -134,7 +134,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
         "%s and %s, three nodes each on the same %d processors and the same disk.%n",
         setting.ours(), setting.theirs(), setting.processors());
     out.printf(
-        "Medians of %d rounds, with the lowest and the highest; ratios are %s's to %s's.%n",
+        "Medians of %d rounds unless stated, with the lowest and the highest; ratios are %s's to"
+            + " %s's.%n",
         setting.rounds(), setting.ours().name(), setting.theirs().name());
     out.println(warmUp());
     Table start = ComparedServer.table("three nodes until ready", setting.ours(), setting.theirs());
@@ -166,11 +167,16 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
       case Workload.KUBERNETES ->
           print(
               result,
-              "kubernetes, %d updates/s with mTLS".formatted(KubernetesWorkload.RATE),
+              "kubernetes, %d updates/s with mTLS, rounds: %d"
+                  .formatted(KubernetesWorkload.RATE, result.rounds()),
               Metric.OF_KUBERNETES,
               out);
       case Workload.NODE_LEASES ->
-          print(result, "node-leases, three watchers, mTLS", Metric.OF_NODE_LEASES, out);
+          print(
+              result,
+              "node-leases, three watchers, mTLS, rounds: " + result.rounds(),
+              Metric.OF_NODE_LEASES,
+              out);
       default -> print(result, loadTitle(result), Metric.OF_LOAD, out);
     }
   }
