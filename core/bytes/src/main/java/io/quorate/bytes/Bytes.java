@@ -166,15 +166,17 @@ public final class Bytes implements Comparable<Bytes> {
     Objects.checkFromToIndex(otherFrom, otherTo, other.length);
     // Most searches are decided by the first bytes, sooner than the JDK's method has begun.
     int common = Math.min(to - from, otherTo - otherFrom);
-    for (int i = 0; i < Math.min(common, Long.BYTES); i++) {
-      int difference = (array[offset + from + i] & 0xff) - (other[otherFrom + i] & 0xff);
-      if (difference != 0) {
-        return difference;
+    for (int at = 0; at < common; at += Long.BYTES) {
+      if (at == 2 * Long.BYTES) {
+        return Arrays.compareUnsigned(array, offset + from, offset + to, other, otherFrom, otherTo);
+      }
+      long own = wordOf(array, offset + from + at, common - at);
+      long others = wordOf(other, otherFrom + at, common - at);
+      if (own != others) {
+        return Long.compareUnsigned(own, others);
       }
     }
-    return common <= Long.BYTES
-        ? (to - from) - (otherTo - otherFrom)
-        : Arrays.compareUnsigned(array, offset + from, offset + to, other, otherFrom, otherTo);
+    return (to - from) - (otherTo - otherFrom);
   }
 
   /// Copies `count` bytes from `from` on into `target` at `index`.
@@ -232,13 +234,19 @@ public final class Bytes implements Comparable<Bytes> {
   /// The big-endian number in the eight bytes from `from` on, padded with zeros after the end.
   /// Compared as unsigned numbers, words are in the order of the sequences or equal.
   public long word(int from) {
-    int left = length - from;
-    if (left >= Long.BYTES) {
-      return (long) LONG.get(array, offset + from);
+    return from < length ? wordOf(array, offset + from, length - from) : 0;
+  }
+
+  /// The first word of `count` bytes, of which there is at least one. Fewer than eight are loaded
+  /// together with the bytes before them, because a loop's end is hard to predict.
+  private static long wordOf(byte[] array, int from, int count) {
+    int missing = Math.max(0, Long.BYTES - count);
+    if (from >= missing) {
+      return (long) LONG.get(array, from - missing) << (Byte.SIZE * missing);
     }
     long word = 0;
-    for (int i = 0; i < left; i++) {
-      word |= (array[offset + from + i] & 0xffL) << (56 - 8 * i);
+    for (int i = 0; i < count; i++) {
+      word |= (array[from + i] & 0xffL) << (56 - 8 * i);
     }
     return word;
   }

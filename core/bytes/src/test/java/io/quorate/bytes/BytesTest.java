@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -90,5 +92,27 @@ class BytesTest {
     assertThat(Bytes.utf8("foo")).hasToString("foo");
     assertThat(Bytes.wrap(new byte[] {0, 10})).hasToString("000a");
     assertThat(Bytes.utf8("a".repeat(40))).hasToString("a".repeat(32) + "...(40 bytes)");
+  }
+
+  @Test
+  void ranges_of_any_length_and_position_have_the_order_of_arrays() {
+    Random random = new Random(1);
+    for (int i = 0; i < 20_000; i++) {
+      byte[] left = new byte[1 + random.nextInt(40)];
+      random.nextBytes(left);
+      int from = random.nextInt(left.length);
+      int to = random.nextInt(from, left.length + 1);
+      int rightFrom = random.nextInt(from + 1);
+      byte[] right = Arrays.copyOfRange(left, from - rightFrom, left.length);
+      right[random.nextInt(right.length)] = (byte) random.nextInt();
+      int rightTo = random.nextInt(rightFrom, right.length + 1);
+      Bytes slice = Bytes.wrap(left).slice(from, to - from);
+
+      assertThat(Integer.signum(slice.compareRange(0, to - from, right, rightFrom, rightTo)))
+          .isEqualTo(
+              Integer.signum(Arrays.compareUnsigned(left, from, to, right, rightFrom, rightTo)));
+      assertThat(slice.word(0))
+          .isEqualTo(ByteBuffer.wrap(Arrays.copyOf(slice.toArray(), Long.BYTES)).getLong());
+    }
   }
 }
