@@ -37,10 +37,10 @@ public final class HugePages {
   private static final long HEAP_END = 32L << 30;
 
   /// The heap shrinks and grows, which splits huge pages again.
-  private static final Duration INTERVAL = Duration.ofSeconds(3);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /// In the first seconds under load, the JIT compilers need the processors more.
-  private static final int WARM_UP_INTERVALS = 4;
+  private static final int WARM_UP_INTERVALS = 2;
 
   /// @param end the first address after the range
   record Range(long start, long end) {}

@@ -18,7 +18,7 @@ public final class MarkingTrigger {
   /// A marking has a fixed cost, for classes and compiled code.
   static final long GROWTH_BYTES_MIN = 6 << 20;
 
-  private static final int LIVE_BYTES_PER_GROWTH = 6;
+  private static final int LIVE_BYTES_PER_GROWTH = 4;
 
   /// A weak reference that is promoted at once misses the young collections.
   private static final long WAIT_MILLIS_MAX = 500;
