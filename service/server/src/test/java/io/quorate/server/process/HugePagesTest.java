@@ -25,7 +25,7 @@ class HugePagesTest {
     List<String> maps =
         List.of(
             "68d300000-7fe100000 ---p 00000000 00:00 0 ",
-            "7ff000000-7fffb3000 rw-p 03700000 fe:00 812    /opt/my quorate/lib/server.aot",
+            "7ff000000-7fffb3000 rw-p 03700000 fe:00 812    /opt/quorate/lib/server.aot",
             "56271630e000-562716a04000 rw-p 00000000 00:00 0    [heap]",
             "7fd5f4000000-7fd5f5976000 rw-p 00000000 00:00 0 ",
             "ffffffffff600000-ffffffffff601000 --xp 00000000 00:00 0    [vsyscall]");
