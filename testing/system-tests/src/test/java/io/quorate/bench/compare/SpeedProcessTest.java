@@ -42,22 +42,14 @@ class SpeedProcessTest {
       Map.of(
           "0.4",
           Map.of(
-              "watch: CPU",
-              0.75,
-              "put: CPU",
-              0.9,
-              "put: memory",
-              1.05,
-              "put: bytes written",
-              1.0,
-              "range: CPU",
-              0.75,
-              "txn: CPU",
-              0.55,
-              "txn: memory",
-              1.0,
-              "txn: bytes written",
-              0.7));
+              "watch: CPU", 0.75,
+              "put: CPU", 0.9,
+              "put: memory", 1.05,
+              "put: bytes written", 1.0,
+              "range: CPU", 0.75,
+              "txn: CPU", 0.55,
+              "txn: memory", 1.0,
+              "txn: bytes written", 0.7));
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
