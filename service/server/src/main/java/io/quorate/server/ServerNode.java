@@ -48,9 +48,10 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   private static final int COMMAND_OVERHEAD = 1 << 20;
 
   /// Snapshots of keyspaces name the files of their values instead of containing them. So they are
-  /// cheap, and frequent ones keep the log short, which is in memory and is read at a start.
+  /// cheap, and frequent ones keep the log short, which is in memory and is read at a start. But
+  /// after each one, puts copy the pages of keys that they change, which costs collector time.
   private static final SnapshotOptions SNAPSHOTS =
-      new SnapshotOptions(16 << 20, Long.MAX_VALUE, 4 << 20, Long.MAX_VALUE, 2, 128 << 20);
+      new SnapshotOptions(24 << 20, Long.MAX_VALUE, 4 << 20, Long.MAX_VALUE, 2, 128 << 20);
 
   /// Opens the node. It hosts no groups yet and is not started.
   ///

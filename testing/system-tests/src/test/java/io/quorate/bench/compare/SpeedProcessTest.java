@@ -30,7 +30,7 @@ class SpeedProcessTest {
   /// After this warm-up, the JIT compilers take about a tenth of the CPU on both sides. A round of
   /// puts has about one snapshot, and is short enough that both sides meet the same state of the
   /// machine.
-  private static final String SIZES = "--starts=1 --warm-up=300000 --rounds=5 --requests=45000";
+  private static final String SIZES = "--starts=1 --warm-up=300000 --rounds=5 --requests=70000";
 
   /// Variables that change the settings of a server or its JVM. The build sets one of them for
   /// other tests.
