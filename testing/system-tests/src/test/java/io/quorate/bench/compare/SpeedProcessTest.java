@@ -43,7 +43,7 @@ class SpeedProcessTest {
           "0.4",
           Map.of(
               "watch: CPU", 0.75,
-              "put: CPU", 0.9,
+              "put: CPU", 0.8,
               "put: memory", 1.05,
               "put: bytes written", 1.0,
               "range: CPU", 0.75,
