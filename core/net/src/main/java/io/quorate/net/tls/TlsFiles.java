@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -107,17 +106,7 @@ record TlsFiles(
 
   /// Whether the private key belongs to the certificate.
   private static boolean fit(KeyPair pair) {
-    try {
-      Signature signature =
-          Signature.getInstance(
-              pair.key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
-      signature.initSign(pair.key);
-      byte[] signed = signature.sign();
-      signature.initVerify(pair.chain.get(0).getPublicKey());
-      return signature.verify(signed);
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
+    return KeyMatch.matches(pair.key, pair.chain.get(0).getPublicKey());
   }
 
   /// Java's trust manager for these authorities.
