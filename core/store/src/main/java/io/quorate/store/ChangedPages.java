@@ -94,9 +94,13 @@ final class ChangedPages {
     snapshotBytes = log.unwrittenBytes();
   }
 
-  /// See [io.quorate.kv.mvcc.ChangeLog#room].
+  /// See [io.quorate.kv.mvcc.ChangeLog#room]. Pages count before they are charged, because a
+  /// compaction takes many steps between two reports. Written pages count until the next report.
   long room() {
-    return memory.room(account.bytes());
+    KeyTree present = keys;
+    long charged = account.bytes();
+    long uncharged = present == null ? 0 : Math.max(0, bytes(present) - charged);
+    return memory.room(charged) - uncharged;
   }
 
   /// Begins to write the pages, after the command that may be running.

@@ -241,6 +241,21 @@ class ChangedPagesTest {
   }
 
   @Test
+  void a_compaction_stops_at_the_page_that_takes_the_last_room() throws IOException {
+    fill();
+    IntStream.range(0, KEYS / 10).forEach(i -> apply(put(key(10 * i), 0)));
+    restart();
+    apply(new Command.Compact(model.revision(), false));
+
+    while (state.runMaintenance() | files.proceed()) {}
+
+    assertThat(state.store().isCompactionDone()).isFalse();
+    long limit = ACCOUNT_BYTES * 3 / 4;
+    assertThat(accounts.of(Share.PAGES).bytes()).isBetween(limit, limit + 8192);
+    assertBoundedAndRight();
+  }
+
+  @Test
   void a_page_that_is_larger_than_the_account_is_not_written_after_each_change() {
     files.version = ClusterVersion.INITIAL;
     state = newState();

@@ -64,6 +64,9 @@ final class ObservedKeys implements KvStateMachine.Listener {
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
     requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes() - CHANGE_BYTES);
+    if (accounts.of(Share.PAGES).room() < 0) { // measuring at each step would be slow
+      requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
+    }
     StoreStatus before = stored;
     stored = keys.status();
     if (!stored.equals(before)) {
