@@ -6,6 +6,7 @@ import static io.quorate.runtime.TestNode.THREE;
 import static io.quorate.runtime.TestNode.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.raft.RaftMessage.HeartbeatReply;
@@ -117,6 +118,16 @@ class NodeEventsTest {
     node.sync();
     assertThat(node.node().diskStalls()).isFalse();
     assertThat(node.observed()).hasAtLeastOneElementOfType(DiskResumed.class);
+  }
+
+  @Test
+  void a_long_run_is_not_reported_as_a_stalled_disk() {
+    TestNode node = TestNode.of(3).asLeader().slow();
+    var _ = node.submitLater(Bytes.utf8("foo"));
+    node.runSlowly(TIMEOUT.multipliedBy(3)).pass(TIMEOUT.minusMillis(1));
+    assertThat(node.observed()).doesNotContain(new DiskStalled());
+    node.pass(Duration.ofMillis(1));
+    assertThat(node.observed()).contains(new DiskStalled());
   }
 
   @Test

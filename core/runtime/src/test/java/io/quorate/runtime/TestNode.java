@@ -240,6 +240,18 @@ final class TestNode {
     return this;
   }
 
+  /// The node runs once, and this time passes after the run has begun.
+  TestNode runSlowly(Duration time) {
+    long end = now + time.toNanos();
+    node.run(() -> {
+      long reading = now;
+      now = end;
+      return reading;
+    });
+    now = end;
+    return this;
+  }
+
   CompletableFuture<Outcome<Integer>> submit(String text) {
     return submit(Bytes.utf8(text));
   }

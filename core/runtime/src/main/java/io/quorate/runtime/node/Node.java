@@ -432,7 +432,8 @@ public final class Node {
     }
     peers.outbox().flush(now);
     deadline = Math.min(deadline, Math.min(commitIndexes.run(now), deletionDeadline));
-    submitBatch();
+    // A stall counts from here. From the start of the run, it would include the node's own work.
+    submitBatch(writes.hasBatch() ? clock.getAsLong() : now);
     if (runsAgain) {
       deadline = Math.min(deadline, now + MAINTENANCE_PAUSE_NANOS);
     }
@@ -440,11 +441,11 @@ public final class Node {
     return deadline;
   }
 
-  private void submitBatch() {
+  private void submitBatch(long now) {
     if (writes.hasBatch()) {
       peers.marks().addToBatch();
     }
-    writes.submit(now());
+    writes.submit(now);
   }
 
   private void stepAll() {
@@ -470,7 +471,7 @@ public final class Node {
   public void writeCommitIndexes() {
     if (commitIndexes.hasUnwritten()) {
       commitIndexes.addToBatch();
-      submitBatch();
+      submitBatch(now());
     }
   }
 
