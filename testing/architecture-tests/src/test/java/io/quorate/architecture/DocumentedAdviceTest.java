@@ -6,6 +6,7 @@ import io.quorate.server.flags.ServerOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,26 @@ class DocumentedAdviceTest {
   void no_documented_command_runs_our_classes_with_the_default_java() {
     assertThat(matches(DocumentsTest.documents().stream(), "[ \"'`]java -.*io\\.quorate\\..*"))
         .isEmpty();
+  }
+
+  /// Operators search the page for the text that they see. `...` stands for a variable part.
+  @Test
+  void the_troubleshooting_page_quotes_messages_that_exist() {
+    String product =
+        Stream.concat(
+                Stream.of(Project.ROOT.resolve("quorate")),
+                sources(Project.shippedModules().toArray(String[]::new)))
+            .map(Project::text)
+            .collect(Collectors.joining())
+            .replaceAll("\"\\s*\\+\\s*\"", "");
+    Stream<String> quoted =
+        Project.text("docs/troubleshooting.md")
+            .lines()
+            .filter(line -> line.startsWith("| `"))
+            .flatMap(row -> Project.quotedWords(row.split("\\|", -1)[1]).stream())
+            .flatMap(message -> Stream.of(message.split(" ?\\.\\.\\.,? ?", -1)));
+
+    assertThat(quoted).isNotEmpty().allMatch(product::contains, "part of a message");
   }
 
   private static Stream<Path> sources(String... modules) {
