@@ -8,9 +8,9 @@ import java.time.Duration;
 ///
 /// With a thousand clients, a put takes roughly 30 us of processor time on each of three real
 /// nodes. Nearly all of it is the put's own cost, because a hundred puts share their messages, runs
-/// and syncs (docs/performance.md). The costs of a run and of a message alone were not measured.
-/// The defaults are 20 us for system calls, and 5 us for encoding or decoding and a step of the
-/// protocol.
+/// and syncs (docs/internals/profile.md). The costs of a run and of a message alone were not
+/// measured. The defaults are 20 us for system calls, and 5 us for encoding or decoding and a step
+/// of the protocol.
 ///
 /// @param runNanos processor time of a run of a node
 /// @param messageNanos processor time of a message that is sent or received
