@@ -50,6 +50,19 @@ class MovesUnderFaultsTest {
     assertThat(releases).hasPositiveValue();
   }
 
+  /// A move that waits for a new member lets the group become quiescent without that member.
+  @ParameterizedTest
+  @EnumSource
+  void a_member_that_was_cut_off_wakes_the_quiescent_group(EngineName engine) {
+    DefectSettings settings =
+        DefectSettings.of(
+            "nodes 5, moving 1, quiesces 1, clients 1, rate 1, millis 1000, lasts 3000");
+    DefectScenarios scenarios =
+        new DefectScenarios(List.of(FaultKind.CUT_ONE_WAY), settings, engine);
+    Seeds.of(10, 30, 5)
+        .forEach(seed -> assertThat(Simulation.run(scenarios.of(seed)).failure()).isEmpty());
+  }
+
   /// The other nodes have released their replicas, so none of them knows the voters.
   @ParameterizedTest
   @EnumSource

@@ -218,8 +218,8 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The sender hosts the group, knows no leader and cannot start an election because it has no
-  /// vote. The leader may be quiescent; this message makes it contact the sender.
+  /// The sender hosts the group, knows no leader, and sends no pre-vote to the receiver. The leader
+  /// may be quiescent; this message makes it contact the sender.
   record WakeRequest(long group) implements OfGroup {}
 
   /// How well the sender is suited to lead any group. It only influences which node a leader

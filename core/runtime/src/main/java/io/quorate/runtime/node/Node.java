@@ -221,7 +221,6 @@ public final class Node {
           new NodeEvent.MembersChanged(group, begun.configurationIndex(), begun.configuration()));
     }
     peers.knownPeers().groupHosted(group, replica.members());
-    connectToMembers(replica);
     context.wakeUp();
     return new Group<>(replicaContext, peers.placement(), replica);
   }
@@ -231,12 +230,8 @@ public final class Node {
       recovery.releases().returned(replica.group());
       writes.addAll(beginning);
       replica.setWaiting(false);
-      connectToMembers(replica);
+      context.wakeUp();
     }
-  }
-
-  private void connectToMembers(Replica<?, ?> replica) {
-    members().stream().filter(peer -> !peer.equals(self)).forEach(replica::connected);
   }
 
   /// As [#host(long, EngineKind, Configuration, StateMachine)], with the engine of [NodeOptions].

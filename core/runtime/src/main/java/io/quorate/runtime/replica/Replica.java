@@ -29,7 +29,6 @@ import io.quorate.runtime.group.Quiescence;
 import io.quorate.runtime.log.DiskState;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.peer.KnownPeers;
-import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.RecoveredSnapshot;
@@ -57,8 +56,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A replica builds its parts, each from those before it, and passes the calls of its node and its
 /// clients to them. [EngineDriver] shows how they work together in a step. A replica does not know
-/// its node: it leaves messages in the [Outbox] and records in the [io.quorate.runtime.log.Writes],
-/// and tells [whether][#isDue] and [when][#nextDeadline] it needs its next step.
+/// its node: it leaves messages in the [io.quorate.runtime.peer.Outbox] and records in the
+/// [io.quorate.runtime.log.Writes], and tells [whether][#isDue] and [when][#nextDeadline] it needs
+/// its next step.
 ///
 /// Owned by the node's thread, except for [#status] and the requests of clients.
 ///
@@ -93,7 +93,6 @@ public final class Replica<S extends StateMachine<R>, R> {
   private final NodeContext context;
   private final DiskState disk;
   private final KnownPeers knownPeers;
-  private final Outbox outbox;
   private final Consumer<Replica<?, ?>> onActivation;
   private final long group;
   private final EngineKind kind;
@@ -112,6 +111,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   private final AppliedState<S, R> state;
   private final LogRetention retention;
   private final Notices notices;
+  private final WakeRequests wakeRequests;
   private final ReplicaMonitor monitor;
   private final EngineDriver driver;
 
@@ -129,7 +129,6 @@ public final class Replica<S extends StateMachine<R>, R> {
     this.context = shared.context();
     this.disk = log.disk();
     this.knownPeers = peers.knownPeers();
-    this.outbox = peers.outbox();
     this.onActivation = onActivation;
     this.group = start.group;
     this.kind = start.kind;
@@ -178,6 +177,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     start.snapshot.map(RecoveredSnapshot::metadata).ifPresent(state::restored);
     this.retention = new LogRetention(base, snapshots, start.segments);
     this.notices = new Notices(context, peers, base);
+    this.wakeRequests = new WakeRequests(context, peers, base);
     this.monitor =
         new ReplicaMonitor(context, base, snapshots, consistency, shared.slowQuorumWarnings());
     this.driver =
@@ -216,6 +216,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// so it has nothing to store.
   public void setWaiting(boolean waits) {
     isWaiting = waits;
+    wakeRequests.restart(); // it has ignored the responses to earlier ones
   }
 
   public boolean isWaiting() {
@@ -294,14 +295,10 @@ public final class Replica<S extends StateMachine<R>, R> {
     mailbox.add(input);
   }
 
-  /// A peer is connected. If this node is about to join the group, the peer may be the leader. The
-  /// leader of a quiescent group does not look for new members, and a node without a vote cannot
-  /// wake the group by an election. So this sends a request.
+  /// A peer is connected. It may be the source of a snapshot, or the leader.
   public void connected(NodeId peer) {
     snapshots.connected(peer);
-    if (!leader.isKnown() && !engine.status().configuration().isVoter(context.self())) {
-      outbox.send(peer, new PeerMessage.WakeRequest(group));
-    }
+    wakeRequests.ask(peer);
   }
 
   /// These forwarded commands were certainly not sent.
@@ -328,6 +325,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     driver.expireTimers(now);
     snapshots.due(now);
     parts.due(now);
+    wakeRequests.due(now);
     applyQueue.retryIfDue(now);
     if (consistency.nextDeadline() - now <= 0) {
       mailbox.requestStep();
@@ -341,7 +339,8 @@ public final class Replica<S extends StateMachine<R>, R> {
         Math.min(
             Math.min(driver.nextDeadline(), applyQueue.nextDeadline()), requests.nextDeadline()),
         Math.min(
-            Math.min(snapshots.nextDeadline(), parts.nextDeadline()), consistency.nextDeadline()));
+            Math.min(snapshots.nextDeadline(), parts.nextDeadline()),
+            Math.min(consistency.nextDeadline(), wakeRequests.nextDeadline())));
   }
 
   /// Whether the replica has asked for a step.
