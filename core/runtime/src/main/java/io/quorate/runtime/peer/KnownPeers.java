@@ -50,6 +50,8 @@ public final class KnownPeers {
   /// The last incarnations of nodes that are no members as far as this node knows.
   private final Map<NodeId, Long> nonMembers = new TreeMap<>();
 
+  private final Set<NodeId> contacted = new TreeSet<>();
+
   /// Peers that have yet to be sent the incarnations that this node knows.
   private final Set<NodeId> outdatedPeers = new TreeSet<>();
 
@@ -202,7 +204,14 @@ public final class KnownPeers {
 
   /// Frames can be sent to a peer, which was not so before.
   public void connected(NodeId peer) {
+    contacted.add(peer);
     outdatedPeers.add(peer);
+  }
+
+  /// The peers to which this node has had a connection since its start. A node that has only empty
+  /// replicas knows no members, but their leaders are among these peers.
+  public Set<NodeId> contacted() {
+    return Collections.unmodifiableSet(contacted);
   }
 
   /// Takes the incarnations that a peer has yet to be sent.

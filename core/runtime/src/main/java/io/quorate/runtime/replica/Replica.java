@@ -273,7 +273,7 @@ public final class Replica<S extends StateMachine<R>, R> {
       case PeerMessage.SnapshotBlock block -> snapshots.arrived(from, block);
       case PeerMessage.SnapshotUnavailable answer -> snapshots.unavailable(from, answer);
       case PeerMessage.StateChecksum checksum -> consistency.receive(from, checksum);
-      case PeerMessage.WakeRequest _ -> input(new Input.Connected(from));
+      case PeerMessage.WakeRequest _ -> wakeRequests.received(from);
       case PeerMessage.ChangeCheckRequest request ->
           requests.leaderRequests().checkRequested(from, request);
       case PeerMessage.ChangeCheckResponse(_, var number, var objection) ->
