@@ -205,14 +205,15 @@ class DisasterRecoveryProcessTest {
       cluster.awaitReady(node);
 
       assertThat(Etcdctl.fails(node, "get", "tea")).contains("DataLoss");
-      String lost = awaitStatus(node, 1);
+      // A read finds the damaged page. A search in the background then finds its keys.
+      String lost = awaitStatus(node, 1, "has lost values");
       assertThat(lost).contains("has lost values of the keys", "tea", "k0");
       Etcdctl.run(node, "put", "k0", "k0");
       Etcdctl.run(node, "put", "tea", "green");
       shell(
           "quorate compact %d %s"
               .formatted(LocalCluster.status(node).orElseThrow().revision(), endpoints));
-      awaitStatus(node, 0);
+      awaitStatus(node, 0, "leader");
       quorate("backup", backup, endpoints);
       verify(cluster, node);
     }
@@ -302,14 +303,15 @@ class DisasterRecoveryProcessTest {
         .runChecked();
   }
 
-  private static String awaitStatus(ServerProcess node, int exitCode) {
+  private static String awaitStatus(ServerProcess node, int exitCode, String part) {
     return LocalCluster.await(
-        "exit code %d of quorate status".formatted(exitCode),
+        "exit code %d and '%s' from quorate status".formatted(exitCode, part),
         () -> {
           StringWriter text = new StringWriter();
           PrintWriter out = new PrintWriter(text, true);
           int actual = QuorateCommand.run(out, out, "status", "--endpoints=" + node.endpoint());
-          return actual == exitCode ? Optional.of(text.toString()) : Optional.empty();
+          return Optional.of(text.toString())
+              .filter(all -> actual == exitCode && all.contains(part));
         });
   }
 
