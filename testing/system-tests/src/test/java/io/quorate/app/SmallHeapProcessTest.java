@@ -63,12 +63,14 @@ class SmallHeapProcessTest {
 
   @TempDir private Path folder;
 
+  /// Deleting all keys takes seconds, and on a busy machine longer than the default request
+  /// timeout. The election timeout raises that to 55 s.
   @Test
   void a_server_has_more_keys_than_fit_into_its_heap() throws Exception {
     List<String> command = Quorate.java(Main.class.getName(), "-Xmx96m");
     command.add(ServerCommand.NAME);
-    try (LocalCluster cluster =
-        new LocalCluster(folder, 1, command, List.of("--log-format=console"))) {
+    List<String> flags = List.of("--log-format=console", "--election-timeout=25000");
+    try (LocalCluster cluster = new LocalCluster(folder, 1, command, flags)) {
       ServerProcess server = cluster.nodes().getFirst();
       cluster.start();
       int keys = (120 << 20) / KEY_BYTES;
