@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -154,13 +155,15 @@ public final class FaultyDisk {
 
   /// Fails the next sync, after which a node must exit.
   public void failNextSync() {
-    failNext(Operation.Kind.SYNC, 1);
+    failNext(Operation.Kind.SYNC, () -> false);
   }
 
-  void failNext(Operation.Kind kind, int times) {
-    int[] left = {times};
+  /// @param failsAgain whether the second operation of this kind fails, too; called at that time
+  void failNext(Operation.Kind kind, BooleanSupplier failsAgain) {
+    int[] seen = {0};
     content.plan(operation -> {
-      boolean fails = operation.kind() == kind && left[0]-- > 0;
+      boolean fails =
+          operation.kind() == kind && (++seen[0] == 1 || seen[0] == 2 && failsAgain.getAsBoolean());
       failed |= fails;
       wasUnreadable |= fails && kind == Operation.Kind.READ;
       return fails ? Fault.FAILURE : Fault.NONE;

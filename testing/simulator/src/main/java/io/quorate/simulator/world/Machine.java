@@ -467,9 +467,17 @@ public final class Machine {
   }
 
   /// Fails the next read. For a running node the second attempt fails as well, so that it has to do
-  /// without the data. A starting node would take that for damage.
+  /// without the data. A starting node would take that for damage. A node that is a quorum by
+  /// itself would take the value for lost, which no workload expects.
   public void failNextRead() {
-    disk.failNext(Operation.Kind.READ, node.isPresent() ? 2 : 1);
+    boolean isRunning = node.isPresent();
+    disk.failNext(Operation.Kind.READ, () -> isRunning && !isQuorumOfAnyGroup());
+  }
+
+  private boolean isQuorumOfAnyGroup() {
+    return groups().stream()
+        .flatMap(group -> group.member(this).status().stream())
+        .anyMatch(status -> status.configuration().isQuorum(id::equals));
   }
 
   /// Alters a random byte of a state file, which may have values that are still needed.

@@ -2,6 +2,7 @@ package io.quorate.simulator.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.kv.state.KvView;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.probe.Probe;
 import io.quorate.simulator.probe.ProbeCounter;
@@ -37,6 +38,23 @@ class ReadErrorTest {
     world.await("ReplicasCatchUp", SOON, world::isConverged);
     assertThat(probes.reached()).containsKeys(Probe.SNAPSHOT_UNAVAILABLE, Probe.SNAPSHOT_SENT);
     assertThat(givers.stream().map(Machine::node)).isEqualTo(lives);
+  }
+
+  /// Clients of the simulator would take an error about a lost value for a violation.
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void the_only_voter_loses_no_value_by_a_read_error(EngineName engine) {
+    World world = new World(1, 1, Settings.TIGHT.withEngine(engine), false, List.of());
+    world.start();
+    world.await("ReplicasCatchUp", SOON, world::isConverged);
+    for (int i = 0; i < 300; i++) {
+      Puts.put(world, "key", "value " + i);
+    }
+    Machine voter = world.machines().getFirst();
+    KvView view = voter.node().orElseThrow().group().replica().store().view();
+    voter.failNextRead();
+    assertThat(view.changes(2, view.revision())).hasSize(300);
+    assertThat(voter.disk().hasFailed()).isTrue();
   }
 
   private static boolean leads(Machine machine) {
