@@ -201,12 +201,11 @@ final class CrashingBank implements AutoCloseable {
     void begin() {
       world.after(CLIENT_TIMEOUT.toNanos(), () -> end(Optional.empty()));
       List<TransactionNodes.Host> processes = cluster.running();
-      processes
-          .get(random.nextInt(processes.size()))
-          .keyspace(keyspace)
+      TransactionNodes.Host node = processes.get(random.nextInt(processes.size()));
+      node.keyspace(keyspace)
           .<KvResponse.Range>read(
               ALL,
-              store -> (KvResponse.Range) store.range(ALL),
+              store -> node.inMemory((KvResponse.Range) store.range(ALL)),
               outcome ->
                   end(
                       outcome instanceof Outcome.Done<KvResponse.Range>(var found, _)
@@ -263,7 +262,7 @@ final class CrashingBank implements AutoCloseable {
         node.keyspace(account.keyspace)
             .<KvResponse.Range>read(
                 request,
-                store -> (KvResponse.Range) store.range(request),
+                store -> node.inMemory((KvResponse.Range) store.range(request)),
                 outcome -> found(account, outcome));
       }
     }

@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// Simulated nodes that host the decision log and three keyspaces, and have a coordinator each.
@@ -187,6 +188,13 @@ final class TransactionNodes implements Application, AutoCloseable {
 
     Machine machine() {
       return process.machine();
+    }
+
+    /// Reads the values of a response as a client's thread does, which may wait for the disk.
+    KvResponse.Range inMemory(KvResponse.Range response) {
+      AtomicReference<KvResponse.Range> read = new AtomicReference<>(response);
+      process.runAsReader(() -> read.updateAndGet(KvResponse.Range::inMemory));
+      return read.get();
     }
 
     /// Delays the results of this coordinator's commands to the keyspace.
