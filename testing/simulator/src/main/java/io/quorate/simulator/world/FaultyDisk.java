@@ -162,8 +162,8 @@ public final class FaultyDisk {
   void failNext(Operation.Kind kind, BooleanSupplier failsAgain) {
     int[] seen = {0};
     content.plan(operation -> {
-      boolean fails =
-          operation.kind() == kind && (++seen[0] == 1 || seen[0] == 2 && failsAgain.getAsBoolean());
+      int attempt = operation.kind() == kind ? ++seen[0] : 0;
+      boolean fails = attempt == 1 || (attempt == 2 && failsAgain.getAsBoolean());
       failed |= fails;
       wasUnreadable |= fails && kind == Operation.Kind.READ;
       return fails ? Fault.FAILURE : Fault.NONE;
