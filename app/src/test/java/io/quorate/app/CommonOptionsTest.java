@@ -99,8 +99,7 @@ class CommonOptionsTest {
   void reports_have_each_form_and_an_invalid_form_changes_nothing(@TempDir Path folder) {
     int port = LocalCluster.freePorts(1).getFirst();
     String at = "--endpoints 127.0.0.1:%d ".formatted(port);
-    try (EtcdServer server = LoneServer.start(folder.resolve("data"), port)) {
-      server.ready().join();
+    try (EtcdServer _ = LoneServer.start(folder.resolve("data"), port)) {
 
       assertThat(CommandRun.of(at + "keyspace create orders -w yaml").code()).isEqualTo(64);
       assertThat(CommandRun.of(at + "keyspace list -w table").result())

@@ -151,11 +151,10 @@ class DocumentedCommandsTest {
                 line.replaceAll("(10\\.0\\.0\\.\\d|127\\.0\\.0\\.1):2379", "127.0.0.1:" + port))
             .map(line -> line.replace("127.0.0.1:2479", events))
             .toList();
-    try (EtcdServer server =
+    try (EtcdServer _ =
             LoneServer.start(
                 folder.resolve("data"), port, "--listen-keyspace-urls=events=http://" + events);
         CommandShell shell = new CommandShell(folder, "127.0.0.1:" + port)) {
-      server.ready().join();
       String printed = shell.run(String.join("\n", script));
       assertThat(printed.lines().filter(line -> line.startsWith("FAILED"))).as(printed).isEmpty();
     }

@@ -45,8 +45,7 @@ class EtcdDirectoryStartTest {
   @BeforeEach
   void saveSnapshots() throws Exception {
     Etcdctl.requireInstalled();
-    try (EtcdServer server = LoneServer.start(folder.resolve("source"), ports.get(0))) {
-      server.ready().join();
+    try (EtcdServer _ = LoneServer.start(folder.resolve("source"), ports.get(0))) {
       for (String value : List.of("old", "new")) {
         Etcdctl.run(endpoint(0).toString(), "put", "k", value);
         Etcdctl.run(endpoint(0).toString(), "snapshot", "save", folder.resolve(value).toString());

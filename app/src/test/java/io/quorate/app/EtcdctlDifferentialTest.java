@@ -117,12 +117,9 @@ class EtcdctlDifferentialTest {
   void each_command_prints_what_etcdctl_prints(String form) throws Exception {
     Programs.require(REAL, "etcd-client");
     boolean isOld = real("version", "").out().contains("API version: 3.4");
-    try (EtcdServer theirs =
+    try (EtcdServer _ =
             LoneServer.start(folder.resolve("theirs"), ports.get(0), "--bcrypt-cost=4");
-        EtcdServer ours =
-            LoneServer.start(folder.resolve("ours"), ports.get(1), "--bcrypt-cost=4")) {
-      theirs.ready().join();
-      ours.ready().join();
+        EtcdServer _ = LoneServer.start(folder.resolve("ours"), ports.get(1), "--bcrypt-cost=4")) {
       for (String line : SCRIPT.lines().toList()) {
         String command = line.replace("? ", "");
         String label = form + " " + command;

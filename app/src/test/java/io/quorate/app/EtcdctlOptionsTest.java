@@ -44,7 +44,6 @@ class EtcdctlOptionsTest {
     endpoint = "127.0.0.1:" + port;
     backup = folder.resolve("backup.db");
     server = LoneServer.start(folder.resolve("data"), port);
-    server.ready().join();
     Stream.of("put a 1", "put b 2", "put a 3", "put c 4", "del c")
         .forEach(line -> etcdctl(line).result());
     assertThat(etcdctl("--command-timeout=60s snapshot save " + backup).result())

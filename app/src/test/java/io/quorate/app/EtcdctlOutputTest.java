@@ -39,7 +39,6 @@ class EtcdctlOutputTest {
     Etcdctl.requireInstalled();
     servers =
         PORTS.stream().map(port -> LoneServer.start(data.resolve(port.toString()), port)).toList();
-    servers.forEach(server -> server.ready().join());
   }
 
   @AfterAll

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A server in this process that is the only member of its cluster.
@@ -16,8 +17,18 @@ final class LoneServer {
 
   private LoneServer() {}
 
+  /// Returns when the server is ready. Its port opens earlier, before the server is registered as a
+  /// member and, after a restore, before it accepts logins.
+  ///
   /// @param port for clients
   static EtcdServer start(Path folder, int port, String... moreFlags) {
+    EtcdServer server = startWithoutWaiting(folder, port, moreFlags);
+    server.ready().orTimeout(1, TimeUnit.MINUTES).join();
+    return server;
+  }
+
+  /// As [#start], for a server that gets no leader.
+  static EtcdServer startWithoutWaiting(Path folder, int port, String... moreFlags) {
     int peers = PEER_PORTS.computeIfAbsent(folder, _ -> LocalCluster.freePorts(1).getFirst());
     List<String> usual =
         List.of(

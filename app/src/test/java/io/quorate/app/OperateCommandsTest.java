@@ -45,7 +45,6 @@ class OperateCommandsTest {
   @BeforeAll
   static void start() {
     server = LoneServer.start(data, PORT, "--bcrypt-cost=4");
-    server.ready().join();
   }
 
   @AfterAll

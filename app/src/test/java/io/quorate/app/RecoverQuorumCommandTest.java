@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.StandardOutput;
-import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -81,9 +80,7 @@ class RecoverQuorumCommandTest {
 
   private Path data(String name) {
     Path data = folder.resolve(name);
-    try (EtcdServer server = LoneServer.start(data, LocalCluster.freePorts(1).getFirst())) {
-      server.ready().join();
-    }
+    LoneServer.start(data, LocalCluster.freePorts(1).getFirst()).close();
     return data;
   }
 

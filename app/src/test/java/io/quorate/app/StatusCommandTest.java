@@ -154,7 +154,7 @@ class StatusCommandTest {
     List<Integer> peers = LocalCluster.freePorts(2);
     String self = "http://127.0.0.1:" + peers.get(0);
     try (EtcdServer _ =
-        LoneServer.start(
+        LoneServer.startWithoutWaiting(
             folder,
             port,
             "--listen-peer-urls=" + self,

@@ -46,8 +46,7 @@ class SupportCommandTest {
             elected a leader
             """);
     Path archive = folder.resolve("support.zip");
-    try (EtcdServer server = LoneServer.start(folder.resolve("data"), port, "--bcrypt-cost=4")) {
-      server.ready().join();
+    try (EtcdServer _ = LoneServer.start(folder.resolve("data"), port, "--bcrypt-cost=4")) {
       String at = "--endpoints=127.0.0.1:" + port;
       String user = "--user=root:" + SECRET;
       assertThat(run("put", SECRET, SECRET, at)).isZero();
@@ -82,14 +81,13 @@ class SupportCommandTest {
     Path trusting = folder.resolve("trusting.zip");
     Path believing = folder.resolve("believing.zip");
     Path refusing = folder.resolve("refusing.zip");
-    try (EtcdServer server =
+    try (EtcdServer _ =
         LoneServer.start(
             data,
             port,
             "--listen-client-urls=" + url,
             "--advertise-client-urls=" + url,
             "--auto-tls")) {
-      server.ready().join();
       String at = "--endpoints=" + url;
       String authority = "--cacert=" + data.resolve("fixtures/client/cert.pem");
       assertThat(run("support", at, authority, "--output", trusting.toString())).isZero();

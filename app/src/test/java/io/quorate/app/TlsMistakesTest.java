@@ -36,7 +36,6 @@ class TlsMistakesTest {
             "--key-file=" + own.key(),
             "--trusted-ca-file=" + own.certificate(),
             "--client-cert-auth");
-    server.ready().join();
   }
 
   @AfterAll

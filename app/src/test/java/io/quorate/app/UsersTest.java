@@ -21,8 +21,7 @@ class UsersTest {
     String at = "127.0.0.1:" + port;
     String root = "--user=root:r";
     String ann = "--user=ann:a";
-    try (EtcdServer server = LoneServer.start(folder, port, "--bcrypt-cost=4")) {
-      server.ready().join();
+    try (EtcdServer _ = LoneServer.start(folder, port, "--bcrypt-cost=4")) {
       Etcdctl.run(at, "user", "add", "root:r");
       assertThat(Etcdctl.run(at, "auth", "enable")).endsWith("Authentication Enabled");
       assertThat(Etcdctl.fails(at, "put", "shop/tea", "green")).contains("user name is empty");

@@ -33,7 +33,6 @@ class WrongPortTest {
             "--listen-peer-urls=http://" + address("peer"),
             "--listen-metrics-urls=http://" + address("metrics"),
             "--zookeeper-listen=" + address("zookeeper"));
-    server.ready().join();
   }
 
   @AfterAll

@@ -99,7 +99,7 @@ final class ServerUnderTest implements AutoCloseable {
         ports.getFirst());
   }
 
-  /// Starts Quorate in this process.
+  /// Starts Quorate in this process, and waits until it is ready.
   static ServerUnderTest quorate(Path folder, String... flags) throws IOException {
     List<Integer> ports = FreePorts.find(2);
     Invocation invocation = FlagParser.parse(flags(folder, ports, flags), Map.of());
@@ -107,6 +107,7 @@ final class ServerUnderTest implements AutoCloseable {
       throw new IllegalArgumentException("flags that start no server");
     }
     EtcdServer server = EtcdServer.start(ServerOptions.from(serve.flags()));
+    server.ready().orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
     return new ServerUnderTest("quorate", server::close, ports.getFirst());
   }
 
