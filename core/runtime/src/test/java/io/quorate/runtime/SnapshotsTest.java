@@ -1263,6 +1263,22 @@ class SnapshotsTest {
     }
   }
 
+  /// The new snapshot may have the name of an old one.
+  @Test
+  void a_dropped_group_keeps_its_snapshots_while_another_one_is_written() {
+    TestNode node = alone();
+    Group<Notes, Integer> group = withSnapshots(node, 1).getFirst();
+    for (int i = 0; i < 10; i++) {
+      var _ = group.submit(Bytes.utf8("note"));
+    }
+    node.beginWorks();
+    List<String> before = node.snapshots();
+    node.node().drop(GROUP + 1);
+    assertThat(node.endAllButFirstWork().snapshots()).isEqualTo(before);
+    node.run();
+    assertThat(node.snapshots()).hasSize(2);
+  }
+
   @Test
   void a_cancelled_snapshot_does_not_delay_others() {
     TestNode node = alone();

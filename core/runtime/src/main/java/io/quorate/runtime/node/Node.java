@@ -262,7 +262,6 @@ public final class Node {
     recovery.drop(group);
     writes.add(log.codec().encodeDropped(group));
     writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
-    // No snapshot names the state files that an interrupted fetch has kept.
     replica.ifPresent(dropped -> releasedFiles.delete(group, dropped::hasBackgroundWork));
     left(group, replica);
   }
@@ -327,8 +326,7 @@ public final class Node {
     return recovery.dropped().contains(group);
   }
 
-  /// The snapshots of a hosted group are deleted by its replica
-  /// ([io.quorate.runtime.snapshot.Snapshots#drop]).
+  /// The snapshots of a hosted group are deleted by [ReleasedFiles].
   private void deleteSnapshotsOfDroppedGroups() {
     List<Snapshot> snapshots = recovery.takeDroppedSnapshots();
     if (snapshots.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// Deletes the files of released replicas, and those that dropped replicas leave.
+/// Deletes the files of released and dropped replicas.
 ///
 /// A group's next replica stores nothing before they are gone. So a start knows the owner of each
 /// file from the log alone, and two replicas never use the same file name at the same time.

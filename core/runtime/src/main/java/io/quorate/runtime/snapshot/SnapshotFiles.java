@@ -22,9 +22,8 @@ import java.util.stream.Stream;
 /// members that are fetching it. Also the state files of the group, by their numbers.
 ///
 /// Background work of one node runs in parallel, so each file has one owner. While a group is
-/// hosted, its files are deleted only here, each of them once, and after the reads that are under
-/// way. So a file never disappears while it is read, and a read that fails means that the snapshot
-/// is damaged.
+/// hosted, its files are deleted only here, and after the reads that are under way. So a file never
+/// disappears while it is read, and a read that fails means that the snapshot is damaged.
 ///
 /// A state file is deleted when neither the present state nor a snapshot needs it. A snapshot that
 /// needs it is deleted before.
@@ -165,20 +164,20 @@ final class SnapshotFiles {
         });
   }
 
+  /// Writes a snapshot in the background. It takes the file name of a snapshot with the same index,
+  /// so the write counts as a read of that one, which is not deleted meanwhile.
+  <T> void write(long index, Callable<T> work, Consumer<T> done) {
+    all()
+        .filter(each -> each.index() == index)
+        .findFirst()
+        .ifPresentOrElse(old -> read(old, work, done), () -> background.run(work, done));
+  }
+
   /// Deletes the older snapshot, which only other members may need: there may have been no room for
   /// a new one.
   void makeRoom() {
     previous.ifPresent(this::delete);
     previous = Optional.empty();
-    deleteUnneeded();
-  }
-
-  void deleteAll() {
-    all().forEach(this::delete);
-    newest = Optional.empty();
-    previous = Optional.empty();
-    released.addAll(used.keySet());
-    used.clear();
     deleteUnneeded();
   }
 

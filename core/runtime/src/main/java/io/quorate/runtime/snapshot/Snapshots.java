@@ -250,7 +250,7 @@ public final class Snapshots {
         if (snapshot.index() >= index()) {
           policy.received();
         }
-        add(snapshot);
+        files.add(snapshot);
         if (!isDropped()) {
           LOG.info("{}: got a snapshot at {}", context.names().of(group), snapshot.index());
           pendingState = Optional.of(new FetchedState(metadata, install));
@@ -438,8 +438,10 @@ public final class Snapshots {
         policy.failed(context.now());
         turns.end();
       } else {
-        context.background(
-            () -> write(metadata, view, taking.format()), done -> ended(taking, done));
+        files.write(
+            metadata.head().index(),
+            () -> write(metadata, view, taking.format()),
+            done -> ended(taking, done));
       }
     });
   }
@@ -481,7 +483,7 @@ public final class Snapshots {
 
   private void taken(Taking taking, Snapshot snapshot) {
     policy.written(snapshot.index() >= index(), context.now());
-    add(snapshot);
+    files.add(snapshot);
     if (isDropped()) {
       return;
     }
@@ -500,24 +502,15 @@ public final class Snapshots {
     }
   }
 
-  /// If the group was dropped the snapshot is deleted, but only after the drop is durable: it may
-  /// have replaced a snapshot from which the log continues.
-  private void add(Snapshot snapshot) {
-    files.add(snapshot);
-    if (isDropped()) {
-      writes.whenDurable(files::deleteAll);
-    }
-  }
-
   private boolean isDropped() {
     return !mailbox.isOpen();
   }
 
-  /// The node has dropped the group and is writing that down. All files of the group are deleted.
+  /// The node has dropped the group and is writing that down. It deletes the files of the group
+  /// when all background work has ended, since that work may still write a snapshot.
   public void drop() {
     postpone();
     abandonFetch();
-    writes.whenDurable(files::deleteAll);
   }
 
   private final class ReplicaSituation implements SnapshotPolicy.Situation {

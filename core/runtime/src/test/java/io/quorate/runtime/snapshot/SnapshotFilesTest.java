@@ -2,6 +2,7 @@ package io.quorate.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.runtime.port.Ports;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.FileReference;
@@ -72,6 +73,21 @@ class SnapshotFilesTest {
     assertThat(works).hasSize(1);
     work();
     assertThat(disk.list()).containsExactly(second.name());
+  }
+
+  @Test
+  void a_snapshot_is_not_deleted_while_another_one_with_its_name_is_written() throws IOException {
+    Snapshot old = store.write(GROUP, 5, Bytes.EMPTY, _ -> {});
+    files.add(old);
+    files.write(5, () -> snapshot(5), files::add);
+    Runnable writing = works.removeFirst();
+    files.add(snapshot(6));
+    files.makeRoom();
+    work();
+    assertThat(store.list()).containsExactly(old);
+    writing.run();
+    work();
+    assertThat(store.list()).isEmpty();
   }
 
   @Test

@@ -103,7 +103,7 @@ final class GivenUpStates {
         if (matcher.matches()
             && SnapshotStore.parse(matcher.group(1)) == group
             && SnapshotStore.parse(matcher.group(2)) <= state.index) {
-          disk.delete(name);
+          SnapshotStore.deleteIfPresent(disk, name);
           disk.sync();
         }
       }

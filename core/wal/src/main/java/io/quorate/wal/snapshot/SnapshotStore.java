@@ -363,7 +363,7 @@ public final class SnapshotStore {
 
   private void deleteCopy(String name) throws IOException {
     if (disk.list().contains(name + COPY)) {
-      disk.delete(name + COPY);
+      deleteIfPresent(disk, name + COPY);
       disk.sync();
     }
   }
@@ -474,12 +474,13 @@ public final class SnapshotStore {
   }
 
   /// Deletes a snapshot if it exists. Some file systems need free space for that. On a full disk
-  /// the file stays, and a later start deletes it.
+  /// the file stays, and a later start deletes it. Another thread may delete a snapshot with the
+  /// same name at the same time.
   public void delete(Snapshot snapshot) throws IOException {
     try {
       deleteCopy(snapshot.name()); // first, or it would restore the snapshot
       if (disk.list().contains(snapshot.name())) {
-        disk.delete(snapshot.name());
+        deleteIfPresent(disk, snapshot.name());
         disk.sync();
       }
       leftovers.remove(snapshot.name());
@@ -584,7 +585,7 @@ public final class SnapshotStore {
     try {
       syncUncertainName();
       for (String each : List.copyOf(undeleted)) {
-        deleteIfPresent(each);
+        deleteIfPresent(disk, each);
         undeleted.remove(each);
       }
     } catch (DiskFullException _) {
@@ -593,11 +594,11 @@ public final class SnapshotStore {
     deleted.free();
   }
 
-  private void deleteIfPresent(String name) throws IOException {
+  static void deleteIfPresent(Disk disk, String name) throws IOException {
     try {
       disk.delete(name);
     } catch (NoSuchFileException _) {
-      // It was never there.
+      // It was never there, or another thread has deleted it.
     }
   }
 

@@ -14,6 +14,7 @@ import io.quorate.wal.memory.Operation;
 import io.quorate.wal.memory.PowerLoss;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -58,6 +59,24 @@ class SnapshotStoreTest {
     SnapshotStore.open(disk, CopyRateLimit.UNSHARED, 10 << 20)
         .write(GROUP, 1, HEAD, out -> out.write(content));
     assertThat(Duration.ofNanos(System.nanoTime() - beganAt)).isGreaterThan(Duration.ofMillis(99));
+  }
+
+  @Test
+  void another_thread_may_delete_a_snapshot_at_the_same_time() throws IOException {
+    Snapshot snapshot = write(disk, 1, content(10));
+    open(disk).copy(snapshot);
+    InvocationHandler overtaken =
+        (_, method, arguments) -> {
+          if (method.getName().equals("delete")) {
+            disk.delete((String) arguments[0]); // the other thread is faster
+            disk.delete((String) arguments[0]);
+          }
+          return method.invoke(disk, arguments);
+        };
+    Class<?>[] types = {Disk.class};
+    SnapshotStore.open((Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, overtaken))
+        .delete(snapshot);
+    assertThat(disk.list()).isEmpty();
   }
 
   @Test
