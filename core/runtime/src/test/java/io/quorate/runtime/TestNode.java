@@ -83,6 +83,7 @@ final class TestNode {
   private final MemoryDisk files = new MemoryDisk();
   private final List<Stored> disk = new ArrayList<>();
   private int recordsPerSegment = Integer.MAX_VALUE;
+  private int recordBytesMax = Integer.MAX_VALUE;
   private int recordsWritten;
   private final ArrayDeque<Work<?>> works = new ArrayDeque<>();
   private Optional<Interleaving> interleaving = Optional.empty();
@@ -484,6 +485,11 @@ final class TestNode {
     return this;
   }
 
+  TestNode recordBytesMax(int bytes) {
+    recordBytesMax = bytes;
+    return this;
+  }
+
   TestNode recordsPerSegment(int count) {
     recordsPerSegment = count;
     return this;
@@ -604,6 +610,11 @@ final class TestNode {
     @Override
     public void write(long ticket, List<LogRecord> records) {
       writing.add(new Write(ticket, List.copyOf(records)));
+    }
+
+    @Override
+    public boolean fits(LogRecord record) {
+      return record.content().encodedLength() <= recordBytesMax;
     }
 
     @Override

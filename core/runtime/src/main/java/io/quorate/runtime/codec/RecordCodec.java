@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
@@ -106,6 +107,27 @@ public final class RecordCodec {
   /// Returns the records that make a protocol's write durable; none for a barrier.
   public List<LogRecord> encode(long group, Write write) {
     return encode(group, write, MAX_ENTRIES_BYTES);
+  }
+
+  /// As [#encode(long, Write)], but with fewer entries in each record if segments are short.
+  ///
+  /// @param fits whether a segment has room for a record
+  public List<LogRecord> encode(long group, Write write, Predicate<LogRecord> fits) {
+    for (int bytes = MAX_ENTRIES_BYTES; ; bytes /= 2) {
+      List<LogRecord> records = encode(group, write, bytes);
+      if (bytes == 1 || allFit(records, fits)) {
+        return records;
+      }
+    }
+  }
+
+  private static boolean allFit(List<LogRecord> records, Predicate<LogRecord> fits) {
+    for (LogRecord record : records) {
+      if (!fits.test(record)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// As [#encode(long, Write)], but in one record wherever possible.

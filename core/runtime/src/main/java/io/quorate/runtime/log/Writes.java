@@ -49,6 +49,11 @@ public final class Writes {
     this.bytesMax = bytesMax;
   }
 
+  /// Whether a segment of the log has room for this record.
+  public boolean fits(LogRecord record) {
+    return log.fits(record);
+  }
+
   public void add(LogRecord record) {
     records.add(record);
     long bytes = record.content().encodedLength();

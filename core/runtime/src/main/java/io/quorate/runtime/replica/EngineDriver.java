@@ -263,7 +263,7 @@ final class EngineDriver {
     if (!mailbox.isOpen()) {
       return; // the log says already that the group is dropped
     }
-    List<LogRecord> records = codec.encode(group, persist.write());
+    List<LogRecord> records = codec.encode(group, persist.write(), writes::fits);
     if (records.isEmpty() && writes.isOverloaded()) {
       return; // only messages would wait, and count as lost: each timeout brings more of them
     }
