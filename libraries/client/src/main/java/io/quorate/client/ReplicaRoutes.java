@@ -79,7 +79,7 @@ final class ReplicaRoutes implements AutoCloseable {
           @Override
           public <Q, R> ClientCall<Q, R> newCall(
               MethodDescriptor<Q, R> method, CallOptions options) {
-            return ROUTED_SERVICES.contains(method.getServiceName())
+            return isRouted(method)
                 ? withHints(connection(node, keyspace).newCall(method, options), node, keyspace)
                 : usual.newCall(method, options);
           }
@@ -90,6 +90,16 @@ final class ReplicaRoutes implements AutoCloseable {
           }
         };
     return Channels.inKeyspace(routing, keyspace);
+  }
+
+  /// Leases are renewed only through the given nodes. A route ends with any failure, but an open
+  /// stream of renewals would stay on it. A client that can reach none of its given nodes would
+  /// then keep its place in the queue of a lock, never learn of its turn, and block all others.
+  private static boolean isRouted(MethodDescriptor<?, ?> method) {
+    return ROUTED_SERVICES.contains(method.getServiceName())
+        && !method
+            .getFullMethodName()
+            .equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
   }
 
   private ManagedChannel connection(int node, String keyspace) {

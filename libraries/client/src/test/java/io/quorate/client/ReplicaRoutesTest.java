@@ -12,6 +12,11 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.LeaseGrantRequest;
+import io.quorate.api.etcd.LeaseGrantResponse;
+import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.LeaseKeepAliveRequest;
+import io.quorate.api.etcd.LeaseKeepAliveResponse;
 import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.MemberListResponse;
 import io.quorate.api.etcd.RangeRequest;
@@ -23,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +43,7 @@ class ReplicaRoutesTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final CountDownLatch checked = new CountDownLatch(1);
+  private final CompletableFuture<Long> renewingNode = new CompletableFuture<>();
 
   private Server start(long number, long cluster, String hint) throws IOException {
     ResponseHeader header =
@@ -61,11 +68,34 @@ class ReplicaRoutesTest {
                     checked.countDown();
                   }
                 })
+            .addService(new Leases(number))
             .intercept(new Hint(hint))
             .build()
             .start();
     servers.add(server);
     return server;
+  }
+
+  /// Gives a lease the number of the node as its id, and refuses renewals.
+  private final class Leases extends LeaseGrpc.LeaseImplBase {
+    private final long number;
+
+    Leases(long number) {
+      this.number = number;
+    }
+
+    @Override
+    public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
+      client.onNext(LeaseGrantResponse.newBuilder().setID(number).setTTL(request.getTTL()).build());
+      client.onCompleted();
+    }
+
+    @Override
+    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
+        StreamObserver<LeaseKeepAliveResponse> client) {
+      renewingNode.complete(number);
+      return super.leaseKeepAlive(client);
+    }
   }
 
   private record Hint(String text) implements ServerInterceptor {
@@ -109,6 +139,18 @@ class ReplicaRoutesTest {
       for (int i = 0; i < 20; i++) {
         assertThat(answeringNode(client)).isEqualTo(GIVEN);
       }
+    }
+  }
+
+  /// Otherwise a lease could stay alive while the client can make no other call.
+  @Test
+  void a_lease_is_renewed_through_the_given_node() throws Exception {
+    try (EtcdClient client = clientWithHintTo(start(REPLICA, CLUSTER, ""))) {
+      while (answeringNode(client) != REPLICA) {
+        Thread.sleep(5);
+      }
+      assertThat(client.inKeyspace("orders").lease(Duration.ofSeconds(4)).id()).isEqualTo(REPLICA);
+      assertThat(renewingNode.get()).isEqualTo(GIVEN);
     }
   }
 
