@@ -148,29 +148,38 @@ final class SnapshotFiles {
 
   /// Reads a file in the background.
   <T> void read(Snapshot snapshot, Callable<T> work, Consumer<T> done) {
-    reads.merge(snapshot, 1, Integer::sum);
+    beginRead(snapshot);
     background.run(
         work,
         result -> {
-          reads.computeIfPresent(snapshot, (_, count) -> count == 1 ? null : count - 1);
-          if (!reads.containsKey(snapshot) && replaced.remove(snapshot)) {
-            needNoMore(snapshot);
-          }
-          if (superseded.contains(snapshot)) {
-            delete(snapshot);
-          }
-          deleteUnneeded();
+          endRead(snapshot);
           done.accept(result);
         });
   }
 
-  /// Writes a snapshot in the background. It takes the file name of a snapshot with the same index,
-  /// so the write counts as a read of that one, which is not deleted meanwhile.
-  <T> void write(long index, Callable<T> work, Consumer<T> done) {
-    all()
-        .filter(each -> each.index() == index)
-        .findFirst()
-        .ifPresentOrElse(old -> read(old, work, done), () -> background.run(work, done));
+  /// A snapshot with this index will be written. It takes the file name of a snapshot with the same
+  /// index, so it counts as a read of that one, which is not deleted meanwhile.
+  ///
+  /// @return to be run when the write has ended, before its snapshot is added
+  Runnable beginWrite(long index) {
+    Optional<Snapshot> old = all().filter(each -> each.index() == index).findFirst();
+    old.ifPresent(this::beginRead);
+    return () -> old.ifPresent(this::endRead);
+  }
+
+  private void beginRead(Snapshot snapshot) {
+    reads.merge(snapshot, 1, Integer::sum);
+  }
+
+  private void endRead(Snapshot snapshot) {
+    reads.computeIfPresent(snapshot, (_, count) -> count == 1 ? null : count - 1);
+    if (!reads.containsKey(snapshot) && replaced.remove(snapshot)) {
+      needNoMore(snapshot);
+    }
+    if (superseded.contains(snapshot)) {
+      delete(snapshot);
+    }
+    deleteUnneeded();
   }
 
   /// Deletes the older snapshot, which only other members may need: there may have been no room for

@@ -433,15 +433,18 @@ public final class Snapshots {
   public void take(SnapshotMetadata metadata, StateMachine.View view) {
     Taking taking = policy.begin(situation);
     turns.begin(mailbox);
+    Runnable endWrite = files.beginWrite(metadata.head().index());
     writes.whenDurable(() -> {
       if (isDropped()) {
         policy.failed(context.now());
         turns.end();
       } else {
-        files.write(
-            metadata.head().index(),
+        context.background(
             () -> write(metadata, view, taking.format()),
-            done -> ended(taking, done));
+            done -> {
+              endWrite.run();
+              ended(taking, done);
+            });
       }
     });
   }

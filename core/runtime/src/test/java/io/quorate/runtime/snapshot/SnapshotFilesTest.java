@@ -79,13 +79,12 @@ class SnapshotFilesTest {
   void a_snapshot_is_not_deleted_while_another_one_with_its_name_is_written() throws IOException {
     Snapshot old = store.write(GROUP, 5, Bytes.EMPTY, _ -> {});
     files.add(old);
-    files.write(5, () -> snapshot(5), files::add);
-    Runnable writing = works.removeFirst();
+    Runnable endWrite = files.beginWrite(5);
     files.add(snapshot(6));
     files.makeRoom();
     work();
     assertThat(store.list()).containsExactly(old);
-    writing.run();
+    endWrite.run();
     work();
     assertThat(store.list()).isEmpty();
   }
