@@ -232,4 +232,9 @@ final class ChangedPages {
     account.close();
     keys = null;
   }
+
+  /// From any thread.
+  boolean isClosed() {
+    return isClosed;
+  }
 }

@@ -220,7 +220,7 @@ final class Cleaner {
       long[] needed = neededBytes();
       List<Replacement> replacements = new ArrayList<>();
       int at = 0;
-      while (at < segments.size()) {
+      while (at < segments.size() && !log.isAbandoned()) {
         int end = runFrom(at, needed);
         if (end > at) {
           List<Segment> old = segments.subList(at, end);

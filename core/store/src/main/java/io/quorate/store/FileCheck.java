@@ -69,7 +69,7 @@ final class FileCheck {
         () -> {
           List<Segment> result =
               check(segments, keys, files.rateLimit().begin(Kind.MAINTENANCE, rate()), true);
-          lastCheck = log.isClosed() ? lastCheck : Instant.now();
+          lastCheck = log.isAbandoned() ? lastCheck : Instant.now();
           return result;
         },
         result -> {
@@ -131,11 +131,14 @@ final class FileCheck {
     List<Segment> damagedSegments = new ArrayList<>();
     try {
       for (Segment segment : segments) {
+        if (log.isAbandoned()) {
+          break;
+        }
         boolean isRestIntact =
             segment.check(length -> {
               pace.await(length);
               checkedBytes.addAndGet(isCounted ? length : 0);
-              return !log.isClosed();
+              return !log.isAbandoned();
             });
         if (!isRestIntact) {
           damagedSegments.add(segment);
@@ -154,7 +157,7 @@ final class FileCheck {
 
   private void check(KeyFile keys, StateFile.Part part, CopyRateLimit.Copy pace)
       throws IOException {
-    if (log.isClosed()) {
+    if (log.isAbandoned()) {
       return;
     }
     long[] gap = {Long.MAX_VALUE};

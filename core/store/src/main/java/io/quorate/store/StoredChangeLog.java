@@ -494,4 +494,10 @@ final class StoredChangeLog implements ChangeLog {
   boolean isClosed() {
     return isClosed;
   }
+
+  /// Whether the log is closed, or its keyspace was dropped. Long background work then ends early,
+  /// because the files are deleted only after it. From any thread.
+  boolean isAbandoned() {
+    return changedPages.isClosed();
+  }
 }

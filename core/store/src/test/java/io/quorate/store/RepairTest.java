@@ -19,6 +19,7 @@ import io.quorate.memory.Share;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.memory.Operation.Kind;
 import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.ByteArrayInputStream;
@@ -257,6 +258,35 @@ class RepairTest {
     one.log.checkFiles(Optional.empty());
     one.maintain();
     assertThat(one.files.released).contains(damaged);
+  }
+
+  /// The files of a dropped keyspace are deleted when its background work has ended.
+  @Test
+  void a_check_of_the_files_ends_when_the_keyspace_is_dropped() {
+    fill(1);
+    one.log.checkFiles(Optional.empty());
+    int reads = one.disk.count(Kind.READ);
+    one.log.changedPages().close();
+    one.files.finish();
+    assertThat(one.disk.count(Kind.READ)).isEqualTo(reads);
+  }
+
+  @Test
+  void cleaning_ends_when_the_keyspace_is_dropped() {
+    assertThat(filesCreatedByCleaning(new Member(128), false)).isPositive();
+    assertThat(filesCreatedByCleaning(new Member(128), true)).isZero();
+  }
+
+  private static int filesCreatedByCleaning(Member member, boolean isDropped) {
+    fill(member, 1, 0);
+    member.store.apply(new Command.Compact(member.store.revision(), false));
+    while (member.store.continueCompaction()) {}
+    int created = member.disk.count(Kind.CREATE);
+    if (isDropped) {
+      member.log.changedPages().close();
+    }
+    member.files.finish();
+    return member.disk.count(Kind.CREATE) - created;
   }
 
   /// Commands that need the value wait for that, so the log does not grow.
