@@ -301,7 +301,11 @@ public final class Machine {
             && !hasGivenUpState()
             && groups().stream()
                 .allMatch(group -> group.isDropped() || group.canDecideWithout(this));
-    exitsWithoutRepair = isToRepair ? exitsWithoutRepair + 1 : 0;
+    if (!isToRepair) {
+      exitsWithoutRepair = 0;
+    } else if (!disk.hasFailed()) { // otherwise a failed operation explains the exit
+      exitsWithoutRepair++;
+    }
     DAMAGE_IS_REPAIRED.require(
         exitsWithoutRepair < EXITS_WITHOUT_REPAIR_MAX,
         "node %s finds the same damage again and again",
@@ -467,17 +471,23 @@ public final class Machine {
   }
 
   /// Fails the next read. For a running node the second attempt fails as well, so that it has to do
-  /// without the data. A starting node would take that for damage. A node that is a quorum by
-  /// itself would take the value for lost, which no workload expects.
+  /// without the data. A starting node would take that for damage. A node that is or becomes a
+  /// quorum by itself would take the value for lost, which no workload expects.
   public void failNextRead() {
     boolean isRunning = node.isPresent();
     disk.failNext(Operation.Kind.READ, () -> isRunning && !isQuorumOfAnyGroup());
   }
 
   private boolean isQuorumOfAnyGroup() {
-    return groups().stream()
-        .flatMap(group -> group.member(this).status().stream())
-        .anyMatch(status -> status.configuration().isQuorum(id::equals));
+    return groups().stream().anyMatch(group -> group.isLeftTo(this));
+  }
+
+  /// Whether some values are damaged on its disk, or were unreadable and are not repaired yet.
+  boolean lacksValues() {
+    return disk.hasDamagedValues()
+        || groups().stream()
+            .flatMap(group -> group.member(this).replica().stream())
+            .anyMatch(replica -> replica.group().replica().health().damagedPages() > 0);
   }
 
   /// Alters a random byte of a state file, which may have values that are still needed.

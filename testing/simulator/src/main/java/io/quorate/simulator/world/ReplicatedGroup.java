@@ -36,6 +36,7 @@ public final class ReplicatedGroup {
   private final Placements placements = new Placements();
   private boolean dropped;
   private boolean memberChangeUnderWay;
+  private Optional<Configuration> requestedMembers = Optional.empty();
 
   /// @param founders its first voters; other nodes join later
   /// @param managed whether an [Application] changes its members
@@ -117,9 +118,22 @@ public final class ReplicatedGroup {
     return canDecide(Set.copyOf(healthy().stream().map(Member::id).toList()));
   }
 
+  /// Whether this machine is a quorum by itself, or will be after the change that was requested
+  /// last.
+  boolean isLeftTo(Machine machine) {
+    Optional<Configuration> target =
+        placements.isEmpty() ? requestedMembers : Optional.of(placements.current().voters());
+    return Stream.concat(
+            target.stream(), member(machine).status().map(Engine.Status::configuration).stream())
+        .anyMatch(configuration -> configuration.isQuorum(machine.id()::equals));
+  }
+
   /// Whether a voter on another healthy machine has all values of this one, without damage. A
   /// single voter may lag, but each quorum has every committed entry.
   boolean hasIntactCopyWithout(Machine machine) {
+    if (isLeftTo(machine)) {
+      return false;
+    }
     boolean isQuorumIntact = canDecideWithout(machine);
     List<Configuration> known = knownTo(Set.copyOf(members.stream().map(Member::id).toList()));
     List<Configuration> present = known.isEmpty() ? List.of(founders) : known;
@@ -330,6 +344,7 @@ public final class ReplicatedGroup {
       return;
     }
     memberChangeUnderWay = true;
+    requestedMembers = Optional.of(target);
     HostedReplica replica = leading.get();
     Runnable over = () -> memberChangeUnderWay = false;
     replica.process().onExit(over);
@@ -352,6 +367,7 @@ public final class ReplicatedGroup {
         .ifPresent(replica -> {
           long known = replica.status().engine().commitIndex();
           for (Configuration target : targets) {
+            requestedMembers = Optional.of(target);
             var _ = replica.anyGroup().changeMembers(target, known, false);
           }
         });

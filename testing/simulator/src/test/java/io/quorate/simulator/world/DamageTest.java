@@ -9,6 +9,7 @@ import io.quorate.kv.HashResult;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.TraceEvent;
+import io.quorate.simulator.fault.MemberFault;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,44 @@ class DamageTest {
             .filter(text -> text.endsWith("is damaged"))
             .toList();
     assertThat(damaged).hasSizeGreaterThan(200).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void no_fault_leaves_a_group_to_a_voter_with_damaged_values() {
+    World world = withValues();
+    world.machine(1).damageValue();
+    new MemberFault.Members(List.of(1), List.of()).begin(world);
+    world.advance(Duration.ofSeconds(1));
+    assertThat(world.group().leader().flatMap(Member::status).orElseThrow().configuration())
+        .isEqualTo(world.allNodes());
+
+    new MemberFault.Members(List.of(2), List.of()).begin(world);
+    assertThat(world.hasIntactCopyWithout(world.machine(2))).as("during the change").isFalse();
+  }
+
+  @Test
+  void exits_after_failed_syncs_are_not_taken_for_damage_that_is_found_again() {
+    World world = withValues();
+    Machine machine = world.machine(1);
+    for (int i = 0; i < 5; i++) {
+      machine.damageValue();
+      machine.disk().failNextSync();
+      while (machine.node().isPresent()) {
+        Puts.put(world, "key", "value");
+      }
+      machine.start();
+    }
+    assertThat(machine.isHealthy()).isTrue();
+  }
+
+  private static World withValues() {
+    World world = new World(1, 3, Settings.TIGHT, false, List.of());
+    world.start();
+    world.await("ReplicasCatchUp", Duration.ofSeconds(10), world::isConverged);
+    for (int i = 0; i < 300; i++) {
+      Puts.put(world, "key" + i, "value " + i);
+    }
+    return world;
   }
 
   /// A node rejoins only through leaders whose version it knows, and versions are exchanged once
