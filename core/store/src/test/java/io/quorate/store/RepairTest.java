@@ -264,11 +264,11 @@ class RepairTest {
   @Test
   void a_check_of_the_files_ends_when_the_keyspace_is_dropped() {
     fill(1);
-    one.log.checkFiles(Optional.empty());
-    int reads = one.disk.count(Kind.READ);
+    members.forEach(member -> member.log.checkFiles(Optional.empty()));
     one.log.changedPages().close();
-    one.files.finish();
-    assertThat(one.disk.count(Kind.READ)).isEqualTo(reads);
+    members.forEach(member -> member.files.finish());
+    assertThat(one.log.health().checkedBytes()).isZero();
+    assertThat(two.log.health().checkedBytes()).as("not dropped").isPositive();
   }
 
   @Test

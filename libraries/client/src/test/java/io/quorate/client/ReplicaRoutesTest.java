@@ -123,6 +123,13 @@ class ReplicaRoutesTest {
     return client.inKeyspace("orders").get(Bytes.utf8("k"), ReadLevel.LINEARIZABLE).revision();
   }
 
+  /// The client checks the replica in the background, and only its responses show the result.
+  private static void awaitRoute(EtcdClient client) throws InterruptedException {
+    while (answeringNode(client) != REPLICA) {
+      Thread.sleep(5);
+    }
+  }
+
   @AfterEach
   void stop() {
     servers.forEach(Server::shutdownNow);
@@ -132,9 +139,7 @@ class ReplicaRoutesTest {
   void the_client_returns_to_its_given_node_when_the_replica_is_unreachable() throws Exception {
     Server replica = start(REPLICA, CLUSTER, "");
     try (EtcdClient client = clientWithHintTo(replica)) {
-      while (answeringNode(client) != REPLICA) {
-        Thread.sleep(5);
-      }
+      awaitRoute(client);
       replica.shutdownNow().awaitTermination();
       for (int i = 0; i < 20; i++) {
         assertThat(answeringNode(client)).isEqualTo(GIVEN);
@@ -146,9 +151,7 @@ class ReplicaRoutesTest {
   @Test
   void a_lease_is_renewed_through_the_given_node() throws Exception {
     try (EtcdClient client = clientWithHintTo(start(REPLICA, CLUSTER, ""))) {
-      while (answeringNode(client) != REPLICA) {
-        Thread.sleep(5);
-      }
+      awaitRoute(client);
       assertThat(client.inKeyspace("orders").lease(Duration.ofSeconds(4)).id()).isEqualTo(REPLICA);
       assertThat(renewingNode.get()).isEqualTo(GIVEN);
     }
