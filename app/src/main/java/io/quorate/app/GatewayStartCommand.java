@@ -12,6 +12,7 @@ import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.GoDuration;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
+import io.quorate.server.process.LogQueue;
 import io.quorate.server.process.ServiceManager;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ final class GatewayStartCommand extends Subcommand {
     LogOptions log =
         new LogOptions(
             LogOptions.Level.INFO, LogOptions.Format.JSON, List.of(new LogOutput.StandardError()));
-    LogbackSetup.configure(log);
+    LogbackSetup.configureQueued(log);
     HangupSignal.reopenLogFiles(log);
     Gateway gateway = Gateway.start(address, members, delay);
     ServiceManager serviceManager = ServiceManager.of(System.getenv());
@@ -139,6 +140,7 @@ final class GatewayStartCommand extends Subcommand {
   private static void shutDown(Gateway gateway, ServiceManager serviceManager) {
     serviceManager.stopping();
     gateway.close();
+    LogQueue.flushAll();
     Runtime.getRuntime().halt(0);
   }
 

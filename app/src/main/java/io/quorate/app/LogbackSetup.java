@@ -22,6 +22,7 @@ import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.flags.LogOutput;
 import io.quorate.server.flags.Reason;
+import io.quorate.server.process.LogQueue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
@@ -48,21 +49,25 @@ final class LogbackSetup {
 
   private LogbackSetup() {}
 
+  /// For a command: a line is written at once, in order with what the command prints.
   static void configure(LogOptions options) {
+    install(options, output -> logAppender(output, options, layout(options.format())));
+  }
+
+  /// For a service: no thread that logs waits for an output. The audit log has a queue of its own.
+  /// A shutdown hook that logs must call [LogQueue#flushAll] itself, as must code that halts.
+  static void configureQueued(LogOptions options) {
+    install(options, output -> queued(output, options));
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(LogQueue::flushAll));
+  }
+
+  private static void install(
+      LogOptions options, Function<LogOutput, Appender<ILoggingEvent>> appenders) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level(options.level()));
-    Function<Path, FileAppender<ILoggingEvent>> files =
-        file ->
-            options
-                .rotation()
-                .<FileAppender<ILoggingEvent>>map(rotation -> new RotatingAppender(file, rotation))
-                .orElseGet(FileAppender::new);
-    options
-        .outputs()
-        .forEach(
-            output -> root.addAppender(started(output, files, options.format(), "--log-outputs")));
+    options.outputs().forEach(output -> root.addAppender(appenders.apply(output)));
     options
         .audit()
         .ifPresent(given -> {
@@ -93,21 +98,22 @@ final class LogbackSetup {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
             .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     Stream.of(root, root.getLoggerContext().getLogger(LogOptions.AUDIT))
-        .forEach(logger ->
-            logger
-                .iteratorForAppenders()
-                .forEachRemaining(appender -> {
-                  try {
-                    if (appender instanceof FileAppender<?> file) {
-                      file.openFile(file.getFile());
-                    } else if (appender instanceof AuditFileAppender audit) {
-                      audit.reopen();
-                    }
-                  } catch (IOException e) {
-                    log.error("cannot open the log file again: {}", Reason.text(e));
-                  }
-                }));
+        .forEach(logger -> logger.iteratorForAppenders().forEachRemaining(LogbackSetup::reopen));
     log.info("received SIGHUP; opened the log files again");
+  }
+
+  static void reopen(Appender<ILoggingEvent> appender) {
+    try {
+      switch (appender) {
+        case QueuedAppender queued -> queued.reopen();
+        case FileAppender<?> file -> file.openFile(file.getFile());
+        case AuditFileAppender audit -> audit.reopen();
+        default -> {} // the console
+      }
+    } catch (IOException e) {
+      LoggerFactory.getLogger(LogbackSetup.class)
+          .error("cannot open the log file again: {}", Reason.text(e));
+    }
   }
 
   /// Why the log cannot be written. Logback does not tell.
@@ -150,13 +156,31 @@ final class LogbackSetup {
             });
   }
 
+  private static Appender<ILoggingEvent> queued(LogOutput output, LogOptions options) {
+    Appender<ILoggingEvent> target = logAppender(output, options, new QueuedAppender.Verbatim());
+    QueuedAppender queued = new QueuedAppender(layout(options.format()), target);
+    queued.setContext(target.getContext());
+    queued.start();
+    return queued;
+  }
+
+  private static Appender<ILoggingEvent> logAppender(
+      LogOutput output, LogOptions options, LayoutBase<ILoggingEvent> layout) {
+    Function<Path, FileAppender<ILoggingEvent>> files =
+        file ->
+            options
+                .rotation()
+                .<FileAppender<ILoggingEvent>>map(rotation -> new RotatingAppender(file, rotation))
+                .orElseGet(FileAppender::new);
+    return started(output, files, layout, "--log-outputs");
+  }
+
   private static OutputStreamAppender<ILoggingEvent> started(
       LogOutput output,
       Function<Path, FileAppender<ILoggingEvent>> files,
-      LogOptions.Format format,
+      LayoutBase<ILoggingEvent> layout,
       String flag) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    LayoutBase<ILoggingEvent> layout = layout(format);
     layout.setContext(context);
     layout.start();
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -178,7 +202,7 @@ final class LogbackSetup {
     try {
       return audit.output() instanceof LogOutput.AppendTo(var file)
           ? new AuditFileAppender(file, layout(format))
-          : started(audit.output(), _ -> new FileAppender<>(), format, audit.flag());
+          : started(audit.output(), _ -> new FileAppender<>(), layout(format), audit.flag());
     } catch (IOException e) {
       throw new FlagException("cannot use %s: %s".formatted(audit.flag(), Reason.text(e)));
     }

@@ -36,7 +36,7 @@ final class RotatingAppender extends FileAppender<ILoggingEvent> {
   private final String extension;
   private final DateTimeFormatter times;
 
-  /// The thread that logs may be the node's, which must not wait for compression.
+  /// Lines must not wait for compression.
   private final ExecutorService background =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("log-rotation").factory());

@@ -48,7 +48,7 @@ final class ServerCommand implements Callable<Integer> {
 
   /// Exceptions that no code handles are logged. An [OutOfMemoryError] ends the process.
   private static void configureLog(LogOptions options) {
-    LogbackSetup.configure(options);
+    LogbackSetup.configureQueued(options);
     HangupSignal.reopenLogFiles(options);
     LogbackSetup.onException(OutOfMemoryHandler::endIfCauseOf);
     Thread.setDefaultUncaughtExceptionHandler((thread, e) -> {

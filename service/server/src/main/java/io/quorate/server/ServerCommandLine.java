@@ -11,6 +11,7 @@ import io.quorate.server.flags.Invocation;
 import io.quorate.server.flags.Reason;
 import io.quorate.server.flags.ServerFlags;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.process.LogQueue;
 import io.quorate.server.process.OutOfMemoryHandler;
 import io.quorate.server.process.ServiceManager;
 import io.quorate.wal.DamagedLogException;
@@ -38,8 +39,6 @@ public final class ServerCommandLine {
 
   /// More than handing over the leadership and ending all calls can take.
   private static final Duration STOP_MAX = Duration.ofMinutes(2);
-
-  private static final Duration LAST_LINE_MAX = Duration.ofSeconds(2);
 
   private ServerCommandLine() {}
 
@@ -72,6 +71,7 @@ public final class ServerCommandLine {
             serve(flags, warnings, logSetup, ServiceManager.of(environment));
       };
     } catch (FlagException e) {
+      LogQueue.flushAll();
       err.println("quorate server: " + ControlCharacters.escape(String.valueOf(e.getMessage())));
       err.println("Run 'quorate server --help' for all flags.");
       return USAGE;
@@ -104,11 +104,13 @@ public final class ServerCommandLine {
     if (end.isDone()) {
       server.close();
       logReason(server, options);
+      LogQueue.flushAll();
       return;
     }
     LOG.info("received a signal; shutting down");
     server.close();
     LOG.info("server stopped");
+    LogQueue.flushAll();
     Runtime.getRuntime().halt(OK);
   }
 
@@ -122,21 +124,14 @@ public final class ServerCommandLine {
             .start(() -> {
               try {
                 Thread.sleep(STOP_MAX);
-                // Writing to the log may be what blocks the server.
-                var _ =
-                    Thread.ofPlatform()
-                        .daemon()
-                        .start(ServerCommandLine::logHalt)
-                        .join(LAST_LINE_MAX);
+                LOG.error(
+                    "the server has not stopped within {} s; ending it", STOP_MAX.toSeconds());
+                LogQueue.flushAll();
               } catch (InterruptedException _) {
                 // It ends now.
               }
               Runtime.getRuntime().halt(exitCode);
             });
-  }
-
-  private static void logHalt() {
-    LOG.error("the server has not stopped within {} s; ending it", STOP_MAX.toSeconds());
   }
 
   /// In Kubernetes, a restarted member keeps its name and gets another address. By default, Java

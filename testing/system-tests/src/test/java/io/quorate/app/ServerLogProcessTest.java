@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +105,57 @@ class ServerLogProcessTest {
           .as("data for which the next start would ignore the flags of the cluster")
           .doesNotExist();
     }
+  }
+
+  @Test
+  void a_server_whose_standard_error_is_a_full_pipe_starts_logs_to_its_file_and_stops()
+      throws Exception {
+    List<Integer> ports = LocalCluster.freePorts(2);
+    Path log = Files.createFile(folder.resolve("log"));
+    Process server = withFullPipe(ports.getFirst(), ports.getLast(), log);
+    try {
+      LocalCluster.await(
+          "the server to say that it is ready",
+          () -> Optional.of(lines(log)).filter(ServerLogProcessTest::ready));
+
+      server.destroy();
+
+      assertThat(server.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(server.exitValue()).isZero();
+      assertThat(lines(log).getLast()).contains("server stopped");
+    } finally {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void a_server_that_cannot_start_ends_although_its_standard_error_is_a_full_pipe()
+      throws Exception {
+    Path log = folder.resolve("log");
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Process server =
+          withFullPipe(other.getLocalPort(), LocalCluster.freePorts(1).getFirst(), log);
+      try {
+        assertThat(server.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.exitValue()).isOne();
+        assertThat(lines(log)).anyMatch(line -> line.contains("cannot start the server"));
+      } finally {
+        server.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  /// `dd` ends when the pipe takes no more.
+  private Process withFullPipe(int clientPort, int peerPort, Path log) throws IOException {
+    String script =
+        """
+        mkfifo "$0" && exec 3<>"$0" || exit 2
+        dd if=/dev/zero of="$0" oflag=nonblock
+        exec "$@" 2>&3
+        """;
+    return server(clientPort, peerPort, folder.resolve("stderr"), "--log-outputs=stderr," + log)
+        .under("sh", "-c", script, folder.resolve("pipe").toString())
+        .start();
   }
 
   private Child server(int clientPort, int peerPort, Path errors, String... more) {

@@ -2,6 +2,7 @@ package io.quorate.server.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.process.LogQueue;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -41,6 +42,10 @@ public final class ProcessMetrics implements MetricSource {
           system.getMaxFileDescriptorCount(),
           "Maximum number of open file descriptors.");
     }
+    text.counter(
+        "quorate_log_dropped_lines_total",
+        LogQueue.dropped(),
+        "Lines that an output of the server's log lacks because it was too slow.");
     memory(text);
     text.gauge(
         "jvm_threads_current",

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +31,22 @@ public final class OutOfMemoryHandler {
 
   private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
 
+  /// Writes [#LAST_LINE] when it is unparked, because standard error may block for ever. It is
+  /// started in advance, while there is memory.
+  private static final Thread LAST_LINE_WRITER =
+      Thread.ofPlatform().name("last-line").daemon().unstarted(OutOfMemoryHandler::writeLastLine);
+
+  private static final long LAST_LINE_MILLIS = 2000;
+
+  private static volatile boolean needsLastLine;
+
   private OutOfMemoryHandler() {}
 
   /// Starts a thread that also ends the process when it spends nearly all its time on garbage
   /// collection. The thread needs very little memory: if even that is not available, no other
   /// thread can continue either.
   public static void watchHeap() {
+    LAST_LINE_WRITER.start();
     Thread.ofPlatform().name("memory").daemon(true).start(OutOfMemoryHandler::monitorHeap);
   }
 
@@ -65,14 +76,30 @@ public final class OutOfMemoryHandler {
     try {
       reserve = null;
       LOG.error(message(String.valueOf(error.getMessage()), Runtime.getRuntime().maxMemory()));
+      if (!LogQueue.flushAll()) { // an output stalls, or its thread is out of memory, too
+        awaitLastLine();
+      }
     } catch (Error _) { // out of memory again, perhaps while a class is initialized
-      writeLastLine();
+      awaitLastLine();
     } finally {
       Runtime.getRuntime().halt(FAILED);
     }
   }
 
+  private static void awaitLastLine() {
+    needsLastLine = true;
+    LockSupport.unpark(LAST_LINE_WRITER);
+    try {
+      LAST_LINE_WRITER.join(LAST_LINE_MILLIS);
+    } catch (InterruptedException _) {
+      // only the exit code is left
+    }
+  }
+
   private static void writeLastLine() {
+    while (!needsLastLine) {
+      LockSupport.park();
+    }
     try {
       STANDARD_ERROR.write(LAST_LINE);
     } catch (IOException _) {
