@@ -121,7 +121,7 @@ final class RaftDisk implements Disk {
 
   /// A start begins from the newest snapshot. If the log does not lead there, it is void.
   private RaftState recovered() {
-    if (newest.index() <= state.snapshot().index()) {
+    if (newest.index() < state.snapshot().index() || EntryId.endOf(newest).equals(state.base())) {
       return state;
     }
     return holds(EntryId.endOf(newest))

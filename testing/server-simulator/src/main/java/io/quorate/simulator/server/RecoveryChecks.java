@@ -19,6 +19,7 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
+import io.quorate.wal.snapshot.DamagedSnapshotException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -223,7 +224,7 @@ final class RecoveryChecks {
       for (Group<?, ?> group : server.core().groups()) {
         states
             .computeIfAbsent(group.number(), _ -> new TreeMap<>())
-            .put(server.life().id(), state(server, group));
+            .put(server.life().id(), state(world, server, group));
       }
     }
     return states.size() == world.groups().size()
@@ -243,28 +244,31 @@ final class RecoveryChecks {
         && states.values().stream().allMatch(Optional::isPresent);
   }
 
-  private <S extends StateMachine<R>, R> Optional<Bytes> state(
-      SimulatedServer server, Group<S, R> group) {
+  /// Empty if the replica does not answer, or has damage. The read begins the repair.
+  static <S extends StateMachine<R>, R> Optional<Bytes> state(
+      SimulatedCluster world, SimulatedServer server, Group<S, R> group) {
     List<Bytes> found = new ArrayList<>();
     group.query(
         Consistency.SERIALIZABLE,
         StateMachine::view,
         outcome -> {
           if (outcome instanceof Outcome.Done<StateMachine.View>(var view, _)) {
-            server.life().runAsReader(() -> found.add(bytes(view)));
+            server.life().runAsReader(() -> bytes(view).ifPresent(found::add));
           }
         });
     world.world().advance(Duration.ofMillis(1));
     return found.stream().findFirst();
   }
 
-  private static Bytes bytes(StateMachine.View view) {
+  private static Optional<Bytes> bytes(StateMachine.View view) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
       view.writeTo(out);
+    } catch (DamagedSnapshotException _) {
+      return Optional.empty(); // an exception would stop the node before its repair
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return Bytes.wrap(out.toByteArray());
+    return Optional.of(Bytes.wrap(out.toByteArray()));
   }
 }
