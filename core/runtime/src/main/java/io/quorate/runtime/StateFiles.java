@@ -6,6 +6,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.ScratchFile;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
 import java.util.Collection;
@@ -25,6 +26,12 @@ public interface StateFiles {
   ///
   /// @throws io.quorate.wal.DiskFullException if there is no room
   StateFile create() throws IOException;
+
+  /// Creates a temporary file, unless there is no disk to write to. May be called by any thread.
+  @API(status = API.Status.INTERNAL)
+  default Optional<ScratchFile> createScratch() throws IOException {
+    return Optional.empty();
+  }
 
   /// The present state does not need this file any more. It is deleted when no snapshot needs it
   /// either; those who still have it can read it. To be called on the node's thread.

@@ -200,7 +200,7 @@ final class Cleaner {
 
     Cleaning(List<Segment> segments, KeyTreeView keys) {
       this.segments = segments;
-      this.changes = new LogView(segments, segments.getLast().count(), null, log.cached());
+      this.changes = new LogView(segments, segments.getLast().count(), null, log.cached(), files);
       this.oldestNeeded = new long[segments.size()];
 
       this.keys = keys;

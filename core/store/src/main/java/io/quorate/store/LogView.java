@@ -4,6 +4,8 @@ import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ChangeLog.LoggedChange;
+import io.quorate.kv.mvcc.SortFile;
+import io.quorate.runtime.StateFiles;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -15,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// @param lastCount the number of pages of the last one
 /// @param open what the page contains that was being written; null if there was none
 /// @param cached the changes that were read from files
-record LogView(List<Segment> segments, int lastCount, @Nullable Page open, ValueCache.Part cached)
+record LogView(
+    List<Segment> segments,
+    int lastCount,
+    @Nullable Page open,
+    ValueCache.Part cached,
+    StateFiles files)
     implements ChangeLog.View {
 
   /// The number of pages of a segment.
@@ -96,6 +103,11 @@ record LogView(List<Segment> segments, int lastCount, @Nullable Page open, Value
   @Override
   public Iterator<LoggedChange> from(long first) {
     return new Walk(first);
+  }
+
+  @Override
+  public SortFile newSortFile() throws SortFile.UnusableException {
+    return StoredSortFile.create(files);
   }
 
   /// Goes through the changes. It refers to one page at a time.

@@ -173,7 +173,8 @@ final class StoredChangeLog implements ChangeLog {
         segments,
         segments.isEmpty() ? 0 : segments.getLast().count(),
         open == null ? null : open.page(),
-        cached);
+        cached,
+        files);
   }
 
   ValueCache.Part cached() {

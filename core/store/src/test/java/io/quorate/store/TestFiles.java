@@ -5,6 +5,7 @@ import io.quorate.runtime.StateFiles;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.snapshot.ScratchFile;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
@@ -59,6 +60,11 @@ final class TestFiles implements StateFiles {
     StateFile file = store.createFile(GROUP);
     created.add(file);
     return file;
+  }
+
+  @Override
+  public Optional<ScratchFile> createScratch() throws IOException {
+    return Optional.of(store.createScratch());
   }
 
   @Override

@@ -68,7 +68,6 @@ public final class FileDisk implements Disk {
   /// The content of an open file. Guarded by [#open].
   private static final class Content {
     private int users;
-    private boolean deleted;
 
     /// The size with which it was deleted.
     private long unfreed;
@@ -224,7 +223,8 @@ public final class FileDisk implements Disk {
     }
   }
 
-  /// Returns whether the file is deleted and nobody else has it open.
+  /// Returns whether the file is deleted and nobody else has it open. A file that was deleted while
+  /// empty does not count: it is temporary, and freeing it in steps would sync it.
   private boolean endUse(Content content) {
     synchronized (open) {
       content.users--;
@@ -232,7 +232,7 @@ public final class FileDisk implements Disk {
         open.values().remove(content);
         unfreed -= content.unfreed;
       }
-      return content.users == 0 && content.deleted;
+      return content.users == 0 && content.unfreed > 0;
     }
   }
 
@@ -281,7 +281,6 @@ public final class FileDisk implements Disk {
     synchronized (open) {
       Content content = open.remove(path);
       if (content != null) {
-        content.deleted = true;
         content.unfreed = size;
         unfreed += size;
       }

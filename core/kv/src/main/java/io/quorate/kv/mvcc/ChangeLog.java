@@ -59,6 +59,11 @@ public interface ChangeLog {
     /// Returns the changes from revision `first` on, in order. Versions that were not needed at the
     /// time of the view may be missing.
     Iterator<LoggedChange> from(long first);
+
+    /// Creates a temporary file beside those of the log.
+    default SortFile newSortFile() throws SortFile.UnusableException {
+      throw new SortFile.UnusableException("the log has no files");
+    }
   }
 
   /// A change, and where to find the version that it has replaced.

@@ -65,10 +65,17 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
           KeyValue kv = KeysOnly.of(version, scan.log());
           action.accept(kv, scan.length(version) - kv.key().length());
         };
-    if (isCut) {
-      Supplier<Version> versions = versions();
+    if (isCut && scan.needsSorting()) {
+      SortedScan sorted = new SortedScan(scan, size);
       for (int i = 0; i < size; i++) {
-        measure.accept(versions.get());
+        SortEntry entry = sorted.next();
+        action.accept(
+            entry.head().withoutValue(), scan.length(entry) - entry.head().key().length());
+      }
+    } else if (isCut) {
+      Batches versions = new Batches(scan);
+      for (int i = 0; i < size; i++) {
+        measure.accept(versions.next());
       }
     } else {
       scan.visit(version -> {
@@ -78,8 +85,24 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
     }
   }
 
-  private Supplier<Version> versions() {
-    return scan.needsSorting() ? new SortedScan(scan, size)::next : new Batches(scan)::next;
+  /// Returns the key-values from an index on. The earlier ones are skipped without their values.
+  private Supplier<KeyValue> keyValuesFrom(int index) {
+    boolean keysOnly = scan.request().keysOnly();
+    if (scan.needsSorting()) {
+      SortedScan sorted = new SortedScan(scan, size);
+      skip(index, sorted::next);
+      return () -> keysOnly ? sorted.next().head().withoutValue() : sorted.next().read(scan.log());
+    }
+    Batches versions = new Batches(scan);
+    skip(index, versions::next);
+    return () ->
+        keysOnly ? KeysOnly.of(versions.next(), scan.log()) : scan.log().read(versions.next());
+  }
+
+  private static void skip(int count, Supplier<?> elements) {
+    for (int i = 0; i < count; i++) {
+      var _ = elements.get();
+    }
   }
 
   /// Returns the versions of a scan in its own order.
@@ -109,9 +132,9 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
 
   /// Each step backwards reads from the beginning again.
   private final class Position implements ListIterator<KeyValue> {
-    private Supplier<Version> versions = versions();
+    private Supplier<KeyValue> keyValues = keyValuesFrom(0);
 
-    /// How many versions were taken from `versions`.
+    /// The index of the next element of `keyValues`.
     private int taken;
 
     private int index;
@@ -124,18 +147,11 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
       if (at < 0 || at >= size) {
         throw new NoSuchElementException();
       }
-      if (at < taken) {
-        versions = versions();
-        taken = 0;
+      if (at != taken) {
+        keyValues = keyValuesFrom(at);
       }
-      for (; taken < at; taken++) {
-        var _ = versions.get();
-      }
-      Version version = versions.get();
-      taken++;
-      return scan.request().keysOnly()
-          ? KeysOnly.of(version, scan.log())
-          : scan.log().read(version);
+      taken = at + 1;
+      return keyValues.get();
     }
 
     @Override

@@ -146,12 +146,16 @@ public final class RangeRead {
 
   private void add(Version version, RangeScan scan) {
     int length = scan.length(version);
-    size++;
-    bytes += length;
-    longest = Math.max(longest, length);
+    addLength(length);
     if (small != null && !small.tryAdd(version, length)) {
       small = null;
     }
+  }
+
+  private void addLength(int length) {
+    size++;
+    bytes += length;
+    longest = Math.max(longest, length);
   }
 
   /// Replaces the result by the first versions in the order of the sort target, unless it is a
@@ -171,7 +175,12 @@ public final class RangeRead {
     bytes = 0;
     longest = 0;
     while (size < wanted) {
-      add(sorted.next(), scan);
+      SortEntry entry = sorted.next();
+      if (small == null) {
+        addLength(scan.length(entry));
+      } else {
+        add(scan.find(entry.head().key()), scan);
+      }
     }
     return candidates;
   }

@@ -85,4 +85,9 @@ record RangeScan(
   int length(Version version) {
     return request.keysOnly() ? version.key().length() : version.length();
   }
+
+  /// As [#length(Version)].
+  int length(SortEntry entry) {
+    return entry.head().key().length() + (request.keysOnly() ? 0 : entry.valueLength());
+  }
 }

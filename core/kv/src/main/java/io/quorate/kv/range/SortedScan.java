@@ -1,163 +1,190 @@
 package io.quorate.kv.range;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
-import io.quorate.kv.mvcc.Version;
+import io.quorate.kv.mvcc.SortFile.UnusableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Returns the versions of a [RangeScan] in the order of its sort target, in constant memory. Each
-/// pass over the range selects the next versions that fit into [#BATCH_BYTES]. Versions with equal
-/// targets are in the order of their keys.
+/// Returns the versions of a [RangeScan] in the order of its sort target, in constant memory.
+/// Versions with equal targets are in the order of their keys.
+///
+/// For a short result, each pass over the range selects the next versions that fit into
+/// [#BATCH_BYTES]. A long result takes one pass, which writes [SortedRuns]. If their file fails at
+/// any point, passes select the rest: commands sort, too, and their results must not depend on the
+/// disk of a replica.
 ///
 /// Values may not fit into memory together. A pass reads each of them once, in the order of the log
-/// as far as its memory allows, and keeps the beginning. A value is only read again if it begins
-/// like another one.
+/// as far as its memory allows, and keeps a prefix. A value is only read again for a comparison if
+/// it has the same prefix as another one.
 public final class SortedScan {
-  /// The memory between two passes. A pass takes three times as much.
+  /// The memory between two versions. A pass takes three times as much.
   static final int BATCH_BYTES = 512 << 10;
 
-  /// The memory of an [Entry] besides its key.
-  private static final int ENTRY_BYTES = 96;
+  /// More passes cost more than a file.
+  private static final int PASSES_MAX = 2;
 
-  private static final int BEGINNING_BYTES = 32;
-
-  /// What a version is sorted by. It does not refer to the leaf of the version.
-  private static final class Entry {
-    final Bytes key;
-    final long revision;
-    final int sub;
-
-    /// The sort target, or the length of the value.
-    long number;
-
-    Bytes beginning = Bytes.EMPTY;
-
-    Entry(Version version) {
-      key = Bytes.wrap(version.key().toArray());
-      revision = version.revision();
-      sub = version.sub();
-    }
-
-    int memory() {
-      return ENTRY_BYTES + key.length();
-    }
-  }
+  private static final Comparator<SortEntry> LOG_ORDER =
+      Comparator.comparingLong((SortEntry entry) -> entry.head().modRevision())
+          .thenComparingInt(SortEntry::sub);
 
   private final RangeScan scan;
+  private final SortTarget target;
   private final boolean isByValue;
-  private final Comparator<Entry> order;
+  private final boolean isDescending;
 
-  /// How many versions are still wanted after the batch.
+  /// How many versions will still be asked for.
   private long wanted;
 
+  private @Nullable SortEntry last;
+
   /// The entries that the last pass has selected, and how many of them were returned.
-  private final List<Entry> batch = new ArrayList<>();
+  private final List<SortEntry> batch = new ArrayList<>();
 
   private int returned;
-  private @Nullable Entry last;
+  private int passCount;
 
-  // During a pass: entries that are not compared yet, and the first that the batch has no room for.
-  private final List<Entry> candidates = new ArrayList<>();
-  private long candidateBytes;
-  private @Nullable Entry cutOff;
+  private @Nullable SortedRuns runs;
+  private boolean hasFileFailed;
 
   /// @param wanted how many versions will be asked for; the scan has at least so many
   SortedScan(RangeScan scan, long wanted) {
     this.scan = scan;
     this.wanted = wanted;
-    this.isByValue = scan.request().sortTarget() == SortTarget.VALUE;
-    Comparator<Entry> ascending =
-        isByValue ? this::compareValues : Comparator.comparingLong(entry -> entry.number);
-    order =
-        (scan.request().sortOrder() == SortOrder.DESCEND ? ascending.reversed() : ascending)
-            .thenComparing(entry -> entry.key);
+    this.target = scan.request().sortTarget();
+    this.isByValue = target == SortTarget.VALUE;
+    this.isDescending = scan.request().sortOrder() == SortOrder.DESCEND;
   }
 
-  /// About how many passes so many versions with short keys take.
+  /// About how many passes so many versions with short keys take without a file.
   public static long passes(long versions) {
-    return 1 + versions * ENTRY_BYTES / BATCH_BYTES;
+    return 1 + versions * SortEntry.OVERHEAD_BYTES / BATCH_BYTES;
   }
 
-  Version next() {
-    if (returned == batch.size()) {
-      select();
+  SortEntry next() {
+    SortEntry entry;
+    try {
+      entry = needsFile() ? runs().next() : nextOfBatch();
+    } catch (UnusableException _) {
+      hasFileFailed = true;
+      closeFile();
+      entry = nextOfBatch();
+    } catch (RuntimeException e) {
+      closeFile();
+      throw e;
     }
-    Entry entry = batch.get(returned++);
     last = entry;
-    return scan.find(entry.key);
+    if (--wanted == 0) {
+      closeFile();
+    }
+    return entry;
   }
 
-  private void select() {
+  private boolean needsFile() {
+    return runs != null
+        || (!hasFileFailed && returned == batch.size() && passCount + passes(wanted) > PASSES_MAX);
+  }
+
+  private SortedRuns runs() throws UnusableException {
+    if (runs == null) {
+      clearBatch();
+      runs = new SortedRuns(scan, this::compare);
+      for (Pass pass = new Pass(3 * BATCH_BYTES); !pass.isComplete; ) {
+        runs.add(pass.nextEntries());
+      }
+      runs.finish();
+    }
+    return runs;
+  }
+
+  private void closeFile() {
+    if (runs != null) {
+      runs.close();
+      runs = null;
+    }
+  }
+
+  private SortEntry nextOfBatch() {
+    if (returned == batch.size()) {
+      selectBatch();
+    }
+    return batch.get(returned++);
+  }
+
+  private void clearBatch() {
     batch.clear();
     returned = 0;
-    cutOff = null;
-    scan.visit(this::offer);
-    merge();
-    wanted -= batch.size();
   }
 
-  private boolean offer(Version version) {
-    Entry entry = new Entry(version);
-    if (!isByValue) {
-      entry.number = scan.request().sortTarget().number(KeysOnly.of(version, scan.log()));
-    }
-    candidates.add(entry);
-    candidateBytes += entry.memory();
-    if (candidateBytes > 2 * BATCH_BYTES) {
-      merge();
-    }
-    return true;
-  }
-
-  /// Moves those candidates into the batch that are among the next versions so far.
-  private void merge() {
-    if (isByValue) {
-      readBeginnings();
-    }
-    for (Entry entry : candidates) {
-      if ((cutOff == null || order.compare(entry, cutOff) < 0)
-          && (last == null || order.compare(entry, last) > 0)) {
-        batch.add(entry);
+  private void selectBatch() {
+    clearBatch();
+    passCount++;
+    SortEntry cutOff = null; // the first entry that the batch has no room for
+    for (Pass pass = new Pass(2 * BATCH_BYTES); !pass.isComplete; ) {
+      for (SortEntry entry : pass.nextEntries()) {
+        if (cutOff == null || compare(entry, cutOff) < 0) {
+          batch.add(entry);
+        }
+      }
+      batch.sort(this::compare);
+      int kept = 0;
+      for (long bytes = 0; kept < batch.size() && kept < wanted && bytes < BATCH_BYTES; kept++) {
+        bytes += batch.get(kept).memory(isByValue);
+      }
+      if (kept < batch.size()) {
+        cutOff = batch.get(kept);
+        batch.subList(kept, batch.size()).clear();
       }
     }
-    candidates.clear();
-    candidateBytes = 0;
-    batch.sort(order);
-    int kept = 0;
-    for (long bytes = 0; kept < batch.size() && kept < wanted && bytes < BATCH_BYTES; kept++) {
-      bytes += batch.get(kept).memory();
+  }
+
+  /// Reads the entries that were not returned yet, a part of the range at a time.
+  private final class Pass {
+    private final int bytesMax;
+    private RangeScan rest = scan;
+    private long bytes;
+    boolean isComplete;
+
+    Pass(int bytesMax) {
+      this.bytesMax = bytesMax;
     }
-    if (kept < batch.size()) {
-      cutOff = batch.get(kept);
-      batch.subList(kept, batch.size()).clear();
+
+    List<SortEntry> nextEntries() {
+      List<SortEntry> entries = new ArrayList<>();
+      bytes = 0;
+      rest.visit(version -> {
+        SortEntry entry = SortEntry.of(version, scan.log());
+        entries.add(entry);
+        bytes += entry.memory(isByValue);
+        return bytes < bytesMax;
+      });
+      isComplete = bytes < bytesMax;
+      if (!isComplete) {
+        rest = rest.after(entries.getLast().head().key());
+      }
+      if (isByValue) {
+        entries.sort(LOG_ORDER);
+        entries.replaceAll(entry -> entry.withPrefix(scan.log()));
+      }
+      entries.removeIf(entry -> last != null && compare(entry, last) <= 0);
+      return entries;
     }
   }
 
-  /// The beginnings are copies, so that they do not keep pages in memory.
-  private void readBeginnings() {
-    candidates.sort(
-        Comparator.comparingLong((Entry entry) -> entry.revision)
-            .thenComparingInt(entry -> entry.sub));
-    for (Entry entry : candidates) {
-      Bytes value = value(entry);
-      entry.number = value.length();
-      entry.beginning =
-          Bytes.wrap(value.slice(0, Math.min(value.length(), BEGINNING_BYTES)).toArray());
+  private int compare(SortEntry a, SortEntry b) {
+    int byTarget = isDescending ? compareTargets(b, a) : compareTargets(a, b);
+    return byTarget != 0 ? byTarget : a.head().key().compareTo(b.head().key());
+  }
+
+  private int compareTargets(SortEntry a, SortEntry b) {
+    if (!isByValue) {
+      return Long.compare(target.number(a.head()), target.number(b.head()));
     }
-  }
-
-  private int compareValues(Entry a, Entry b) {
-    int byBeginning = a.beginning.compareTo(b.beginning);
-    return byBeginning != 0 || Math.max(a.number, b.number) <= BEGINNING_BYTES
-        ? byBeginning
-        : value(a).compareTo(value(b));
-  }
-
-  private Bytes value(Entry entry) {
-    return scan.log().read(entry.revision, entry.sub).value();
+    int byPrefix = a.head().value().compareTo(b.head().value());
+    return byPrefix != 0
+        ? byPrefix
+        : a.read(scan.log()).value().compareTo(b.read(scan.log()).value());
   }
 }

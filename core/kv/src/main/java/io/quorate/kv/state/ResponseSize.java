@@ -187,7 +187,8 @@ public final class ResponseSize {
     };
   }
 
-  /// Sorting by another target than the key scans the range once for each batch of the result.
+  /// On a replica with a full disk, sorting by another target than the key scans the range once for
+  /// each batch of the result.
   private static long scanned(KvOperation.Range range, long count) {
     if (range.sortTarget() == SortTarget.KEY || range.countOnly()) {
       return count;

@@ -9,9 +9,11 @@ import io.quorate.runtime.peer.ClusterUpgrade;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.snapshot.CopyRateLimit;
+import io.quorate.wal.snapshot.ScratchFile;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -67,6 +69,11 @@ public final class GroupStateFiles implements StateFiles {
   @Override
   public ClusterVersion clusterVersion() {
     return upgrade.version();
+  }
+
+  @Override
+  public Optional<ScratchFile> createScratch() throws IOException {
+    return Optional.of(store.createScratch());
   }
 
   @Override

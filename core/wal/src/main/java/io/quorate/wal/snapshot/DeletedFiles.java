@@ -3,6 +3,7 @@ package io.quorate.wal.snapshot;
 import io.quorate.wal.Disk;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Frees the space of deleted state files soon after their last reader has ended.
 ///
@@ -25,6 +26,9 @@ final class DeletedFiles {
   private final ThreadFactory threads;
   private final AtomicBoolean isFreeing = new AtomicBoolean();
 
+  /// The space of all open [ScratchFile]s. A reader that is abandoned does not close its own.
+  private final AtomicLong scratchBytes = new AtomicLong();
+
   DeletedFiles(Disk disk) {
     this(disk, Thread.ofPlatform().daemon().name("deleted-files").factory());
   }
@@ -46,8 +50,13 @@ final class DeletedFiles {
     }
   }
 
+  /// Returns the space of all scratch files after this change.
+  long addScratch(long bytes) {
+    return scratchBytes.addAndGet(bytes);
+  }
+
   private boolean takeMuch() {
-    long unfreed = disk.unfreed();
+    long unfreed = disk.unfreed() + scratchBytes.get();
     return unfreed > 0 && unfreed >= Math.min(BYTES_MAX, disk.usable() / 4);
   }
 

@@ -525,6 +525,11 @@ public final class SnapshotStore {
     return !givenUp.contains(group);
   }
 
+  /// May be called by any thread. After a crash, the next [#open] deletes what is left.
+  public ScratchFile createScratch() throws IOException {
+    return ScratchFile.create(disk, deleted, unfinished("scratch"));
+  }
+
   // ---- state files
 
   /// Creates a state file. The next start deletes it unless a snapshot needs it by then.

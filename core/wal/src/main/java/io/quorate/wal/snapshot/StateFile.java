@@ -44,7 +44,7 @@ public final class StateFile {
   /// nodes on the same disk, wait behind each of these syncs, so they have to be short.
   static final long BYTES_PER_SYNC = 1 << 20;
 
-  private static final Cleaner CLEANER = Cleaner.create();
+  static final Cleaner CLEANER = Cleaner.create();
 
   /// The beginning of a file, durable.
   ///
@@ -141,7 +141,7 @@ public final class StateFile {
     CLEANER.register(this, () -> close(file));
   }
 
-  private static void close(DiskFile file) {
+  static void close(DiskFile file) {
     try {
       file.close();
     } catch (IOException _) {
