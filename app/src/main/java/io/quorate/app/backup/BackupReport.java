@@ -2,44 +2,54 @@ package io.quorate.app.backup;
 
 import io.quorate.backup.EtcdBackup;
 import io.quorate.cli.Table;
+import io.quorate.cli.keyspace.OriginReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a backup has, for output.
 ///
+/// @param origin null if the file does not say it
 /// @param compactRevision of the last compaction, -1 if there was none
 /// @param versions of keys, deletions included
 /// @param mayBeBehind whether a member without a leader has written it
 /// @param keyspaces besides that of etcd's clients, which the other figures describe
 record BackupReport(
     String file,
+    @Nullable OriginReport origin,
     long bytes,
     long revision,
     long compactRevision,
+    long keys,
     long versions,
     int leases,
     int users,
     boolean mayBeBehind,
     List<Further> keyspaces) {
-  record Further(String name, long revision, long versions, int leases) {}
+  record Further(String name, long revision, long keys, long versions, int leases) {}
 
   static BackupReport of(Path file, EtcdBackup backup) throws IOException {
     List<Further> keyspaces = new ArrayList<>();
     for (var each : backup.furtherKeyspaces().entrySet()) {
       EtcdBackup keys = each.getValue();
+      long versions = versions(keys);
       keyspaces.add(
-          new Further(each.getKey().name(), keys.revision(), versions(keys), keys.leases().size()));
+          new Further(
+              each.getKey().name(), keys.revision(), keys.keys(), versions, keys.leases().size()));
     }
+    long versions = versions(backup);
     return new BackupReport(
         file.toString(),
+        backup.origin().map(OriginReport::of).orElse(null),
         Files.size(backup.path()),
         backup.revision(),
         backup.compactRevision(),
-        versions(backup),
+        backup.keys(),
+        versions,
         backup.leases().size(),
         backup.users().users().size(),
         backup.mayBeBehind(),
@@ -54,27 +64,44 @@ record BackupReport(
 
   void print(PrintWriter out) {
     Table table =
-        new Table("FILE", "REVISION", "COMPACTED", "VERSIONS", "LEASES", "USERS", "BYTES");
+        new Table(
+            "FILE",
+            "KEYSPACE",
+            "REVISION",
+            "COMPACTED",
+            "KEYS",
+            "VERSIONS",
+            "LEASES",
+            "USERS",
+            "BYTES");
     table.row(
         file,
+        origin == null ? "(unknown)" : origin.keyspace(),
         Long.toString(revision),
         compactRevision < 0 ? "-" : Long.toString(compactRevision),
+        "%,d".formatted(keys),
         "%,d".formatted(versions),
         "%,d".formatted(leases),
         "%,d".formatted(users),
         "%,d".formatted(bytes));
     table.print(out);
     if (!keyspaces.isEmpty()) {
-      Table further = new Table("FURTHER KEYSPACE", "REVISION", "VERSIONS", "LEASES");
+      Table further = new Table("FURTHER KEYSPACE", "REVISION", "KEYS", "VERSIONS", "LEASES");
       keyspaces.forEach(each ->
           further.row(
               each.name,
               Long.toString(each.revision),
+              "%,d".formatted(each.keys),
               "%,d".formatted(each.versions),
               "%,d".formatted(each.leases)));
       out.println();
       further.print(out);
     }
+    out.println(
+        origin == null
+            ? "The origin of the file is unknown: etcd and releases before 0.6 do not record it."
+            : "The file holds %s%s."
+                .formatted(origin.text(), keyspaces.isEmpty() ? "" : ", and the further ones"));
     printIfBehind(out);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.app.backup;
 
+import io.quorate.cli.keyspace.RestoreSource;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.process.ServerLimits;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// The temporary directory to which `quorate restore --dry-run` restores, and its report.
@@ -33,8 +35,10 @@ record DryRun(Path folder) implements AutoCloseable {
       int users,
       long bytesInUse,
       long memoryBytes,
-      long diskBytes) {
-    static Report of(Restore.Result result) {
+      long diskBytes,
+      List<RestoreSource> sources) {
+    /// @param sources the keyspaces that were read from files
+    static Report of(Restore.Result result, List<RestoreSource> sources) {
       return new Report(
           result.revision(),
           result.keys(),
@@ -42,10 +46,12 @@ record DryRun(Path folder) implements AutoCloseable {
           result.users(),
           result.bytesInUse(),
           ServerLimits.memoryForHeap(result.heapBytes()),
-          LOG_BYTES + 3 * result.bytesInUse());
+          LOG_BYTES + 3 * result.bytesInUse(),
+          sources);
     }
 
     void print(PrintWriter out) {
+      sources.forEach(source -> source.print(out));
       out.printf(
           "Dry run: no data directory was created. Keys: %,d, leases: %,d, users: %,d, revision: %d%n",
           keys, leases, users, revision);

@@ -5,6 +5,7 @@ import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.backup.ZooKeeperDirectory.Exported;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.keyspace.RestoreSource;
 import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,8 +48,9 @@ public final class ExportCommand extends Subcommand {
   @Mixin private OutputFlags output = new OutputFlags();
 
   /// What was exported, for output.
-  record Report(String dataDir, long lastZxid, int znodes, int sessions) {
+  record Report(String dataDir, long lastZxid, int znodes, int sessions, RestoreSource source) {
     void print(PrintWriter out) {
+      source.print(out);
       out.printf(
           "Exported to %s. Znodes: %,d, sessions: %,d, last zxid: 0x%x%n",
           dataDir, znodes, sessions, lastZxid);
@@ -59,10 +61,17 @@ public final class ExportCommand extends Subcommand {
   public Integer call() throws IOException {
     var _ = output.form(); // a mistake there must be found before the directory is created
     try (EtcdBackup backup = EtcdBackup.open(file)) {
-      Exported exported = ZooKeeperDirectory.write(treeIn(backup), folder);
+      EtcdBackup tree = treeIn(backup);
+      Exported exported = ZooKeeperDirectory.write(tree, folder);
+      RestoreSource source =
+          RestoreSource.of(file, tree.origin(), tree.revision(), tree.keys(), Keyspaces.OF_TREES);
       output.print(
           new Report(
-              folder.toString(), exported.lastZxid(), exported.znodes(), exported.sessions()),
+              folder.toString(),
+              exported.lastZxid(),
+              exported.znodes(),
+              exported.sessions(),
+              source),
           out(),
           Report::print);
       exported.warnings().forEach(warning -> err().println("warning: " + warning));

@@ -7,12 +7,14 @@ import io.quorate.backup.ZooKeeperDirectory;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.cli.OutputFlags;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.keyspace.RestoreSource;
 import io.quorate.kv.state.LeaseHold;
 import io.quorate.server.backup.LaterChanges;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.etcd.LogReplay;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.keyspace.Keyspaces;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -84,6 +86,14 @@ public final class RestoreCommand extends Subcommand {
           "The backup of another keyspace, such as 'zookeeper'. May be repeated. Users are those of"
               + " the first backup.")
   private Map<String, Path> keyspaces = new LinkedHashMap<>();
+
+  @Option(
+      names = "--from",
+      paramLabel = "NAME=SAVED",
+      description =
+          "The file of keyspace NAME must hold keyspace SAVED. Without it, --keyspace refuses the"
+              + " file of a keyspace with another name. May be repeated.")
+  private Map<String, String> sources = new LinkedHashMap<>();
 
   @Option(
       names = "--from-zookeeper",
@@ -181,7 +191,8 @@ public final class RestoreCommand extends Subcommand {
       long compactRevision,
       int keys,
       int leases,
-      int users) {}
+      int users,
+      List<RestoreSource> sources) {}
 
   /// What `--json` prints for `--from-zookeeper`.
   record Imported(
@@ -207,6 +218,7 @@ public final class RestoreCommand extends Subcommand {
     } else if (file != null && ZooKeeperDirectory.contains(file)) {
       throw usageError("%s is a directory of ZooKeeper: use --from-zookeeper %<s".formatted(file));
     }
+    requireFilesOfSources();
     try {
       if (dryRun) {
         rehearse();
@@ -222,6 +234,20 @@ public final class RestoreCommand extends Subcommand {
               "Start the server with --data-dir %s: its default is another directory.%n", folder);
     }
     return 0;
+  }
+
+  private void requireFilesOfSources() {
+    for (String name : sources.keySet()) {
+      boolean hasFile =
+          name.equals(Keyspaces.DEFAULT)
+              ? file != null && !EtcdDirectory.contains(file)
+              : keyspaces.containsKey(name);
+      if (!hasFile) {
+        throw usageError(
+            "--from %s=%s: no file is given for keyspace '%1$s'"
+                .formatted(name, sources.get(name)));
+      }
+    }
   }
 
   private void rehearse() throws IOException {
@@ -264,7 +290,9 @@ public final class RestoreCommand extends Subcommand {
             .run();
     if (dryRun) {
       output.print(
-          ZooKeeperDryRun.of(content, DryRun.Report.of(result)), out(), ZooKeeperDryRun::print);
+          ZooKeeperDryRun.of(content, DryRun.Report.of(result, List.of())),
+          out(),
+          ZooKeeperDryRun::print);
     } else {
       output.print(
           new Imported(
@@ -343,12 +371,21 @@ public final class RestoreCommand extends Subcommand {
       }
       RestoreProgress observer = new RestoreProgress(progress(), hash);
       Restore restore = new Restore(main, later, others, options, addedRevisions, observer);
+      // The database of an etcd directory is only a part of its state.
+      RestoredFiles files = new RestoredFiles(main.filter(_ -> later.isEmpty()), others);
+      files.requireSources(sources);
       boolean mayBeMove = addedRevisions == 0 && later.isEmpty() && !dryRun;
       if (mayBeMove) {
         restore.holdLeases();
       }
       Restore.Result result = restore.run();
-      show(result);
+      show(result, files.sources());
+      for (Path behind : files.possiblyBehind()) {
+        err()
+            .printf(
+                "warning: a member without a leader wrote %s; later writes may have been acknowledged%n",
+                behind);
+      }
       if (mayBeMove && result.leases() > 0) {
         err()
             .printf(
@@ -362,12 +399,12 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private void show(Restore.Result result) {
+  private void show(Restore.Result result, List<RestoreSource> read) {
     if (dryRun) {
-      output.print(DryRun.Report.of(result), out(), DryRun.Report::print);
+      output.print(DryRun.Report.of(result, read), out(), DryRun.Report::print);
       return;
     }
-    output.print(report(result), out(), RestoreCommand::print);
+    output.print(report(result, read), out(), RestoreCommand::print);
     if (result.missingLeases() > 0) {
       err()
           .printf(
@@ -400,7 +437,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private Report report(Restore.Result result) {
+  private Report report(Restore.Result result, List<RestoreSource> read) {
     return new Report(
         folder,
         Long.toHexString(result.cluster()),
@@ -409,10 +446,12 @@ public final class RestoreCommand extends Subcommand {
         result.compactRevision(),
         result.keys(),
         result.leases(),
-        result.users());
+        result.users(),
+        read);
   }
 
   private static void print(Report report, PrintWriter out) {
+    report.sources.forEach(source -> source.print(out));
     out.printf(
         "Restored member %s of cluster %s to %s. Keys: %,d, leases: %,d, users: %,d, revision:"
             + " %d%n",

@@ -4,8 +4,6 @@ import io.quorate.bytes.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.zip.CRC32C;
 
 /// The figures of a backup that etcd's `snapshot status` prints.
@@ -39,21 +37,9 @@ public record DatabaseStatus(
           hash.getValue(),
           backup.revision(),
           entries[0],
-          keys(backup),
+          backup.keys(),
           backup.database().bytes(),
           backup.entries(Buckets.META).getOrDefault(Buckets.STORAGE_VERSION, Bytes.EMPTY).toUtf8());
     }
-  }
-
-  private static long keys(EtcdBackup backup) throws IOException {
-    Set<Bytes> keys = new HashSet<>();
-    backup.changes((change, _) -> {
-      if (change.version() > 0) {
-        keys.add(change.key());
-      } else {
-        keys.remove(change.key());
-      }
-    });
-    return keys.size();
   }
 }

@@ -23,14 +23,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /// A backup in etcd's format: what `etcdctl snapshot save` or Quorate has written, or the file
 /// `member/snap/db` of a stopped etcd server.
@@ -39,6 +45,9 @@ import java.util.zip.GZIPInputStream;
 /// Everything is checked before it is used: a damaged file results in an [InvalidBackupException].
 /// Used by one thread.
 public final class EtcdBackup implements Backup {
+  /// The keyspace in etcd's own buckets, if the file is the backup of a cluster.
+  private static final String FIRST_KEYSPACE = "default";
+
   private final Path path;
   private final FileChannel channel;
   private final BoltFile file;
@@ -50,7 +59,19 @@ public final class EtcdBackup implements Backup {
   /// Of the names of this keyspace's buckets.
   private final String prefix;
 
-  private EtcdBackup(Path path, FileChannel channel, BoltFile file, String prefix)
+  private final Optional<Origin> origin;
+
+  /// Whether etcd was still removing what its last compaction makes obsolete.
+  private final boolean isCompacting;
+
+  /// Known after the changes were read once.
+  private OptionalLong keyCount = OptionalLong.empty();
+
+  private @Nullable SequencedMap<FurtherKeyspace, EtcdBackup> further;
+
+  /// @param given the origin of a further keyspace
+  private EtcdBackup(
+      Path path, FileChannel channel, BoltFile file, String prefix, Optional<Origin> given)
       throws IOException {
     this.path = path;
     this.channel = channel;
@@ -68,10 +89,23 @@ public final class EtcdBackup implements Backup {
             compaction(meta, Buckets.FINISHED_COMPACTION));
     this.mayBeBehind = meta.containsKey(Buckets.WITHOUT_LEADER);
     this.logIndex = meta.getOrDefault(Buckets.LOG_INDEX, Bytes.EMPTY).word(0);
+    this.isCompacting = compaction(meta, Buckets.FINISHED_COMPACTION) < compactRevision;
+    this.origin = given.isPresent() ? given : ownOrigin(meta);
     Optional<Bytes> last = keys.get().lastKey();
     long lastChange = last.isPresent() ? Revision.read(last.get(), this::invalid).main() : 1;
     // A compaction can remove the last change, if it is a deletion.
     this.revision = Math.max(lastChange, compactRevision);
+  }
+
+  /// An etcd server that was restored from our file keeps our entries, and its own backups have
+  /// them with other keys. It adds its members and log index, which shows that.
+  private Optional<Origin> ownOrigin(Map<Bytes, Bytes> meta) throws IOException {
+    if (logIndex != EtcdBackupWriter.LOG_INDEX || !members().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isOfCluster = file.names().stream().anyMatch(Buckets.FURTHER_KEYS.asMatchPredicate());
+    return Origin.read(meta)
+        .or(() -> Optional.of(Origin.named(FIRST_KEYSPACE)).filter(_ -> isOfCluster));
   }
 
   private long compaction(Map<Bytes, Bytes> meta, Bytes name) throws IOException {
@@ -103,7 +137,8 @@ public final class EtcdBackup implements Backup {
       if (verified) {
         verify(path, channel, databaseBytes, hasHash);
       }
-      return new EtcdBackup(path, channel, BoltFile.open(channel, databaseBytes), "");
+      return new EtcdBackup(
+          path, channel, BoltFile.open(channel, databaseBytes), "", Optional.empty());
     } catch (InvalidBoltFileException e) {
       channel.close();
       throw new InvalidBackupException(path, e.reason());
@@ -152,14 +187,27 @@ public final class EtcdBackup implements Backup {
   /// same file, and need not be closed.
   @Override
   public SequencedMap<FurtherKeyspace, EtcdBackup> furtherKeyspaces() throws IOException {
+    if (further == null) {
+      further = Collections.unmodifiableSequencedMap(findFurtherKeyspaces());
+    }
+    return further;
+  }
+
+  /// This keyspace, and then the further ones.
+  public List<EtcdBackup> keyspaces() throws IOException {
+    return Stream.concat(Stream.of(this), furtherKeyspaces().values().stream()).toList();
+  }
+
+  private SequencedMap<FurtherKeyspace, EtcdBackup> findFurtherKeyspaces() throws IOException {
     SequencedMap<FurtherKeyspace, EtcdBackup> all = new LinkedHashMap<>();
     for (String bucket : file.names()) {
-      Matcher further = Buckets.FURTHER_KEYS.matcher(bucket);
-      if (further.matches()) {
-        String name = further.group(1);
+      Matcher matcher = Buckets.FURTHER_KEYS.matcher(bucket);
+      if (matcher.matches()) {
+        String name = matcher.group(1);
+        Origin own = origin.map(first -> first.withKeyspace(name)).orElse(Origin.named(name));
         EtcdBackup keys;
         try {
-          keys = new EtcdBackup(path, channel, file, Buckets.prefix(name));
+          keys = new EtcdBackup(path, channel, file, Buckets.prefix(name), Optional.of(own));
         } catch (InvalidBoltFileException e) {
           throw invalid(e.reason());
         }
@@ -177,6 +225,45 @@ public final class EtcdBackup implements Backup {
   @Override
   public Bytes settings() throws IOException {
     return entries(Buckets.META).getOrDefault(Buckets.SETTINGS, Bytes.EMPTY);
+  }
+
+  /// Where the keys come from. Empty if etcd has written the file, or if a release before 0.6 has
+  /// written it with only one keyspace.
+  public Optional<Origin> origin() {
+    return origin;
+  }
+
+  /// Whether the file says that the keys are those of this keyspace.
+  public boolean isOf(String keyspace) {
+    return origin.filter(saved -> saved.keyspace().equals(keyspace)).isPresent();
+  }
+
+  /// The origin, revision and number of keys, for messages.
+  public String describe() throws IOException {
+    return "%s (revision %d, keys: %,d)"
+        .formatted(origin.map(Origin::toString).orElse(Origin.UNKNOWN), revision, keys());
+  }
+
+  /// The number of keys at the last revision. Reads the changes, unless they have been read.
+  public long keys() throws IOException {
+    if (keyCount.isEmpty() && isCompacting) {
+      keyCount = OptionalLong.of(distinctKeys());
+    } else if (keyCount.isEmpty()) {
+      changes((_, _) -> {});
+    }
+    return keyCount.orElseThrow();
+  }
+
+  private long distinctKeys() throws IOException {
+    Set<Bytes> keys = new HashSet<>();
+    changes((change, _) -> {
+      if (change.isDeletion()) {
+        keys.remove(change.key());
+      } else {
+        keys.add(Bytes.wrap(change.key().toArray())); // without the value's buffer
+      }
+    });
+    return keys.size();
   }
 
   /// The revision of the last change.
@@ -206,6 +293,7 @@ public final class EtcdBackup implements Backup {
   /// Reads all changes in the order of their revisions.
   @Override
   public void changes(ChangeVisitor visitor) throws IOException {
+    KeyCount count = new KeyCount(compactRevision);
     forEach(
         Buckets.KEY,
         (key, message) -> {
@@ -214,9 +302,13 @@ public final class EtcdBackup implements Backup {
           // `etcdutl snapshot restore --bump-revision` adds a record without a key.
           if (!change.key().isEmpty()) {
             check(at, change);
+            count.add(change);
             visitor.visit(change, (int) at.sub());
           }
         });
+    if (!isCompacting) {
+      keyCount = OptionalLong.of(count.keys());
+    }
   }
 
   private void check(Revision at, KeyValue change) throws InvalidBackupException {

@@ -37,6 +37,9 @@ import java.util.function.Function;
 ///
 /// The file is written once from front to back, and read once for its SHA-256. Used by one thread.
 public final class EtcdBackupWriter implements Closeable {
+  /// The index of the last applied log entry that each file names.
+  static final long LOG_INDEX = 1;
+
   private final FileChannel channel;
   private final BoltFileWriter file;
   private final BucketWriter changes;
@@ -49,6 +52,7 @@ public final class EtcdBackupWriter implements Closeable {
   private long lastRevision;
   private boolean mayBeBehind;
   private Bytes settings = Bytes.EMPTY;
+  private Optional<Origin> origin = Optional.empty();
 
   /// Empty for the keyspace of etcd's clients.
   private final Optional<FurtherKeyspace> keyspace;
@@ -112,6 +116,11 @@ public final class EtcdBackupWriter implements Closeable {
     lastRevision = change.modRevision();
   }
 
+  /// See [EtcdBackup#origin]. Further keyspaces have that of the first one, with their own names.
+  public void setOrigin(Origin saved) {
+    origin = Optional.of(saved);
+  }
+
   /// Notes that the cluster may have later changes than the backup; see [EtcdBackup#mayBeBehind].
   public void markAsPossiblyBehind() {
     mayBeBehind = true;
@@ -149,7 +158,7 @@ public final class EtcdBackupWriter implements Closeable {
     // 3.5 by these entries, and has to before it can use its own.
     JsonText members = JsonText.object().with("voters", List.of(1)).with("auto_leave", false);
     meta.put(Buckets.LOG_MEMBERS, Bytes.utf8(members.toString()));
-    meta.put(Buckets.LOG_INDEX, number(1));
+    meta.put(Buckets.LOG_INDEX, number(LOG_INDEX));
     meta.put(Buckets.LOG_TERM, number(1));
     if (compactRevision >= 0) {
       Encoder encoder = new Encoder();
@@ -157,6 +166,7 @@ public final class EtcdBackupWriter implements Closeable {
       meta.put(Buckets.FINISHED_COMPACTION, encoder.toBytes());
       meta.put(Buckets.SCHEDULED_COMPACTION, encoder.toBytes());
     }
+    origin.ifPresent(saved -> saved.writeTo(meta));
     if (!settings.isEmpty()) {
       meta.put(Buckets.SETTINGS, settings);
     }

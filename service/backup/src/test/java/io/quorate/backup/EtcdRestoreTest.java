@@ -34,6 +34,7 @@ class EtcdRestoreTest {
     try (EtcdBackup original = EtcdBackup.open(ORIGINAL.unpackTo(folder.resolve("original")));
         EtcdBackupWriter writer =
             EtcdBackupWriter.create(backup, original.revision(), original.compactRevision())) {
+      writer.setOrigin(Origin.of("orders", 7));
       original.changes(writer::add);
       writer.finish(original.leases(), original.users());
     }
@@ -60,6 +61,14 @@ class EtcdRestoreTest {
       assertThat(etcdctl(login, "get", "leased", "--write-out=json")).contains("\"revision\":11,");
       assertThat(etcdctl(login, "lease", "list")).contains("found 1 leases");
       assertThat(etcdctl(login, "user", "get", "ada")).contains("Roles: reader");
+
+      // etcd keeps our entries in its database, although its keys are now its own.
+      Path later = folder.resolve("later");
+      etcdctl(login, "put", "own", "key");
+      etcdctl(login, "snapshot", "save", later.toString());
+      try (EtcdBackup saved = EtcdBackup.open(later)) {
+        assertThat(saved.origin()).isEmpty();
+      }
     } finally {
       etcd.destroy();
       etcd.waitFor();

@@ -368,7 +368,7 @@ public final class ServerCore {
               if (outcome instanceof Outcome.Done(var keys, _)) {
                 scheduler.runInBackground(() -> {
                   try {
-                    backup.writeOwnState(Keyspaces.DEFAULT, keys, file);
+                    backup.writeOwnState(keyspace, keys, file);
                     done.run();
                   } catch (IOException e) {
                     throw new UncheckedIOException(e);

@@ -25,6 +25,8 @@ import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.backup.Origin;
 import io.quorate.client.EtcdClient;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
@@ -43,6 +45,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +101,9 @@ class LostKeyspaceTest {
               .kv(0, "orders")
               .deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes("k4")).build());
       RangeResponse before = cluster.kv(1, "orders").range(ALL);
+      try (EtcdBackup forwarded = EtcdBackup.open(save(cluster, 0, "orders"))) {
+        assertThat(forwarded.isOf("orders")).isTrue();
+      }
       cluster.kill(2);
       Keyspace survivor = cluster.server(1).keyspaces().find("orders").orElseThrow();
       cluster.server(1).await("no leader", () -> survivor.withoutLeaderFor().toSeconds() >= 3);
@@ -106,9 +112,10 @@ class LostKeyspaceTest {
       assertThatThrownBy(() ->
               new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", false, 1000))
           .hasMessageContaining("--replace");
+      Origin origin = Origin.of("orders", before.getHeader().getClusterId());
       assertThat(
               new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", true, 1000))
-          .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1014, true));
+          .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1014, true, Optional.of(origin)));
 
       assertThat(cluster.kv(0, "orders").range(ALL).getKvsList().equals(before.getKvsList()))
           .isTrue();

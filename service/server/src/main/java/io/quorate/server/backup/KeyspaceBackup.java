@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.quorate.backup.EtcdBackupWriter;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
+import io.quorate.backup.Origin;
 import io.quorate.kv.HistoryEntry;
 import io.quorate.kv.state.KvSnapshot;
 import io.quorate.server.auth.AuthState;
@@ -124,14 +125,14 @@ public final class KeyspaceBackup {
       try {
         Optional<ClusterSelection> selection = ClusterSelection.parse(name);
         if (selection.isPresent()) {
-          writeCluster(file, selection.get(), client);
+          writeCluster(file, selection.get(), originOf(keyspace), client);
         } else {
           try (BackupRead read = new BackupRead(client)) {
             BackupContent content = source.read(name, keyspace, read);
             write(
                 file,
                 client.isTenant() ? content.withoutUsers() : content,
-                name,
+                originOf(keyspace),
                 check(read::requireWanted));
           }
           warnOfOthers(name);
@@ -145,6 +146,10 @@ public final class KeyspaceBackup {
     } finally {
       turn.release();
     }
+  }
+
+  private static Origin originOf(Keyspace keyspace) {
+    return Origin.of(keyspace.entry().name(), keyspace.header().getClusterId());
   }
 
   private Check check(Client read) {
@@ -166,13 +171,13 @@ public final class KeyspaceBackup {
   }
 
   /// Begins again with other replicas if one fails or moves away.
-  private void writeCluster(Path file, ClusterSelection selection, Client client)
+  private void writeCluster(Path file, ClusterSelection selection, Origin origin, Client client)
       throws IOException {
     try (ClusterCut cut = new ClusterCut(replicas, state, selection, users, client)) {
       while (true) {
         try {
           cut.take();
-          writeCut(file, cut);
+          writeCut(file, cut, origin);
           return;
         } catch (RuntimeException e) {
           if (!cut.avoidFailedReplicas()) {
@@ -184,11 +189,12 @@ public final class KeyspaceBackup {
     }
   }
 
-  private void writeCut(Path file, ClusterCut cut) throws IOException {
+  private void writeCut(Path file, ClusterCut cut, Origin origin) throws IOException {
     CutPart first = cut.parts().getFirst().keys();
     CutPart.Content keys = first.content();
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
+      writer.setOrigin(origin);
       addHistory(writer, keys.history(), check(first::requireWanted));
       first.close();
       for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
@@ -232,26 +238,25 @@ public final class KeyspaceBackup {
 
   /// Writes the state that this server alone has, as for a client of a cluster without a majority,
   /// but without waiting for anything.
-  ///
-  /// @param name of the keyspace
-  public void writeOwnState(String name, KvSnapshot keys, Path file) throws IOException {
-    write(file, source.ownState(keys), name, () -> {});
+  public void writeOwnState(Keyspace keyspace, KvSnapshot keys, Path file) throws IOException {
+    write(file, source.ownState(keys), originOf(keyspace), () -> {});
   }
 
   private interface Check {
     void run() throws IOException;
   }
 
-  private static void write(Path file, BackupContent content, String name, Check goesOn)
+  private static void write(Path file, BackupContent content, Origin origin, Check goesOn)
       throws IOException {
     KvSnapshot keys = content.keys();
     try (EtcdBackupWriter writer =
         EtcdBackupWriter.create(file, keys.revision(), keys.compactRevision())) {
+      writer.setOrigin(origin);
       addHistory(writer, keys.history(), goesOn);
       if (content.mayBeBehind()) {
         writer.markAsPossiblyBehind();
       }
-      writer.finish(keys.leases(), BackupUsers.of(content.users(), name));
+      writer.finish(keys.leases(), BackupUsers.of(content.users(), origin.keyspace()));
     }
   }
 

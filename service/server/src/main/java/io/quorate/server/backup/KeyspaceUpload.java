@@ -3,17 +3,17 @@ package io.quorate.server.backup;
 import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.backup.EtcdBackup;
-import io.quorate.backup.FurtherKeyspace;
+import io.quorate.backup.Origin;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.KeyspaceAdmin;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.tree.Tree;
-import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.ResponseMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,7 +34,12 @@ public final class KeyspaceUpload {
   /// @param savedRevision the revision of the backup
   /// @param mayBeBehind whether a member without a leader wrote the backup
   public record Result(
-      int keys, int leases, long savedRevision, long revision, boolean mayBeBehind) {}
+      int keys,
+      int leases,
+      long savedRevision,
+      long revision,
+      boolean mayBeBehind,
+      Optional<Origin> origin) {}
 
   private record KeyVersion(long revision, int sub, long footprint) {}
 
@@ -58,13 +63,13 @@ public final class KeyspaceUpload {
 
   /// To be called once.
   ///
-  /// @param source the keyspace to take, if the file has several
+  /// @param source the keyspace to take from the file, see [SavedKeyspaces#select]
   /// @param replaces whether an open keyspace of the same name is deleted
   /// @param addedRevisions see [Restore]; but the history is always compacted
   public Result run(Path file, String source, boolean replaces, long addedRevisions)
       throws IOException {
     try (EtcdBackup all = EtcdBackup.open(file)) {
-      EtcdBackup backup = select(all, source);
+      EtcdBackup backup = SavedKeyspaces.select(all, source, part.getName());
       if (addedRevisions > REVISION_MAX - backup.revision()) {
         throw new IOException("--bump-revision %d is too large".formatted(addedRevisions));
       }
@@ -90,23 +95,9 @@ public final class KeyspaceUpload {
           leaseSeconds.size(),
           backup.revision(),
           part.getRevision(),
-          backup.mayBeBehind());
+          backup.mayBeBehind(),
+          backup.origin());
     }
-  }
-
-  private static EtcdBackup select(EtcdBackup all, String source) throws IOException {
-    Map<FurtherKeyspace, EtcdBackup> further = all.furtherKeyspaces();
-    if (further.isEmpty() || source.equals(Keyspaces.DEFAULT)) {
-      return all;
-    }
-    return further.entrySet().stream()
-        .filter(each -> each.getKey().name().equals(source))
-        .map(Map.Entry::getValue)
-        .findFirst()
-        .orElseThrow(() ->
-            new IOException(
-                "%s has no keyspace '%s'; choose one of 'quorate snapshot status' with --from"
-                    .formatted(all.path(), source)));
   }
 
   private void survey(EtcdBackup backup) throws IOException {

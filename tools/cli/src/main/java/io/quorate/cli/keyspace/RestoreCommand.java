@@ -21,6 +21,9 @@ import picocli.CommandLine.Parameters;
           + " restored. The keyspace refuses clients until it is complete. If the command is interrupted,"
           + " run it again. Restart the clients of the keyspace afterwards.",
       "",
+      "The file must hold the keyspace of the same name, unless --from names another one. Files of"
+          + " etcd and of releases before 0.6 do not record their keyspace, so they cannot be checked.",
+      "",
       "For a keyspace that has lost its majority, first save it from a surviving replica."
     },
     footer = {
@@ -46,7 +49,7 @@ final class RestoreCommand extends ClusterCommand {
   @Option(
       names = "--from",
       paramLabel = "NAME",
-      description = "The keyspace in the backup of a cluster (default: the same name).")
+      description = "The keyspace in the file whose data NAME gets (default: the same name).")
   private String source = "";
 
   @Option(
@@ -61,8 +64,15 @@ final class RestoreCommand extends ClusterCommand {
   private long addedRevisions = 1_000_000_000;
 
   /// What was restored, for output.
-  record Report(String restored, int keys, int leases, long savedRevision, long revision) {
+  record Report(
+      String restored,
+      int keys,
+      int leases,
+      long savedRevision,
+      long revision,
+      RestoreSource source) {
     void print(PrintWriter out) {
+      source.print(out);
       out.printf(
           "Restored keyspace %s as of revision %d. Keys: %,d, leases: %,d, revision: %d%n",
           restored, savedRevision, keys, leases, revision);
@@ -90,8 +100,20 @@ final class RestoreCommand extends ClusterCommand {
   private void report(KeyspaceUpload.Result result) {
     show(
         new Report(
-            keyspace, result.keys(), result.leases(), result.savedRevision(), result.revision()),
+            keyspace,
+            result.keys(),
+            result.leases(),
+            result.savedRevision(),
+            result.revision(),
+            RestoreSource.of(
+                file, result.origin(), result.savedRevision(), result.keys(), keyspace)),
         Report::print);
+    if (result.origin().isEmpty()) {
+      err()
+          .printf(
+              "warning: the file does not record its keyspace, so it was not checked to be '%s'%n",
+              source.isEmpty() ? keyspace : source);
+    }
     if (result.mayBeBehind()) {
       err()
           .println(

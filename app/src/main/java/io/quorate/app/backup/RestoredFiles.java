@@ -1,0 +1,71 @@
+package io.quorate.app.backup;
+
+import io.quorate.backup.EtcdBackup;
+import io.quorate.cli.keyspace.RestoreSource;
+import io.quorate.server.backup.SavedKeyspaces;
+import io.quorate.server.keyspace.Keyspaces;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The files of `quorate restore`, and which keyspace of the new cluster each of them fills.
+///
+/// @param main the backup of a cluster, or the file for the keyspace `default`
+/// @param others by the name of the keyspace in the new cluster
+record RestoredFiles(Optional<EtcdBackup> main, Map<String, EtcdBackup> others) {
+  /// Any keyspace may become `default` without being named: that is how a tenant gets a cluster of
+  /// its own with the commands of etcd.
+  ///
+  /// @param sources the values of `--from`: names in the files, by names in the new cluster
+  /// @throws IOException if a file holds another keyspace than expected
+  void requireSources(Map<String, String> sources) throws IOException {
+    if (main.isPresent() && sources.containsKey(Keyspaces.DEFAULT)) {
+      require(main.get(), Keyspaces.DEFAULT, sources);
+    }
+    for (Map.Entry<String, EtcdBackup> each : others.entrySet()) {
+      if (each.getValue().furtherKeyspaces().isEmpty()) { // or else the restore refuses it
+        require(each.getValue(), each.getKey(), sources);
+      }
+    }
+  }
+
+  private static void require(EtcdBackup file, String target, Map<String, String> sources)
+      throws IOException {
+    SavedKeyspaces.require(
+        file, sources.getOrDefault(target, target), target, "--from %s=".formatted(target));
+  }
+
+  /// What the new cluster has got. Reads no file again that was restored.
+  List<RestoreSource> sources() throws IOException {
+    List<RestoreSource> sources = new ArrayList<>();
+    for (Map.Entry<String, EtcdBackup> each : byKeyspace().entrySet()) {
+      EtcdBackup saved = each.getValue();
+      sources.add(
+          RestoreSource.of(
+              saved.path(), saved.origin(), saved.revision(), saved.keys(), each.getKey()));
+    }
+    return sources;
+  }
+
+  /// The files that a member without a leader has written.
+  List<Path> possiblyBehind() throws IOException {
+    return byKeyspace().values().stream()
+        .filter(EtcdBackup::mayBeBehind)
+        .map(EtcdBackup::path)
+        .toList();
+  }
+
+  private Map<String, EtcdBackup> byKeyspace() throws IOException {
+    Map<String, EtcdBackup> all = new LinkedHashMap<>();
+    if (main.isPresent()) {
+      all.put(Keyspaces.DEFAULT, main.get());
+      main.get().furtherKeyspaces().forEach((keyspace, saved) -> all.put(keyspace.name(), saved));
+    }
+    all.putAll(others);
+    return all;
+  }
+}

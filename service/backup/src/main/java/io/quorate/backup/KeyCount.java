@@ -1,0 +1,30 @@
+package io.quorate.backup;
+
+import io.quorate.kv.KeyValue;
+
+/// Counts the keys at the end of a history, in constant memory.
+///
+/// A complete compaction leaves at most one change of each key up to its revision. After that
+/// revision, a key begins with version 1 and ends with a deletion.
+final class KeyCount {
+  private final long compactRevision;
+  private long keys;
+
+  KeyCount(long compactRevision) {
+    this.compactRevision = compactRevision;
+  }
+
+  void add(KeyValue change) {
+    if (change.modRevision() <= compactRevision) {
+      keys += change.isDeletion() ? 0 : 1;
+    } else if (change.isDeletion()) {
+      keys--;
+    } else if (change.version() == 1) {
+      keys++;
+    }
+  }
+
+  long keys() {
+    return keys;
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.backup;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Encoder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Where the keys of a backup come from.
+///
+/// Each component is an entry of its own in the bucket `meta`. etcd and earlier releases skip
+/// entries that they do not know, so a new component needs no new format.
+///
+/// @param keyspace its name
+/// @param cluster its id; empty in the backup of a cluster that a release before 0.6 has written
+public record Origin(String keyspace, OptionalLong cluster) {
+  /// Describes the keys of a file without an origin.
+  public static final String UNKNOWN = "a keyspace of unknown origin";
+
+  private static final Bytes KEYSPACE = Bytes.utf8("quorateKeyspace");
+  private static final Bytes CLUSTER = Bytes.utf8("quorateCluster");
+
+  public static Origin of(String keyspace, long cluster) {
+    return new Origin(keyspace, OptionalLong.of(cluster));
+  }
+
+  /// A keyspace of which only the name is known.
+  static Origin named(String keyspace) {
+    return new Origin(keyspace, OptionalLong.empty());
+  }
+
+  /// Another keyspace of the same cluster.
+  Origin withKeyspace(String other) {
+    return new Origin(other, cluster);
+  }
+
+  void writeTo(Map<Bytes, Bytes> meta) {
+    meta.put(KEYSPACE, Bytes.utf8(keyspace));
+    cluster.ifPresent(id -> meta.put(CLUSTER, new Encoder().u64(id).toBytes()));
+  }
+
+  static Optional<Origin> read(Map<Bytes, Bytes> meta) {
+    Bytes cluster = meta.get(CLUSTER);
+    return Optional.ofNullable(meta.get(KEYSPACE))
+        .map(name ->
+            new Origin(
+                name.toUtf8(),
+                cluster == null ? OptionalLong.empty() : OptionalLong.of(cluster.word(0))));
+  }
+
+  /// Such as `keyspace orders of cluster 8e9e05c52164694d`.
+  @Override
+  public String toString() {
+    return "keyspace "
+        + keyspace
+        + (cluster.isPresent() ? " of cluster " + Long.toHexString(cluster.getAsLong()) : "");
+  }
+}
