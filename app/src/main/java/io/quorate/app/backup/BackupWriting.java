@@ -1,7 +1,5 @@
 package io.quorate.app.backup;
 
-import io.quorate.backup.EtcdBackup;
-import io.quorate.bytes.system.DurableFiles;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -10,13 +8,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Parameters;
 
 /// The base of the commands that save a backup to a file, a pipe or a device.
@@ -30,19 +24,19 @@ abstract class BackupWriting extends ClusterCommand {
   abstract void fetch(EtcdClient client, OutputStream out) throws IOException;
 
   @Override
-  public final Integer call() throws IOException {
-    if (file.toString().equals("-")) {
-      return send(bytes());
+  public Integer call() throws IOException {
+    BackupTarget target = target();
+    if (!target.isStream()) {
+      return ask(client -> save(client, target), this::print);
     }
-    if (Files.exists(file) && !Files.isRegularFile(file)) {
-      try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
-        return send(out);
-      }
-    }
-    return ask(this::save, this::print);
+    return target.withStream(this::bytes, this::send);
   }
 
-  private void print(BackupReport report, PrintWriter out) {
+  final BackupTarget target() {
+    return new BackupTarget(file);
+  }
+
+  final void print(BackupReport report, PrintWriter out) {
     if (program().isOfEtcd()) {
       out.println("Snapshot saved at " + report.file());
       report.printIfBehind(err());
@@ -92,24 +86,9 @@ abstract class BackupWriting extends ClusterCommand {
         _ -> 0);
   }
 
-  /// Replaces the file only with a backup that opens. Only the owner may read it, because it has
-  /// all values and the hashes of passwords.
-  private BackupReport save(EtcdClient client) {
+  private BackupReport save(EtcdClient client, BackupTarget target) {
     try {
-      Path target = Files.exists(file) ? file.toRealPath() : file; // keeps a link to a file
-      Path temporary = DurableFiles.temporaryOf(target);
-      AtomicReference<BackupReport> report = new AtomicReference<>();
-      DurableFiles.replace(
-          target,
-          temporary,
-          out -> {
-            fetchInTime(client, out);
-            try (EtcdBackup backup = EtcdBackup.open(temporary)) {
-              report.set(BackupReport.of(file, backup));
-            }
-          },
-          DurableFiles.permissions(target, "rw-------"));
-      return Objects.requireNonNull(report.get());
+      return target.replace((_, out) -> fetchInTime(client, out));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

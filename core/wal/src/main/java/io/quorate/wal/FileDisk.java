@@ -46,7 +46,7 @@ public final class FileDisk implements Disk {
   /// What this process has open. The operating system takes a process's lock away when any channel
   /// of the file is closed, so nobody here may open the lock file of a directory that is in use,
   /// not even to find it locked.
-  private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
+  static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final Path realDirectory;

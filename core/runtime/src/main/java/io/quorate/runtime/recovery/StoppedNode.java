@@ -22,7 +22,6 @@ import io.quorate.wal.snapshot.DamagedSnapshotException;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,38 +221,12 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   /// Brings a state machine to the state after all entries in the log of its group, whether they
-  /// are known to be decided or not. It gets the group's time as in a replica, since sessions
-  /// depend on it.
+  /// are known to be decided or not.
   ///
   /// @throws IOException if the snapshot cannot be read
   public void replay(long group, StateMachine<?> stateMachine) throws IOException {
     RecoveredState.Group found = found(group);
-    long millis = 0;
-    long index = 0;
-    if (found.snapshot().isPresent()) {
-      RecoveredSnapshot snapshot = found.snapshot().get();
-      try (InputStream content = snapshots.content(snapshot.stored())) {
-        stateMachine.load(content, snapshots.files(snapshot.stored())).run();
-      }
-      index = snapshot.stored().index();
-      millis = snapshot.metadata().millis();
-      if (millis > 0) {
-        stateMachine.time(millis);
-      }
-    }
-    for (Content content : found.log().contents()) {
-      index++;
-      switch (content) {
-        case Content.Command(_, var payload) -> {
-          var _ = stateMachine.apply(index, payload);
-        }
-        case Content.Clock time -> {
-          millis = Math.max(millis, time.millis());
-          stateMachine.time(millis);
-        }
-        case Content.Membership _, Content.Empty _, Content.NoOp _ -> {}
-      }
-    }
+    GroupReplay.run(snapshots, found, found.log().contents(), stateMachine, () -> {});
   }
 
   /// The engine of a group that is on this disk.

@@ -185,7 +185,8 @@ public sealed interface Storage {
         .toList();
   }
 
-  private static void verify(SnapshotStore store, Snapshot snapshot) throws IOException {
+  /// Checks a snapshot. An intact copy takes the place of a damaged one.
+  static void verify(SnapshotStore store, Snapshot snapshot) throws IOException {
     try {
       store.verify(snapshot);
     } catch (DamagedSnapshotException e) {

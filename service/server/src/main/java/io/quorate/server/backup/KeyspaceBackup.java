@@ -239,11 +239,16 @@ public final class KeyspaceBackup {
   /// Writes the state that this server alone has, as for a client of a cluster without a majority,
   /// but without waiting for anything.
   public void writeOwnState(Keyspace keyspace, KvSnapshot keys, Path file) throws IOException {
-    write(file, source.ownState(keys), originOf(keyspace), () -> {});
+    write(file, source.ownState(keys), originOf(keyspace));
   }
 
   private interface Check {
     void run() throws IOException;
+  }
+
+  /// Writes the file of one keyspace outside of a server.
+  static void write(Path file, BackupContent content, Origin origin) throws IOException {
+    write(file, content, origin, () -> {});
   }
 
   private static void write(Path file, BackupContent content, Origin origin, Check goesOn)

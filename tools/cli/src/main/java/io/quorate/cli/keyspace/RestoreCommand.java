@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
           + " etcd and of releases before 0.6 do not record their keyspace, so they cannot be checked.",
       "",
       "For a keyspace that has lost its majority, first save it from a surviving replica."
+          + " 'quorate snapshot save --data-dir' reads a member that is stopped."
     },
     footer = {
       "",
