@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.backup.EtcdBackup;
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
@@ -13,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,8 +74,14 @@ class SaveFromDirectoryTest {
   void the_directory_of_an_earlier_release_gives_what_its_server_saves(
       String build, EngineName engine) throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
-    var _ = StoredDataFile.unpack(StoredDataFile.name(build, engine), data);
+    String stored = StoredDataFile.unpack(StoredDataFile.name(build, engine), data);
     List<String> before = describeDirectory();
+    if (stored.contains("\nnode ")) {
+      run(0, SAVE + "zookeeper");
+      assertThat(run(0, "export @saved.db --to-zookeeper @zk"))
+          .contains("holds keyspace zookeeper");
+      assertThat(content("saved.db")).isNotEmpty();
+    }
     run(0, SAVE + "default");
     assertThat(describeDirectory()).isEqualTo(before);
     try (EtcdServer _ = start("data", "--engine=" + engine.word(), StoredSample.QUOTA)) {
@@ -158,6 +168,9 @@ class SaveFromDirectoryTest {
     List<KeyValue> changes = new ArrayList<>();
     try (EtcdBackup backup = EtcdBackup.open(folder.resolve(file))) {
       backup.changes((change, _) -> changes.add(change));
+      Map<Bytes, Boolean> exists = new HashMap<>();
+      changes.forEach(change -> exists.put(change.key(), !change.isDeletion()));
+      assertThat(backup.keys()).isEqualTo(Collections.frequency(exists.values(), true));
     }
     return changes;
   }

@@ -164,6 +164,26 @@ class DisasterRecoveryProcessTest {
   }
 
   @Test
+  void the_directory_of_a_killed_member_is_saved_with_all_its_writes() throws Exception {
+    try (LocalCluster cluster = start(2)) {
+      ServerProcess survivor = cluster.nodes().getLast();
+      String save =
+          "snapshot save %s --data-dir %s"
+              .formatted(folder.resolve("backup.db"), survivor.dataFolder());
+      assertThatThrownBy(() -> quorate(save.split(" ", -1)))
+          .hasMessageContaining("a running server uses");
+      put(survivor);
+      cluster.nodes().forEach(ServerProcess::kill);
+      assertThat(quorate(save.split(" ", -1))).contains("Read the whole log");
+
+      cluster.others(survivor).forEach(cluster::remove);
+      ServerProcess alone = cluster.withFlags(survivor);
+      restore("quorate restore backup.db", alone);
+      verify(cluster, alone);
+    }
+  }
+
+  @Test
   void an_older_copy_of_one_member_rebuilds_its_disk_at_the_second_start() throws Exception {
     try (LocalCluster cluster = start(3)) {
       ServerProcess node = cluster.nodes().getFirst();
