@@ -6,6 +6,8 @@ import io.quorate.cli.BinaryText;
 import io.quorate.cli.Table;
 import io.quorate.server.QuorumRecovery;
 import io.quorate.server.QuorumRecovery.OtherMember;
+import io.quorate.server.SurvivorComparison;
+import io.quorate.server.SurvivorComparison.Survivor;
 import io.quorate.testkit.CheckFailedException;
 import io.quorate.transaction.InterruptedTransactions;
 import io.quorate.transaction.InterruptedTransactions.Interrupted;
@@ -44,7 +46,7 @@ import picocli.CommandLine.Option;
           + " prepared or missing. Prepared parts end as OUTCOME says. Missing parts of a committed"
           + " transaction are lost.",
       "",
-      "If several servers survived, recover the one with the longest log: pass the data directories"
+      "If several servers survived, recover the one with all writes: pass the data directories"
           + " of the others, or copies of them, with --compare. Add the others again as new"
           + " members, with empty data directories. Never start a lost member with its old data:"
           + " together with another one it may form a majority of the old cluster that does not"
@@ -64,8 +66,8 @@ final class RecoverQuorumCommand extends OfflineCommand {
       hideParamSyntax = true,
       paramLabel = "DIR,...",
       description =
-          "Data directories of other surviving servers. The command shows their logs, and"
-              + " refuses if one is longer.")
+          "Data directories of other surviving servers. The command shows what each has, and"
+              + " refuses if one may have writes of clients that --data-dir lacks.")
   private List<Path> compared = List.of();
 
   @Option(names = "--yes", description = "Recover. Without it, nothing changes.")
@@ -121,9 +123,17 @@ final class RecoverQuorumCommand extends OfflineCommand {
       report.addAll(table(transactions));
       List<String> objections = new ArrayList<>();
       recovery.objection(others, othersAreLost).ifPresent(objections::add);
+      List<Survivor> survivors = new ArrayList<>();
       for (Path folder : compared) {
-        compare(recovery, folder, report).ifPresent(objections::add);
+        read(recovery, folder, report)
+            .ifPresentOrElse(
+                survivors::add,
+                () -> objections.add("%s has the data of another cluster".formatted(folder)));
       }
+      SurvivorComparison comparison =
+          new SurvivorComparison(recovery.asSurvivor(folder().toString()), survivors);
+      report.addAll(comparison.report());
+      comparison.objection().ifPresent(objections::add);
       report.forEach(out::println);
       if (json) {
         show(true, transactions, (_, _) -> {});
@@ -167,8 +177,8 @@ final class RecoverQuorumCommand extends OfflineCommand {
 
   /// Adds the logs of another survivor to the report.
   ///
-  /// @return why that directory forbids the recovery of this one
-  private Optional<String> compare(QuorumRecovery recovery, Path folder, List<String> report)
+  /// @return empty if it belongs to another cluster
+  private Optional<Survivor> read(QuorumRecovery recovery, Path folder, List<String> report)
       throws IOException {
     Path log = Files.isDirectory(folder.resolve("wal")) ? folder.resolve("wal") : folder;
     if (!Files.isDirectory(log)) {
@@ -179,23 +189,20 @@ final class RecoverQuorumCommand extends OfflineCommand {
     }
     try (QuorumRecovery other = QuorumRecovery.open(log)) {
       if (other.identity().clusterId() != recovery.identity().clusterId()) {
-        return Optional.of("%s has the data of another cluster".formatted(folder));
+        return Optional.empty();
       }
       report.add("For comparison, %s holds the data of %s:".formatted(folder, other.identity()));
       other.damage().ifPresent(damage -> report.add("  the data are damaged: " + damage));
       other.logs().forEach((name, extent) -> report.add("  %s: %s".formatted(name, extent)));
-      return recovery
-          .behind(other)
-          .map(name ->
-              "%s has a longer log (%s: %s); recover that server instead"
-                  .formatted(folder, name, other.logs().get(name)));
+      return Optional.of(other.asSurvivor(folder.toString()));
     }
   }
 
   private List<String> intention(List<String> report) {
     List<String> lines = new ArrayList<>(report);
     compared.forEach(other ->
-        lines.add("Compared with %s, which has no longer log.".formatted(other.toAbsolutePath())));
+        lines.add(
+            "Compared with %s, which has no further writes.".formatted(other.toAbsolutePath())));
     if (othersAreLost) {
       lines.add("The operator confirmed with --force that the others are lost.");
     }

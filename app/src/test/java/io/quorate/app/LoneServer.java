@@ -27,6 +27,11 @@ final class LoneServer {
     return server;
   }
 
+  /// A copy of a directory is started with the flags of the original.
+  static void copied(Path original, Path copy) {
+    PEER_PORTS.put(copy, PEER_PORTS.get(original));
+  }
+
   /// As [#start], for a server that gets no leader.
   static EtcdServer startWithoutWaiting(Path folder, int port, String... moreFlags) {
     int peers = PEER_PORTS.computeIfAbsent(folder, _ -> LocalCluster.freePorts(1).getFirst());

@@ -36,25 +36,57 @@ class RecoverQuorumCommandTest {
   }
 
   @Test
-  void the_logs_of_a_compared_directory_are_shown_whether_or_not_they_are_longer()
+  void the_directory_with_the_writes_is_accepted_although_the_other_has_had_more_elections()
       throws IOException {
     Path newer = data("newer");
-    Path older = folder.resolve("older");
-    try (Stream<Path> files = Files.walk(newer)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, older.resolve(newer.relativize(file)));
-      }
-    }
-    data("newer"); // another election lengthens the logs
+    Path older = copy(newer, "older");
+    put(newer, "acknowledged");
+    data("older");
+    data("older");
 
     assertThat(recover(newer, older)).isZero();
     List<String> newerFirst = logsOfClusterState();
-    assertThat(printed.toString(UTF_8)).contains("For comparison, " + older);
+    assertThat(printed.toString(UTF_8))
+        .contains("For comparison, " + older)
+        .contains("keyspace default: %s has at least 1 write".formatted(newer));
     assertThat(newerFirst).hasSize(2).doesNotHaveDuplicates();
 
     assertThat(recover(older, newer)).isEqualTo(1);
-    assertThat(printed.toString(UTF_8)).contains(newer + " has a longer log");
+    assertThat(printed.toString(UTF_8))
+        .contains("(keyspace default). Recover %s instead".formatted(newer));
     assertThat(logsOfClusterState()).isEqualTo(newerFirst.reversed());
+  }
+
+  @Test
+  void both_sides_of_a_fork_are_refused_with_a_way_out() throws IOException {
+    Path one = data("one");
+    Path other = copy(one, "other");
+    put(one, "a");
+    put(other, "b");
+    for (List<Path> order : List.of(List.of(one, other), List.of(other, one))) {
+      assertThat(recover(order.getFirst(), order.getLast())).isEqualTo(1);
+      assertThat(printed.toString(UTF_8))
+          .contains(
+              "keyspace default: forked: ", "snapshot save FILE --data-dir", "without --compare");
+    }
+  }
+
+  private Path copy(Path data, String name) throws IOException {
+    Path copy = folder.resolve(name);
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(data.relativize(file)));
+      }
+    }
+    LoneServer.copied(data, copy);
+    return copy;
+  }
+
+  private void put(Path data, String key) {
+    int port = LocalCluster.freePorts(1).getFirst();
+    try (var _ = LoneServer.start(data, port)) {
+      assertThat(run("put", key, "value", "--endpoints=127.0.0.1:" + port)).isZero();
+    }
   }
 
   private List<String> logsOfClusterState() {

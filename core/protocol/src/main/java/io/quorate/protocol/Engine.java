@@ -96,6 +96,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// The epoch of the entry at [Status#baseIndex], as a [SnapshotHead] would name it.
+  default long baseEpoch() {
+    return snapshotHead(status().baseIndex()).map(SnapshotHead::epoch).orElse(0L);
+  }
+
   /// The highest epoch that this node has entered or promised.
   default Epoch epoch() {
     return new Epoch(status().epoch());

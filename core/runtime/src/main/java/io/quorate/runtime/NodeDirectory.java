@@ -10,6 +10,7 @@ import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.NewNode;
 import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.Storage;
+import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
@@ -48,11 +49,14 @@ final class NodeDirectory implements AutoCloseable {
   private final FileDisk disk;
   private final ExecutorService background;
   private final Storage.Intact content;
+  private final WriteFilter writeFilter;
 
-  private NodeDirectory(FileDisk disk, ExecutorService background, Storage.Intact content) {
+  private NodeDirectory(
+      FileDisk disk, ExecutorService background, Storage.Intact content, WriteFilter writeFilter) {
     this.disk = disk;
     this.background = background;
     this.content = content;
+    this.writeFilter = writeFilter;
   }
 
   /// Opens the directory, and creates what is missing at a node's first start. If something durable
@@ -91,10 +95,10 @@ final class NodeDirectory implements AutoCloseable {
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("wal-background").daemon(true).factory());
     try {
-      switch (read(disk, background, settings)) {
+      switch (read(disk, background, settings).forStart(disk, guide.writes())) {
         case Storage.Intact intact -> {
           warnAbout(intact, disk, settings.directory());
-          return new NodeDirectory(disk, background, intact);
+          return new NodeDirectory(disk, background, intact, guide.writes());
         }
         case Storage.Damaged(var damage) -> {
           LiveNode.Settings known =
@@ -120,14 +124,12 @@ final class NodeDirectory implements AutoCloseable {
     long fetchRate = settings.options().snapshots().fetchBytesPerSecond();
     CopyRateLimit rateLimit = new CopyRateLimit(Math.max(COPIED_BYTES_PER_SECOND, fetchRate));
     return Storage.open(
-            disk,
-            SnapshotStore.open(disk, rateLimit, SNAPSHOT_BYTES_PER_SECOND),
-            new Identity(
-                settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
-            new WalOptions(background),
-            settings.options().snapshots(),
-            _ -> {})
-        .forStart(disk);
+        disk,
+        SnapshotStore.open(disk, rateLimit, SNAPSHOT_BYTES_PER_SECOND),
+        new Identity(settings.cluster(), settings.self().value(), new SecureRandom().nextLong()),
+        new WalOptions(background),
+        settings.options().snapshots(),
+        _ -> {});
   }
 
   private static void warnAbout(Storage.Intact found, FileDisk disk, Path directory) {
@@ -176,6 +178,10 @@ final class NodeDirectory implements AutoCloseable {
   /// What the node starts with.
   Storage.Intact content() {
     return content;
+  }
+
+  WriteFilter writeFilter() {
+    return writeFilter;
   }
 
   /// Releases the directory for other processes after all work on it has ended.

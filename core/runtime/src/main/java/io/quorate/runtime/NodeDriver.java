@@ -108,6 +108,7 @@ final class NodeDriver {
             task::wakeUp,
             this::report);
     this.node = new Node(settings.self(), settings.options(), memory, ports, found.recovery());
+    node.useWriteFilter(directory.writeFilter());
     node.recordStart(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
         new PeerConnections(

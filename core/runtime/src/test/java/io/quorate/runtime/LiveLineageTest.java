@@ -10,6 +10,7 @@ import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.StoppedNode;
+import io.quorate.runtime.version.ClusterVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -96,6 +97,37 @@ class LiveLineageTest {
     assertThat(running.get(2).group.submit(Bytes.utf8("b"))).failsWithin(Duration.ofSeconds(1));
     start(1, 1, 2, 3);
     rebuilt.join();
+    assertThat(read(3)).contains("only on 1 and 3");
+  }
+
+  /// Node 2 was never rolled back, and node 1, which was, is down when node 3 returns.
+  @Test
+  void a_member_that_has_continued_with_an_older_copy_overwrites_no_other() throws IOException {
+    startAll();
+    LiveMembersTest.await(() ->
+        running.values().stream()
+            .allMatch(each -> each.node.clusterVersion().equals(ClusterVersion.LATEST)));
+    put(2, "a");
+    stop(2);
+    put(1, "b");
+    copy(directory(1), folder.resolve("copy"));
+    put(3, "only on 1 and 3");
+    put(3, "the log of 3 remembers the mark of 1");
+    stop(3);
+    stop(1);
+    Files.move(directory(1), folder.resolve("newer"));
+    Files.move(folder.resolve("copy"), directory(1));
+    start(1, 1, 2, 3);
+    start(2, 1, 2, 3);
+    put(2, "only on 1 and 2");
+    stop(1);
+
+    start(3, 1, 2, 3);
+    assertThat(failure(2)).hasMessageContaining("older copy");
+    assertThat(running.get(3).node.failure()).isNotDone();
+    stop(3);
+    recover(3);
+    start(3, 3);
     assertThat(read(3)).contains("only on 1 and 3");
   }
 

@@ -24,6 +24,14 @@ public final class DecisionLogMachine implements StateMachine<DecisionLogAnswer>
 
   public DecisionLogMachine() {}
 
+  /// Whether a command decides the outcome of a transaction.
+  ///
+  /// @throws IOException if the bytes are no command
+  public static boolean decides(Bytes command) throws IOException {
+    return !(DecisionCommand.decode(command) instanceof DecisionCommand.Plain(var plain))
+        || plain instanceof DecisionLogCommand.Decide;
+  }
+
   DecisionLog log() {
     return log;
   }

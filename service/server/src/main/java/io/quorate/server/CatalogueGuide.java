@@ -20,6 +20,7 @@ final class CatalogueGuide {
   static RebuildGuide of(NodeId self) {
     return new RebuildGuide(
         (group, content) -> group == Keyspaces.CLUSTER_GROUP ? read(self, content) : Listing.EMPTY,
+        new ClientWrites(),
         "Start these members. If one is lost for good, restore or drop the keyspaces for which 'quorate status' shows no majority, and run 'quorate member remove'",
         "If a keyspace has no majority without this member, the rebuild continues after 'quorate keyspace restore NAME FILE --replace' or 'quorate keyspace drop NAME --force'; 'quorate keyspace list' shows the groups");
   }

@@ -257,7 +257,7 @@ public final class QuorumRecovery implements AutoCloseable {
             .map(member -> "%x (%s)".formatted(member.id(), member.name()))
             .toList();
     return ("  %s: NOT on this server, but on %s; it is closed until 'quorate keyspace restore'."
-            + " If one of these members survives, first run 'quorate snapshot save --keyspace %s' there")
+            + " If one of these members survives, save it there with 'quorate snapshot save FILE --data-dir DIR --keyspace %s'")
         .formatted(
             nameOf(entry.name()),
             holders.isEmpty() ? "no member" : String.join(", ", holders),
@@ -287,22 +287,18 @@ public final class QuorumRecovery implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Compares with another data directory of the same cluster. Returns the name of a group whose
-  /// log is longer there, if there is one.
-  public Optional<String> behind(QuorumRecovery other) {
-    if (other.identity().clusterId() != identity().clusterId()) {
-      throw new IllegalArgumentException(
-          "%s and %s belong to different clusters".formatted(other.identity(), identity()));
-    }
-    SortedMap<String, GroupExtent> own = logs();
-    SortedSet<String> missing = missing();
-    return other.logs().entrySet().stream()
-        .filter(log ->
-            Optional.ofNullable(own.get(log.getKey()))
-                .map(mine -> mine.isBehind(log.getValue()))
-                .orElseGet(() -> missing.contains(log.getKey())))
-        .map(Map.Entry::getKey)
-        .findFirst();
+  /// This directory, for a comparison with others.
+  ///
+  /// @param name for the operator
+  public SurvivorComparison.Survivor asSurvivor(String name) {
+    SortedMap<Long, String> groups = names();
+    GroupNames.of(Keyspaces.DECISIONS_GROUP, Optional.empty())
+        .ifPresent(decisions -> groups.put(Keyspaces.DECISIONS_GROUP, decisions));
+    SortedMap<Long, String> elsewhere = new TreeMap<>();
+    elsewhere().forEach(entry -> elsewhere.put(entry.group(), entry.name()));
+    groups.keySet().removeAll(elsewhere.keySet());
+    return new SurvivorComparison.Survivor(
+        name, node.disk(new ClientWrites()), groups, elsewhere, node.generation());
   }
 
   /// The transactions across keyspaces that may be applied only in part, according to the logs of

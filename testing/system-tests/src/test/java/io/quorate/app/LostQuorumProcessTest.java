@@ -75,7 +75,8 @@ class LostQuorumProcessTest {
       lost.kill();
       assertThat(recover(behind, "--compare", survivor.dataFolder().toString(), "--yes"))
           .satisfies(said -> assertThat(said.exitCode()).isOne())
-          .satisfies(said -> assertThat(said.text()).contains("node2 has a longer log"));
+          .satisfies(
+              said -> assertThat(said.text()).contains("node2 has, or may have, writes that"));
       assertThat(recover(survivor))
           .satisfies(said -> assertThat(said.exitCode()).isZero())
           .satisfies(said ->

@@ -27,6 +27,13 @@ public final class Cleanup {
         : NEXT_REVISION;
   }
 
+  /// Whether a command is one of [#nextRevision].
+  public static boolean onlyMakesRevision(Command command) {
+    return command instanceof Command.AttachTreeSession attach
+        ? attach.isNew() && attach.password().equals(KEY)
+        : command.equals(NEXT_REVISION);
+  }
+
   /// Whether a command only deletes or compacts, or lets leases end.
   public static boolean contains(Command command) {
     return switch (command) {
@@ -38,8 +45,8 @@ public final class Cleanup {
           Command.EndTreeSession _,
           Command.DeleteUnusedNodes _ ->
           true;
-      case Command.AttachTreeSession attach -> attach.isNew() && attach.password().equals(KEY);
-      case Command.Txn txn -> putsNothing(txn) || txn.equals(NEXT_REVISION);
+      case Command.AttachTreeSession attach -> onlyMakesRevision(attach);
+      case Command.Txn txn -> putsNothing(txn) || onlyMakesRevision(txn);
       case Command.Put _,
           Command.Commit _,
           Command.Prepare _,

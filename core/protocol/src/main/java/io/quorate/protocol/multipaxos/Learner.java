@@ -210,7 +210,7 @@ final class Learner {
     return new SnapshotHead(highestEpochAt(index), index, members.index(), members.configuration());
   }
 
-  private long highestEpochAt(long slot) {
+  long highestEpochAt(long slot) {
     return slot == slots.base() ? highestEpochAtBase : slots.at(slot).highestEpoch();
   }
 

@@ -187,6 +187,11 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
+  public long baseEpoch() {
+    return learner.highestEpochAt(slots.base());
+  }
+
+  @Override
   public Epoch epoch() {
     return new Epoch(promised().round(), promised().node());
   }

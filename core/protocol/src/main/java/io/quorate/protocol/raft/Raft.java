@@ -201,6 +201,11 @@ public final class Raft implements Engine {
         .map(members -> new SnapshotHead(log.termAt(index), index, members));
   }
 
+  @Override
+  public long baseEpoch() {
+    return log.base().term();
+  }
+
   /// If no entry is left, nothing else would tell a start how far the snapshot must reach.
   @Override
   public RaftWrite checkpoint() {

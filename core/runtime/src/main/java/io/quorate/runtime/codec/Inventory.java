@@ -6,23 +6,32 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What the disk of a member holds. Older copies compare these to find out how the cluster can
+/// What the disk of a member holds. A recovery compares these to find out how the cluster can
 /// continue.
 ///
-/// @param isCopy whether the disk is known to be an older copy
-/// @param run the last [run][Mark#run] in which the member may have accepted entries
-/// @param knownRuns the runs of other members that it remembers
-/// @param logs by group
+/// @param isCopy whether the disk is marked as an older copy, and so takes part in no group
+/// @param knownRuns the [runs][Mark#run] of all members that it remembers
+/// @param abstentions the groups in which it votes as if it had entries that it lacks
+///   ([io.quorate.protocol.ForgottenLog])
 /// @param dropped the groups that it has dropped
 public record Inventory(
     boolean isCopy,
-    long run,
+    Ancestry ancestry,
     SortedSet<Long> knownRuns,
-    SortedMap<Long, LogEnd> logs,
+    SortedMap<Long, GroupCopy> groups,
+    SortedSet<Long> abstentions,
     SortedSet<Long> dropped) {
+  /// How many writes of each group a message lists.
+  public static final int WRITES_SENT = 32;
+
   public Inventory {
     knownRuns = Collections.unmodifiableSortedSet(new TreeSet<>(knownRuns));
-    logs = Collections.unmodifiableSortedMap(new TreeMap<>(logs));
+    groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    abstentions = Collections.unmodifiableSortedSet(new TreeSet<>(abstentions));
     dropped = Collections.unmodifiableSortedSet(new TreeSet<>(dropped));
+  }
+
+  public Inventory asCopy() {
+    return new Inventory(true, ancestry, knownRuns, groups, abstentions, dropped);
   }
 }

@@ -5,17 +5,27 @@ import io.quorate.bytes.Encoder;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Where the data of a node come from. Nodes compare this when they connect, so that those of
 /// different origins never form one cluster.
 ///
 /// @param founders of the group with the lowest number that this node has founded
 /// @param runs the last mark of each earlier run of the node, oldest first; only the latest runs
+/// @param runsOfPeers the same of other members, for the [Ancestry]; empty before cluster version
+///   0.6
 public record Lineage(
-    Generation generation, Optional<Founders> founders, List<Mark> runs, Standing standing) {
+    Generation generation,
+    Optional<Founders> founders,
+    List<Mark> runs,
+    Standing standing,
+    SortedMap<NodeId, List<Mark>> runsOfPeers) {
   /// That of a log without this record.
   public static final Lineage FIRST =
       new Lineage(Generation.FIRST, Optional.empty(), List.of(), Standing.GOOD);
@@ -24,6 +34,13 @@ public record Lineage(
 
   public Lineage {
     runs = List.copyOf(runs);
+    runsOfPeers = Collections.unmodifiableSortedMap(new TreeMap<>(runsOfPeers));
+  }
+
+  /// Without runs of peers.
+  public Lineage(
+      Generation generation, Optional<Founders> founders, List<Mark> runs, Standing standing) {
+    this(generation, founders, runs, standing, Collections.emptySortedMap());
   }
 
   /// Changes whenever an operator makes a survivor the only member.
@@ -74,22 +91,23 @@ public record Lineage(
   /// What peers have shown about this disk.
   public enum Standing {
     GOOD,
-    /// It is an older copy, so it has to be rebuilt.
+    /// It is an older copy, or has continued with one. It takes part in no group until it has been
+    /// compared with the other disks.
     ROLLED_BACK,
     /// The cluster was recovered without it, in [Lineage#generation].
     SUPERSEDED
   }
 
   public Lineage with(Generation other) {
-    return new Lineage(other, founders, runs, standing);
+    return new Lineage(other, founders, runs, standing, runsOfPeers);
   }
 
   public Lineage with(Founders other) {
-    return new Lineage(generation, Optional.of(other), runs, standing);
+    return new Lineage(generation, Optional.of(other), runs, standing, runsOfPeers);
   }
 
   public Lineage with(Standing other) {
-    return new Lineage(generation, founders, runs, other);
+    return new Lineage(generation, founders, runs, other, runsOfPeers);
   }
 
   /// With one more run that has ended at this mark.
@@ -100,7 +118,27 @@ public record Lineage(
         generation,
         founders,
         all.subList(Math.max(0, all.size() - RUNS_MAX), all.size()),
-        standing);
+        standing,
+        runsOfPeers);
+  }
+
+  public List<Mark> runsOf(NodeId peer) {
+    return runsOfPeers.getOrDefault(peer, List.of());
+  }
+
+  /// With more runs of a peer that have ended at these marks.
+  public Lineage after(NodeId peer, List<Mark> ended) {
+    TreeMap<Long, Mark> byStart = new TreeMap<>();
+    Stream.concat(runsOf(peer).stream(), ended.stream())
+        .forEach(run -> byStart.putIfAbsent(run.start(), run));
+    while (byStart.size() > Ancestry.RUNS_MAX) {
+      byStart.pollFirstEntry();
+    }
+    SortedMap<NodeId, List<Mark>> all = new TreeMap<>(runsOfPeers);
+    if (!byStart.isEmpty()) {
+      all.put(peer, List.copyOf(byStart.values()));
+    }
+    return new Lineage(generation, founders, runs, standing, all);
   }
 
   /// That of a survivor which becomes the only member. Its new peers know none of its runs, and a
@@ -115,23 +153,22 @@ public record Lineage(
   void encode(Encoder out) {
     generation.encode(out);
     Founders.encode(out, founders);
-    out.u32(runs.size());
-    runs.forEach(run -> run.encode(out));
+    Mark.encode(out, runs);
     out.u8(
         switch (standing) {
           case GOOD -> 0;
           case ROLLED_BACK -> 1;
           case SUPERSEDED -> 2;
         });
+    if (!runsOfPeers.isEmpty()) {
+      Sorted.encode(out, runsOfPeers, NodeId::value, ended -> Mark.encode(out, ended));
+    }
   }
 
   static Lineage decode(Decoder<MalformedException> in) {
     Generation generation = Generation.decode(in);
     Optional<Founders> founders = Founders.decode(in);
-    List<Mark> runs = new ArrayList<>();
-    for (int left = in.count(Long.BYTES); left > 0; left--) {
-      runs.add(Mark.decode(in));
-    }
+    List<Mark> runs = Mark.decodeList(in);
     Standing standing =
         switch (in.u8()) {
           case 0 -> Standing.GOOD;
@@ -139,6 +176,14 @@ public record Lineage(
           case 2 -> Standing.SUPERSEDED;
           default -> throw in.malformed("unknown standing of the disk");
         };
-    return new Lineage(generation, founders, runs, standing);
+    if (in.atEnd()) {
+      return new Lineage(generation, founders, runs, standing);
+    }
+    SortedMap<NodeId, List<Mark>> ofPeers =
+        Sorted.decode(in, NodeId::new, () -> Mark.decodeList(in));
+    if (ofPeers.isEmpty()) {
+      throw in.malformed("an empty list of the runs of peers");
+    }
+    return new Lineage(generation, founders, runs, standing, ofPeers);
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.runtime.codec;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.protocol.NodeId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// How far the log of a node had come at some moment. A node tells its peers only marks that are
@@ -38,6 +40,19 @@ public record Mark(long start, long run, long batches) {
 
   static Mark decode(Decoder<MalformedException> in) {
     return new Mark(in.u64(), in.u64(), in.u64());
+  }
+
+  static void encode(Encoder out, List<Mark> marks) {
+    out.u32(marks.size());
+    marks.forEach(mark -> mark.encode(out));
+  }
+
+  static List<Mark> decodeList(Decoder<MalformedException> in) {
+    List<Mark> marks = new ArrayList<>();
+    for (int left = in.count(BYTES); left > 0; left--) {
+      marks.add(decode(in));
+    }
+    return marks;
   }
 
   static void encode(Encoder out, Map<NodeId, Mark> marks) {

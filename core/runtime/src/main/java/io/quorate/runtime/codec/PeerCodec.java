@@ -18,11 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// Encodes and decodes the frames between nodes. A frame contains any number of messages, also of
 /// different groups.
@@ -72,7 +67,10 @@ public final class PeerCodec {
   private static final int VERSION_REPORT = 27;
 
   private static final int INVENTORY_REQUEST = 28;
-  private static final int INVENTORY = 29;
+
+  // Version 15. Tag 29 was the inventory of version 14.
+  private static final int INVENTORY = 30;
+  private static final int ANCESTRY = 31;
 
   private final Encoder encoder = new Encoder();
 
@@ -158,7 +156,9 @@ public final class PeerCodec {
       case PeerMessage.InventoryRequest(var number) ->
           encoder.u8(INVENTORY_REQUEST).u64(NO_GROUP).u64(number);
       case PeerMessage.InventoryResponse(var number, var inventory) ->
-          addInventory(number, inventory);
+          InventoryCodec.encode(encoder.u8(INVENTORY).u64(NO_GROUP).u64(number), inventory);
+      case PeerMessage.AncestryReport(var ancestry) ->
+          ancestry.encode(encoder.u8(ANCESTRY).u64(NO_GROUP));
       case PeerMessage.DiskRebuildRequest(var number) ->
           encoder.u8(MEND_QUESTION).u64(NO_GROUP).u64(number);
       case PeerMessage.DiskRebuildResponse answer -> addAnswer(answer);
@@ -194,21 +194,6 @@ public final class PeerCodec {
 
   private static Engine.Epoch epoch(Decoder<MalformedException> in) {
     return new Engine.Epoch(in.u64(), new NodeId(in.u64()));
-  }
-
-  private void addInventory(long number, Inventory inventory) {
-    encoder.u8(INVENTORY).u64(NO_GROUP).u64(number).flag(inventory.isCopy()).u64(inventory.run());
-    for (Set<Long> numbers :
-        List.of(inventory.knownRuns(), inventory.dropped(), inventory.logs().keySet())) {
-      encoder.u32(numbers.size());
-      numbers.forEach(encoder::u64);
-    }
-    for (LogEnd end : inventory.logs().values()) {
-      encoder.u8(tag(end.engine()));
-      add(end.epoch());
-      encoder.u64(end.commitIndex()).u64(end.completeIndex()).u64(end.lastIndex());
-      ContentCodec.encode(encoder, end.members());
-    }
   }
 
   private void addAnswer(PeerMessage.DiskRebuildResponse answer) {
@@ -314,7 +299,11 @@ public final class PeerCodec {
             }
             case INVENTORY -> {
               requireNoGroup(group);
-              yield new PeerMessage.InventoryResponse(in.u64(), inventory(in));
+              yield new PeerMessage.InventoryResponse(in.u64(), InventoryCodec.decode(in));
+            }
+            case ANCESTRY -> {
+              requireNoGroup(group);
+              yield new PeerMessage.AncestryReport(Ancestry.decode(in));
             }
             case MEND_QUESTION -> {
               requireNoGroup(group);
@@ -380,26 +369,6 @@ public final class PeerCodec {
     };
   }
 
-  private static Inventory inventory(Decoder<MalformedException> in) {
-    boolean isCopy = in.flag();
-    long run = in.u64();
-    SortedSet<Long> knownRuns = groups(in);
-    SortedSet<Long> dropped = groups(in);
-    SortedMap<Long, LogEnd> logs = new TreeMap<>();
-    for (long group : groups(in)) {
-      logs.put(
-          group,
-          new LogEnd(
-              engine(in.u8()),
-              epoch(in),
-              in.u64(),
-              in.u64(),
-              in.u64(),
-              ContentCodec.decodeConfiguration(in)));
-    }
-    return new Inventory(isCopy, run, knownRuns, logs, dropped);
-  }
-
   private static PeerMessage.DiskRebuildResponse mendAnswer(Decoder<MalformedException> in) {
     long number = in.u64();
     boolean mending = in.flag();
@@ -417,18 +386,18 @@ public final class PeerCodec {
               group, engine, epoch, lastIndex, leader, ContentCodec.decodeConfiguration(in)));
     }
     return new PeerMessage.DiskRebuildResponse(
-        number, mending, registers, standings, numbers(in), groups(in));
+        number, mending, registers, standings, numbers(in), Sorted.decode(in));
   }
 
   /// Uses the tags of the engines' messages.
-  private static int tag(EngineName engine) {
+  static int tag(EngineName engine) {
     return switch (engine) {
       case RAFT -> RAFT;
       case MULTI_PAXOS -> MULTI_PAXOS;
     };
   }
 
-  private static EngineName engine(int tag) {
+  static EngineName engine(int tag) {
     return switch (tag) {
       case RAFT -> EngineName.RAFT;
       case MULTI_PAXOS -> EngineName.MULTI_PAXOS;
@@ -436,41 +405,12 @@ public final class PeerCodec {
     };
   }
 
-  /// Requires ascending nodes, so that every map has exactly one encoding.
   private static Map<NodeId, Long> numbers(Decoder<MalformedException> in) {
-    TreeMap<NodeId, Long> numbers = new TreeMap<>();
-    for (int left = in.count(16); left > 0; left--) {
-      NodeId node = new NodeId(in.u64());
-      if (!numbers.isEmpty() && numbers.lastKey().compareTo(node) >= 0) {
-        throw new MalformedException("nodes out of order");
-      }
-      numbers.put(node, in.u64());
-    }
-    return numbers;
+    return Sorted.decode(in, NodeId::new, in::u64);
   }
 
   private static Map<NodeId, List<HostPort>> addresses(Decoder<MalformedException> in) {
-    TreeMap<NodeId, List<HostPort>> addresses = new TreeMap<>();
-    for (int left = in.count(12); left > 0; left--) {
-      NodeId node = new NodeId(in.u64());
-      if (!addresses.isEmpty() && addresses.lastKey().compareTo(node) >= 0) {
-        throw new MalformedException("nodes out of order");
-      }
-      addresses.put(node, RecordCodec.decodeAddresses(in));
-    }
-    return addresses;
-  }
-
-  private static SortedSet<Long> groups(Decoder<MalformedException> in) {
-    SortedSet<Long> groups = new TreeSet<>();
-    for (int left = in.count(8); left > 0; left--) {
-      long group = in.u64();
-      if (!groups.isEmpty() && groups.last() >= group) {
-        throw new MalformedException("groups out of order");
-      }
-      groups.add(group);
-    }
-    return groups;
+    return Sorted.decode(in, NodeId::new, () -> RecordCodec.decodeAddresses(in));
   }
 
   private static int number(Reason objection) {

@@ -27,7 +27,7 @@ public sealed interface PeerMessage {
   /// Which messages this one may overtake on a slow link.
   default Lane lane() {
     return switch (this) {
-      case NodeHeartbeat _, Marks _, VersionReport _ -> Lane.URGENT;
+      case NodeHeartbeat _, Marks _, AncestryReport _, VersionReport _ -> Lane.URGENT;
       case Protocol(_, var message) -> message.mayOvertake() ? Lane.URGENT : Lane.LONG;
       case Forward forward -> forward.mayOvertake() ? Lane.SHORT : Lane.LONG;
       case ForwardRefused _,
@@ -74,6 +74,7 @@ public sealed interface PeerMessage {
       case StatePart part -> part.appliedIndex() != StatePart.NO_STATE && part.appliedIndex() != 0;
       case NodeHeartbeat _,
           Marks _,
+          AncestryReport _,
           Incarnations _,
           Addresses _,
           WakeRequest _,
@@ -123,12 +124,13 @@ public sealed interface PeerMessage {
   /// | 12 | [Marks] |
   /// | 13 | no message: snapshots may name the root of the keys in state files |
   /// | 14 | [VersionReport], [NotMember] |
+  /// | 15 | [AncestryReport], [InventoryResponse] |
   ///
   /// [io.quorate.runtime.version.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
   /// @param wantsAnswer whether the receiver should reply with its own version
   record Version(int version, boolean wantsAnswer) implements PeerMessage {
-    public static final int CURRENT = 14;
+    public static final int CURRENT = 15;
 
     /// The first version with [RejoinRequest] and [Addresses].
     public static final int REJOIN = 2;
@@ -173,8 +175,8 @@ public sealed interface PeerMessage {
     /// The first version with [VersionReport].
     public static final int CLUSTER_VERSION = 14;
 
-    /// The first version with [InventoryRequest].
-    public static final int INVENTORY = 14;
+    /// The first version with [AncestryReport] and the present [InventoryResponse].
+    public static final int ANCESTRY = 15;
 
     public Version {
       if (version < 0 || version > 255) {
@@ -209,6 +211,9 @@ public sealed interface PeerMessage {
 
   /// The last durable marks of the sender and, as far as it knows them, of the other members.
   record Marks(Map<NodeId, Mark> byMember) implements PeerMessage {}
+
+  /// The history to which the sender's data belong.
+  record AncestryReport(Ancestry ancestry) implements PeerMessage {}
 
   /// The addresses of the members as far as the sender knows them. It is sent to a node that
   /// rebuilds its disk: members may have joined or moved while that node was down.
@@ -361,8 +366,10 @@ public sealed interface PeerMessage {
   ///   process is not mistaken for one to this process
   record DiskRebuildRequest(long number) implements PeerMessage {}
 
-  /// The question of a node whose disk is an older copy. A peer does not answer while it leads a
-  /// group, or if its own disk is damaged.
+  /// The question of a node whose disk is an older copy. A peer does not answer if its own disk is
+  /// damaged. Version 14 has this request, too, but another response; so neither side of such a
+  /// pair answers the other. Nothing of this is stored, so it does not wait for the cluster
+  /// version.
   ///
   /// @param number as in [DiskRebuildRequest]
   record InventoryRequest(long number) implements PeerMessage {}

@@ -27,9 +27,9 @@ import java.util.function.Predicate;
 /// Encodes the records of a node's log. Each durable fact has its own record type.
 public final class RecordCodec {
   /// The version of the set of record types: 1 are those of release 0.4, and 2 adds
-  /// [#CLUSTER_VERSION], [#RAFT_COMMIT] and [#GROUP_RELEASED]. It is not stored. See
-  /// [io.quorate.runtime.version.Format#LOG_RECORDS].
-  static final int VERSION = 2;
+  /// [#CLUSTER_VERSION], [#RAFT_COMMIT] and [#GROUP_RELEASED]. 3 adds the runs of peers to
+  /// [#LINEAGE]. It is not stored. See [io.quorate.runtime.version.Format#LOG_RECORDS].
+  static final int VERSION = 3;
 
   /// The group's log begins after this snapshot: the empty one of a new group, or one installed
   /// from another member.

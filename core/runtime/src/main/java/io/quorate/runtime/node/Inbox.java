@@ -3,8 +3,8 @@ package io.quorate.runtime.node;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.Inventory;
-import io.quorate.runtime.codec.LogEnd;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.MemberNotice;
 import io.quorate.runtime.codec.PeerCodec;
@@ -20,10 +20,13 @@ import io.quorate.runtime.peer.PeerVersions;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.RecoveredState;
+import io.quorate.runtime.recovery.WriteFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +49,9 @@ final class Inbox {
   private final NodeHeartbeats heartbeats;
   private final Replicas replicas;
   private final RegisterGroups registers;
+  private final AncestryExchange ancestry;
   private BiConsumer<NodeId, MemberNotice> memberNotices = (_, _) -> {};
+  private WriteFilter writeFilter = WriteFilter.ALL_COMMANDS;
 
   Inbox(
       NodeContext context,
@@ -54,7 +59,8 @@ final class Inbox {
       Writes writes,
       Peers peers,
       Replicas replicas,
-      RegisterGroups registers) {
+      RegisterGroups registers,
+      AncestryExchange ancestry) {
     this.context = context;
     this.recovery = recovery;
     this.writes = writes;
@@ -67,6 +73,7 @@ final class Inbox {
     this.heartbeats = peers.heartbeats();
     this.replicas = replicas;
     this.registers = registers;
+    this.ancestry = ancestry;
   }
 
   /// Sets the listener for what embedded nodes send about their members.
@@ -74,11 +81,20 @@ final class Inbox {
     memberNotices = listener;
   }
 
+  void useWriteFilter(WriteFilter filter) {
+    writeFilter = filter;
+  }
+
   /// A frame has arrived from a peer. A frame that cannot be read is dropped.
   void received(NodeId from, Parcel frame) {
     boolean isHeartbeat = false;
     try {
       for (PeerMessage message : PeerCodec.decode(frame)) {
+        if (ancestry.ignores(from)
+            && message.isSentByMember()
+            && !(message instanceof PeerMessage.AncestryReport)) {
+          continue;
+        }
         isHeartbeat |= message.isSentByMember();
         received(from, message);
       }
@@ -118,6 +134,7 @@ final class Inbox {
         upgrade.askAgain(from);
         outbox.sendMarks(from);
       }
+      case PeerMessage.AncestryReport(var theirs) -> ancestry.received(from, theirs);
       case PeerMessage.VersionReport report -> upgrade.received(from, report);
       case PeerMessage.Marks(var byMember) -> marks.received(from, byMember);
       case PeerMessage.Incarnations(var byMember) ->
@@ -151,14 +168,24 @@ final class Inbox {
         recovery.dropped());
   }
 
-  /// A leader counts on what the older copy has acknowledged, so the copy must not resume before
-  /// the leader has stepped down.
+  /// A node that stops has stopped to follow its peers, and will answer as an older copy.
   private void sendInventory(NodeId to, long number) {
-    if (replicas.all().stream().noneMatch(replica -> replica.engineStatus().leads())) {
-      SortedMap<Long, LogEnd> logs = recovery.logEnds(context.self());
-      replicas.all().forEach(replica -> logs.put(replica.group(), replica.logEnd()));
+    if (versions.compares(to) && !ancestry.isStopping()) {
+      SortedMap<Long, GroupCopy> groups =
+          recovery.copies(context.self(), writeFilter, Inventory.WRITES_SENT);
+      SortedSet<Long> runs = new TreeSet<>();
+      marks.all().values().forEach(mark -> runs.add(mark.run()));
+      replicas
+          .all()
+          .forEach(replica -> groups.put(replica.group(), replica.copy(writeFilter, runs)));
       Inventory own =
-          new Inventory(false, context.origin(), marks.runs(), logs, recovery.dropped());
+          new Inventory(
+              false,
+              ancestry.own(),
+              marks.runs(),
+              groups,
+              recovery.releases().abstentions(groups),
+              recovery.dropped());
       outbox.send(to, new PeerMessage.InventoryResponse(number, own));
     }
   }

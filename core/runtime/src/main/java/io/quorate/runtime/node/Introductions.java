@@ -23,6 +23,7 @@ import io.quorate.runtime.recovery.LineageException;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.snapshot.SnapshotStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 /// | is a known member at its address, and of a later generation | stops for good |
 /// | has other founders, and was never met | refuses it; stops if it counts on the peer, whose cluster has had a leader first |
 /// | is too old for the cluster version, or has one for which this node is too old | refuses it |
-/// | remembers a mark that this disk lacks | stops, and rebuilds its disk at the next start |
+/// | remembers a mark that this disk lacks | stops, and compares its disk with the others at the next start |
 ///
 /// Owned by the node's thread.
 public final class Introductions {
@@ -140,6 +141,26 @@ public final class Introductions {
         .max();
   }
 
+  Lineage lineage() {
+    return lineage;
+  }
+
+  Optional<Long> incarnation() {
+    return incarnation;
+  }
+
+  boolean isStopping() {
+    return lineage.standing() != Standing.GOOD;
+  }
+
+  /// Remembers at which marks runs of a peer have ended.
+  void addRuns(NodeId peer, List<Mark> ended) {
+    Lineage next = lineage.after(peer, ended);
+    if (!next.equals(lineage)) {
+      change(next);
+    }
+  }
+
   /// Older segments are about to be deleted.
   void recordAgain() {
     if (incarnation.isPresent()) {
@@ -187,7 +208,7 @@ public final class Introductions {
   public Optional<String> objection(
       NodeId peer, long peerIncarnation, Introduction said, boolean isDialed) {
     boolean isKnown = isDialed && recovery.incarnation(peer).equals(Optional.of(peerIncarnation));
-    if (lineage.standing() != Standing.GOOD) {
+    if (isStopping()) {
       return Optional.of("node %s is stopping".formatted(context.self()));
     }
     if (isSecondCluster(peer, peerIncarnation, said)) {
@@ -273,9 +294,13 @@ public final class Introductions {
     if (!isMissing) {
       return Optional.empty();
     }
+    stopAsOlderCopy(peer);
+    return Optional.of("the disk of node %s is an older copy".formatted(context.self()));
+  }
+
+  /// A peer remembers something that this disk lacks.
+  void stopAsOlderCopy(NodeId peer) {
     stop(lineage.with(Standing.ROLLED_BACK), LineageException.rolledBack(context.names().of(peer)));
-    return Optional.of(
-        "the disk of node %s is an older copy, and has to be rebuilt".formatted(context.self()));
   }
 
   /// The next start must know the reason, also if it reaches no peer.

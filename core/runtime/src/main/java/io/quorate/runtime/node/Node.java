@@ -30,6 +30,7 @@ import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.ReleaseRecords;
+import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.register.RegisterLimits;
 import io.quorate.runtime.register.RegisterReplica;
 import io.quorate.runtime.replica.Replica;
@@ -84,6 +85,7 @@ public final class Node {
   private final FileChecks fileChecks = new FileChecks(replicas);
   private final RegisterGroups registers;
   private final Introductions introductions;
+  private final AncestryExchange ancestry;
   private final CommitIndexes commitIndexes;
   private final LogCompaction compaction;
   private final LeaderTransfers transfers;
@@ -124,6 +126,7 @@ public final class Node {
     this.registers = new RegisterGroups(context, recovery, log, peers.outbox());
     this.introductions =
         new Introductions(context, recovery, ports.snapshots(), log, peers, replicas);
+    this.ancestry = new AncestryExchange(context, recovery, peers, introductions);
     this.commitIndexes = new CommitIndexes(context, log, peers.upgrade());
     this.compaction =
         new LogCompaction(
@@ -138,7 +141,7 @@ public final class Node {
     this.transfers = new LeaderTransfers(context, peers.placement(), replicas);
     this.coordinatorLog = new NodeCoordinatorLog(context, log, recovery.coordinator());
     this.releasedFiles = new ReleasedFiles(context, writes, ports.snapshots());
-    this.inbox = new Inbox(context, recovery, writes, peers, replicas, registers);
+    this.inbox = new Inbox(context, recovery, writes, peers, replicas, registers, ancestry);
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }
@@ -391,6 +394,7 @@ public final class Node {
     writes.complete();
     long upgradeDeadline = peers.upgrade().run(now, members());
     introductions.run();
+    ancestry.run();
     long deletionDeadline = releasedFiles.run(now);
     requests.enter(now);
     peers.heartbeats().run(now);
@@ -490,6 +494,7 @@ public final class Node {
     peers.versions().connected(peer);
     peers.upgrade().askAgain(peer);
     peers.knownPeers().connected(peer);
+    ancestry.sendTo(peer);
     replicas
         .all()
         .forEach(replica -> {
@@ -574,6 +579,11 @@ public final class Node {
 
   public void useNames(EventNames names) {
     context.names().use(names);
+  }
+
+  /// Sets which commands count when an older copy compares its disk with this node's.
+  public void useWriteFilter(WriteFilter filter) {
+    inbox.useWriteFilter(filter);
   }
 
   /// Sets the listener for the notices of embedded nodes about their members.

@@ -1,6 +1,7 @@
 package io.quorate.runtime.peer;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.RecordCodec;
@@ -44,7 +45,7 @@ public final class Marks {
 
   private Set<NodeId> members = Set.of();
 
-  /// The runs of peers that the log has named, or that have begun since.
+  /// The runs of all members that the log has named, or that have begun since.
   private final SortedSet<Long> runs;
 
   /// How often `knownMarks` has changed, and how often it had when each peer was told.
@@ -85,6 +86,16 @@ public final class Marks {
     return Collections.unmodifiableSortedSet(runs);
   }
 
+  /// Grows whenever this node learns of a run.
+  public int runCount() {
+    return runs.size();
+  }
+
+  /// The last mark of each node.
+  public Map<NodeId, Mark> all() {
+    return Collections.unmodifiableMap(knownMarks);
+  }
+
   /// The mark of this run, which may not be durable yet.
   public Optional<Mark> current() {
     return Optional.ofNullable(writtenMark);
@@ -96,7 +107,14 @@ public final class Marks {
       Mark own = writtenMark.next();
       writtenMark = own;
       writes.add(codec.encodeMarks(context.self(), own, ofMembers()));
-      writes.whenDurable(() -> update(context.self(), own));
+      writes.whenDurable(() -> ownIsDurable(own));
+    }
+  }
+
+  private void ownIsDurable(Mark own) {
+    update(context.self(), own);
+    if (own.batches() == 1) {
+      runs.add(own.run());
     }
   }
 
@@ -133,12 +151,24 @@ public final class Marks {
           update(member, mark);
         }
       } else if (last == null || (member.equals(from) && mark.start() > last.start())) {
-        update(member, mark);
-        writes.add(codec.encodeMarks(Map.of(member, mark)));
-        runs.add(mark.run());
-        placement.started(member, context.now());
+        runBegun(member, mark);
       }
     });
+  }
+
+  /// A peer has named runs of a member that continue those which this node knows.
+  public void learn(NodeId member, Ancestry.Runs named) {
+    named.ended().forEach(run -> runs.add(run.run()));
+    if (of(member).filter(known -> known.start() >= named.last().start()).isEmpty()) {
+      runBegun(member, named.last());
+    }
+  }
+
+  private void runBegun(NodeId member, Mark mark) {
+    update(member, mark);
+    writes.add(codec.encodeMarks(Map.of(member, mark)));
+    runs.add(mark.run());
+    placement.started(member, context.now());
   }
 
   private void update(NodeId member, Mark mark) {

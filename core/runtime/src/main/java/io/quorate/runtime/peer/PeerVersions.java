@@ -48,6 +48,12 @@ public final class PeerVersions {
     return versions.getOrDefault(peer, 0) >= PeerMessage.Version.CLUSTER_VERSION;
   }
 
+  /// Whether this peer exchanges inventories, whatever the cluster version is: copies of disks may
+  /// be from before it was raised.
+  public boolean compares(NodeId peer) {
+    return versions.getOrDefault(peer, 0) >= PeerMessage.Version.ANCESTRY;
+  }
+
   /// The release that this peer runs at least, if it has named its version.
   Optional<ClusterVersion> release(NodeId peer) {
     return Optional.ofNullable(versions.get(peer)).map(Format.PEER_MESSAGES::releaseOf);

@@ -4,6 +4,7 @@ import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
@@ -20,6 +21,7 @@ import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.CoordinatorRecords;
 import io.quorate.runtime.recovery.Damage;
 import io.quorate.runtime.recovery.RebuildGuide;
+import io.quorate.runtime.recovery.ReleaseRecords;
 import io.quorate.runtime.recovery.SalvagedMetadata;
 import io.quorate.runtime.snapshot.SnapshotFetcher;
 import io.quorate.runtime.snapshot.SnapshotSender;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -77,8 +80,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A group of which the node is [no member][PeerMessage.NotMember] ends with step 2.
 ///
-/// *The disk is an older copy.* That counts as a damaged log. If so many are that no group can
-/// decide without them, some keep their logs instead ([Resumption]).
+/// *The disk is an older copy.* That counts as a damaged log. But the disk is intact, and may have
+/// writes that the others lack. So step 3 waits for a [CopyVerdict] that allows the rebuild.
 ///
 /// The node gets the cluster version from the handshakes, and the new log has it.
 ///
@@ -104,7 +107,10 @@ public final class DiskRebuild {
   private final SnapshotFetcher fetcher;
   private final RebuildSources sources;
   private final StoredStates states;
-  private final Optional<CopyComparison> comparison;
+  private final Optional<InventoryExchange> comparison;
+
+  /// What the log of an older copy says of released replicas.
+  private final ReleaseRecords releases;
 
   /// The senders of the intact snapshots that peers are fetching, by group.
   private final Map<Long, SnapshotSender> senders = new HashMap<>();
@@ -137,6 +143,9 @@ public final class DiskRebuild {
 
   /// When to try again to write the new log, if the disk had no room for it.
   private long endAt;
+
+  /// Whether the disk may be overwritten. An older copy stays as it is until it cannot be needed.
+  private boolean isOverwriting;
 
   private boolean writingLog;
   private boolean complete;
@@ -190,7 +199,9 @@ public final class DiskRebuild {
     this.comparison =
         damage
             .olderCopy()
-            .map(copy -> new CopyComparison(self, copy.inventory(), options, number, this::send));
+            .map(copy -> new InventoryExchange(self, copy, options, versions, number, this::send));
+    this.releases = salvaged.releases();
+    damage.olderCopy().ifPresent(this.peers::hadStartIn);
     this.coordinator = salvaged.coordinator();
     this.log = new LogRepair(disk, logOptions, damage.identity());
   }
@@ -212,6 +223,11 @@ public final class DiskRebuild {
   /// Whether the disk is intact again.
   public boolean isComplete() {
     return complete;
+  }
+
+  /// What the comparison with the other disks has shown, if this one is an older copy.
+  public Optional<CopyVerdict> verdict() {
+    return comparison.map(InventoryExchange::verdict);
   }
 
   // ---- messages of peers
@@ -236,7 +252,7 @@ public final class DiskRebuild {
     versions.connected(peer);
     peers.connected(peer);
     rebuildingPeers.remove(peer); // it may have completed its rebuild
-    comparison.ifPresent(CopyComparison::connected);
+    comparison.ifPresent(InventoryExchange::connected);
     fetcher.connected(peer);
     rejoining = List.of(); // it may lead a group
   }
@@ -258,8 +274,12 @@ public final class DiskRebuild {
               groups.excluded(answer, peers.clusterVersion());
           case PeerMessage.InventoryRequest(var asked) ->
               comparison.ifPresent(copies -> copies.requested(from, asked));
-          case PeerMessage.InventoryResponse answer when answer.number() == number ->
-              comparison.ifPresent(copies -> copies.answered(from, answer.inventory()));
+          case PeerMessage.InventoryResponse answer when answer.number() == number -> {
+            peers.hadStartIn(answer.inventory());
+            comparison
+                .filter(_ -> !isOverwriting)
+                .ifPresent(copies -> copies.answered(from, answer.inventory()));
+          }
           case PeerMessage.SnapshotRequest request -> snapshotRequested(from, request);
           case PeerMessage.StatePartRequest request -> {
             questions.put(new Asker(from, request.group()), request);
@@ -348,10 +368,14 @@ public final class DiskRebuild {
     if (peers.allMembersHaveAnswered()) {
       groups.listed(peers.takeAnswers());
     }
-    if (groups.awaitAllLeaders() && comparison.filter(CopyComparison::mayResume).isPresent()) {
-      resume();
+    Optional<SortedMap<Long, ForgottenLog>> resumption =
+        comparison.flatMap(InventoryExchange::resumption).filter(_ -> mayResume());
+    if (resumption.isPresent()) {
+      resume(resumption.get());
       return Long.MAX_VALUE;
     }
+    isOverwriting |=
+        comparison.isEmpty() || (comparison.get().mayRebuild() && groups.haveAllLetRejoin());
     fetcher.due(now);
     if (askAt - now <= 0) {
       askAt = now + options.engineOptions().heartbeatInterval().toNanos();
@@ -361,7 +385,7 @@ public final class DiskRebuild {
       reportAt = now + REPORT_INTERVAL.toNanos();
       report();
     }
-    if (groups.areComplete() && endAt - now <= 0) {
+    if (isOverwriting && groups.areComplete() && endAt - now <= 0) {
       writeLog();
       return Long.MAX_VALUE;
     }
@@ -385,10 +409,9 @@ public final class DiskRebuild {
           .forEach(peer -> send(peer, new PeerMessage.DiskRebuildRequest(number)));
     }
     askToRejoin();
-    if (groups.awaitAllLeaders()) {
-      comparison.ifPresent(copies -> copies.ask(now, peers.nodes(), versions));
-    }
-    if (fetcher.canBegin()) {
+    if (!isOverwriting) {
+      comparison.ifPresent(copies -> copies.ask(now, peers.nodes()));
+    } else if (fetcher.canBegin()) {
       groups.missingSnapshot().ifPresent(this::fetch);
     } else {
       fetcher.endIfUnreachable(); // the source may be a former member, and never answer
@@ -456,10 +479,18 @@ public final class DiskRebuild {
     return versions.of(peer) >= PeerMessage.Version.REJOIN;
   }
 
-  private void resume() {
+  private boolean mayResume() {
+    return !isOverwriting && ReleaseRecords.areAllowedAt(peers.clusterVersion());
+  }
+
+  private void resume(SortedMap<Long, ForgottenLog> forgotten) {
     writingLog = true;
-    List<LogRecord> records =
-        peers.encodeResumption(new RecordCodec(), damage.olderCopy().orElseThrow());
+    Set<Long> stored = damage.olderCopy().orElseThrow().groups().keySet();
+    forgotten.forEach((group, log) -> releases.addForgotten(group, log, stored.contains(group)));
+    RecordCodec codec = new RecordCodec();
+    // In this order a crash cannot leave a copy that takes part, but has not recorded the rest.
+    List<LogRecord> records = new ArrayList<>(releases.encode(codec));
+    records.addAll(peers.encodeResumption(codec));
     background(
         () -> {
           log.append(records);
@@ -522,14 +553,19 @@ public final class DiskRebuild {
   // ---- progress for the operator
 
   private void report() {
+    Optional<InventoryExchange> undecided = comparison.filter(_ -> !isOverwriting);
+    Optional<String> refusal = undecided.flatMap(copies -> copies.refusal(groups::nameOf));
+    if (refusal.isPresent()) {
+      LOG.warn("disk rebuild: {}", refusal.get());
+      return;
+    }
     LOG.warn(
         "disk rebuild: {}. This node takes part in no group; it waits for {}{}",
         damage,
         awaited(),
-        comparison
-            .filter(_ -> !groups.areKnown() || groups.awaitAllLeaders())
-            .map(copies -> ". " + copies.advice())
-            .orElseGet(this::remedy));
+        undecided.filter(copies -> !copies.mayRebuild()).isPresent()
+            ? ". " + InventoryExchange.ADVICE
+            : remedy());
   }
 
   private String remedy() {
@@ -554,6 +590,9 @@ public final class DiskRebuild {
               groups.toRejoin().stream().map(groups::nameOf).toList(),
               groups.objections(),
               peers.nodes().stream().filter(peer -> !letsRejoin(peer)).toList());
+    }
+    if (!isOverwriting) {
+      return "members that have all writes of this disk";
     }
     return fetcher
         .target()

@@ -221,9 +221,9 @@ final class RebuildGroups {
         .toList();
   }
 
-  /// Whether all members have answered, and no group has let this node rejoin.
-  boolean awaitAllLeaders() {
-    return known && toRejoin().size() == needs.size();
+  /// Whether all members have answered, and all groups have let this node rejoin.
+  boolean haveAllLetRejoin() {
+    return known && toRejoin().isEmpty();
   }
 
   /// Why leaders of the groups [#toRejoin] object, as far as they have said so.
@@ -250,10 +250,7 @@ final class RebuildGroups {
 
   /// Whether nothing is missing.
   boolean areComplete() {
-    return known
-        && unknownToPeers().isEmpty()
-        && toRejoin().isEmpty()
-        && missingSnapshot().isEmpty();
+    return haveAllLetRejoin() && unknownToPeers().isEmpty() && missingSnapshot().isEmpty();
   }
 
   // ---- the log

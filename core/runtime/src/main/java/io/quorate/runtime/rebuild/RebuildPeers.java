@@ -4,6 +4,7 @@ import io.quorate.net.HostPort;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.Lineage.Generation;
 import io.quorate.runtime.codec.Lineage.Standing;
@@ -128,10 +129,20 @@ final class RebuildPeers {
     } else if (!other.equals(own)) {
       return Optional.of(Introductions.otherGeneration(own, other));
     }
-    said.markOf(damage.identity().incarnation())
-        .ifPresent(mark -> lastStart = Math.max(lastStart, mark.start()));
+    said.markOf(damage.identity().incarnation()).map(Mark::start).ifPresent(this::hadStart);
     introduced = said.clusterVersion();
     return ClusterUpgrade.objection(version.reached(), said);
+  }
+
+  /// Some disk remembers this start of this node, so its number is not used again.
+  private void hadStart(long start) {
+    lastStart = Math.max(lastStart, start);
+  }
+
+  /// Takes the last start of this node from an inventory.
+  void hadStartIn(Inventory inventory) {
+    Optional.ofNullable(inventory.ancestry().byMember().get(self))
+        .ifPresent(runs -> hadStart(runs.last().start()));
   }
 
   private boolean hasIncarnation(NodeId peer, long incarnation) {
@@ -236,10 +247,9 @@ final class RebuildPeers {
     return encode(codec, new Mark(lastStart + 1, 0, 0));
   }
 
-  /// What makes the log of an older copy count again. Peers that are copies themselves may remember
-  /// any of its starts.
-  List<LogRecord> encodeResumption(RecordCodec codec, Damage.OlderCopy copy) {
-    return encode(codec, new Mark(Math.max(lastStart, copy.starts()) + 1, Mark.RESUMED, 0));
+  /// What makes the log of an older copy count again.
+  List<LogRecord> encodeResumption(RecordCodec codec) {
+    return encode(codec, new Mark(lastStart + 1, Mark.RESUMED, 0));
   }
 
   private List<LogRecord> encode(RecordCodec codec, Mark own) {

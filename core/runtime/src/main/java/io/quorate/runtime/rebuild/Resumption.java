@@ -1,133 +1,168 @@
 package io.quorate.runtime.rebuild;
 
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
-import io.quorate.runtime.codec.Inventory;
-import io.quorate.runtime.codec.LogEnd;
+import io.quorate.runtime.codec.GroupCopy;
+import io.quorate.runtime.codec.GroupCopy.Position;
+import io.quorate.runtime.recovery.Comparison;
+import io.quorate.runtime.recovery.Disks;
+import io.quorate.runtime.recovery.Disks.Disk;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
-/// Decides whether an older copy takes part again with the log that it has.
+/// How one group can continue if older copies take part again with the logs that they have.
 ///
-/// A rebuild needs a majority without the copies. If there is none, the most complete copies resume
-/// one after the other, until there is *exactly* a majority. So the next election needs the vote of
-/// each of these members, and the leader of each group gets the most complete of their logs. The
-/// remaining copies are rebuilt from that leader as usual.
+/// The group's *keepers* are a quorum of its own voters: those that run, and as many of the most
+/// complete copies as are needed. They must have all writes that any disk has. The other copies
+/// have forgotten votes and acknowledgements, so they return like released replicas
+/// ([ForgottenLog]): in a new epoch, and without supporting a candidate that lacks what the keepers
+/// have.
 ///
-/// The order of the copies depends only on their disks, which do not change while they wait. A copy
-/// resumes only after all that precede it, and counts them. So outdated answers cannot make more
-/// than a majority.
+/// | engine | why no election loses a write |
+/// | --- | --- |
+/// | Raft | every copy, also a keeper, votes as if it had the best log of the keepers |
+/// | Multi-Paxos | a quorum includes all keepers, whose values the leader merges, or a copy that promises only after these values are chosen |
 final class Resumption {
-  sealed interface Verdict {}
+  private final long group;
+  private final List<Disk> all;
+  private final Disks disks;
 
-  record Resume() implements Verdict {}
+  /// The most advanced log. It names the members.
+  private final GroupCopy best;
 
-  /// There is a majority without this node, or it is the turn of another copy.
-  record Wait() implements Verdict {}
+  private final List<Disk> keepers = new ArrayList<>();
 
-  /// Continuing could discard acknowledged entries, so an operator has to choose.
-  record Unsafe(String reason) implements Verdict {}
-
-  private static final Comparator<Inventory> MOST_COMPLETE_FIRST =
-      Comparator.<Inventory>comparingLong(
-              disk -> disk.logs().values().stream().mapToLong(end -> end.epoch().number()).sum())
-          .thenComparingLong(
-              disk -> disk.logs().values().stream().mapToLong(LogEnd::lastIndex).sum())
-          .reversed();
-
-  private final SortedMap<NodeId, Inventory> disks;
-  private final Set<Long> dropped = new TreeSet<>();
-
-  private Resumption(SortedMap<NodeId, Inventory> disks) {
+  /// @param all some have a copy of the group
+  Resumption(long group, List<Disk> all, Disks disks) {
+    this.group = group;
+    this.all = all;
     this.disks = disks;
-    disks.values().forEach(disk -> dropped.addAll(disk.dropped()));
+    this.best = mostAdvanced(all).flatMap(disk -> disk.copyOf(group)).orElseThrow();
+    List<Disk> voters = all.stream().filter(disk -> members().isVoter(disk.node())).toList();
+    voters.stream().filter(this::votesFreely).forEach(keepers::add);
+    voters.stream()
+        .filter(disk -> disk.inventory().isCopy())
+        .sorted(byProgress().reversed())
+        .takeWhile(_ -> !isQuorum(keepers))
+        .forEachOrdered(keepers::add);
   }
 
-  /// @param disks of this node and of the peers that have answered
-  /// @return empty if the answer of a member is missing
-  static Optional<Verdict> decide(NodeId self, SortedMap<NodeId, Inventory> disks) {
-    List<Configuration> named =
-        disks.values().stream()
-            .flatMap(disk -> disk.logs().values().stream())
-            .map(LogEnd::members)
-            .filter(members -> !members.equals(Configuration.UNKNOWN))
-            .distinct()
-            .toList();
-    if (named.isEmpty()
-        || !named.stream().allMatch(each -> disks.keySet().containsAll(each.members()))) {
-      return Optional.empty();
-    }
-    return Optional.of(new Resumption(disks).verdict(self, named));
+  long group() {
+    return group;
   }
 
-  private Verdict verdict(NodeId self, List<Configuration> named) {
-    Set<NodeId> majority = new TreeSet<>(disks.keySet());
-    majority.removeIf(node -> disk(node).isCopy());
-    if (named.stream().allMatch(each -> each.isQuorum(majority::contains))) {
-      return new Wait();
-    }
-    Configuration members = named.getFirst();
-    if (named.size() > 1 || members.isJoint()) {
-      return new Unsafe("the logs name different members: " + named);
-    }
-    majority.retainAll(members.voters());
-    List<NodeId> copies =
-        members.voters().stream()
-            .filter(node -> disk(node).isCopy())
-            .sorted(Comparator.comparing(this::disk, MOST_COMPLETE_FIRST))
-            .limit(members.majority() - majority.size())
-            .toList();
-    majority.addAll(copies);
-    Optional<String> objection = fork().or(() -> entriesOutside(majority));
-    if (objection.isPresent()) {
-      return new Unsafe(objection.get());
-    }
-    return copies.getFirst().equals(self) ? new Resume() : new Wait();
+  Configuration members() {
+    return best.members();
   }
 
-  /// Copies that do not recognize each other can elect a leader, and use terms and indexes a second
-  /// time. Then the ends of logs say nothing about their content. That takes a run which the member
-  /// with the later state has never admitted.
-  private Optional<String> fork() {
-    List<NodeId> witnesses = disks.keySet().stream().filter(node -> !disk(node).isCopy()).toList();
-    for (NodeId witness : witnesses) {
-      for (NodeId node : disks.keySet()) {
-        if (!node.equals(witness) && !disk(witness).knownRuns().contains(disk(node).run())) {
+  /// Whether the group can decide nothing until copies take part again.
+  boolean isNeeded() {
+    return !members().equals(Configuration.UNKNOWN)
+        && !isQuorum(all.stream().filter(this::votesFreely).toList());
+  }
+
+  /// Why the copies must not take part with their logs.
+  Optional<String> objection() {
+    for (Disk disk : all) {
+      for (Disk keeper : keepers) {
+        if (!disks.areCompatible(group, keeper, disk)) {
           return Optional.of(
-              "node %s has run without node %s, so each may have writes that the other lacks"
-                  .formatted(node, witness));
+              "the nodes %s and %s may have elected leaders without each other (%s)"
+                  .formatted(keeper.node(), disk.node(), describe(keeper, disk)));
         }
       }
-    }
-    return witnesses.isEmpty() ? Optional.of("all disks are older copies") : Optional.empty();
-  }
-
-  private Optional<String> entriesOutside(Set<NodeId> majority) {
-    for (NodeId node : disks.keySet()) {
-      for (Map.Entry<Long, LogEnd> log : disk(node).logs().entrySet()) {
-        long group = log.getKey();
-        boolean isCovered =
-            majority.stream()
-                .flatMap(voter -> Stream.ofNullable(disk(voter).logs().get(group)))
-                .anyMatch(end -> end.covers(log.getValue()));
-        if (!isCovered && !majority.contains(node) && !dropped.contains(group)) {
-          return Optional.of(
-              "node %s has entries of group %d that the nodes %s lack"
-                  .formatted(node, group, majority));
-        }
+      if (!keepers.isEmpty() && !isKept(disk)) {
+        Disk keeper = mostAdvanced(keepers).orElseThrow();
+        return Optional.of(
+            "node %s has entries that the next leader could lack (%s)"
+                .formatted(disk.node(), describe(keeper, disk)));
       }
     }
-    return Optional.empty();
+    return isRaft() || !isNeeded() ? Optional.empty() : changedMembers();
   }
 
-  private Inventory disk(NodeId node) {
-    return Objects.requireNonNull(disks.get(node));
+  /// Members that run keep their own entries by the rules of the protocol.
+  private boolean isKept(Disk disk) {
+    boolean runs = !disk.inventory().isCopy() && keepers.contains(disk);
+    List<Disk> sources = isRaft() ? mostAdvanced(keepers).stream().toList() : keepers;
+    return runs || sources.stream().anyMatch(keeper -> contains(keeper, disk));
+  }
+
+  /// A leader must not replace committed entries, even if they are no writes.
+  private boolean contains(Disk keeper, Disk disk) {
+    Position committed = disk.copyOf(group).map(GroupCopy::committed).orElse(Position.START);
+    return disks.compare(group, keeper, disk).firstIsComplete()
+        && end(keeper).epoch() >= committed.epoch()
+        && keeper.copyOf(group).map(GroupCopy::completeIndex).orElse(0L) >= committed.index();
+  }
+
+  /// An election needs all keepers only if they agree on the members.
+  private Optional<String> changedMembers() {
+    boolean isSettled =
+        !members().isJoint()
+            && keepers.stream()
+                .flatMap(keeper -> keeper.copyOf(group).stream())
+                .map(GroupCopy::members)
+                .allMatch(each -> each.equals(members()) || each.equals(Configuration.UNKNOWN));
+    return isSettled
+        ? Optional.empty()
+        : Optional.of("its members have changed between the copies");
+  }
+
+  /// What a copy has to remember when it takes part again.
+  ForgottenLog forgottenBy(Disk copy) {
+    long nextEpoch =
+        1
+            + all.stream()
+                .flatMap(disk -> disk.copyOf(group).stream())
+                .mapToLong(log -> Math.max(log.promisedEpoch(), log.end().position().epoch()))
+                .max()
+                .orElseThrow();
+    if (isRaft()) {
+      Position end = mostAdvanced(keepers).map(this::end).orElse(Position.START);
+      return new ForgottenLog(nextEpoch, end.epoch(), end.index());
+    }
+    long lastSlot = keepers.stream().mapToLong(keeper -> end(keeper).index()).max().orElse(0);
+    return new ForgottenLog(nextEpoch, 0, keepers.contains(copy) ? 0 : lastSlot);
+  }
+
+  private String describe(Disk first, Disk second) {
+    Comparison comparison = disks.compare(group, first, second);
+    return comparison.describe("node " + first.node(), "node " + second.node());
+  }
+
+  private boolean isRaft() {
+    return best.engine() == EngineName.RAFT;
+  }
+
+  private boolean votesFreely(Disk disk) {
+    return !disk.inventory().isCopy() && !disk.inventory().abstentions().contains(group);
+  }
+
+  private boolean isQuorum(List<Disk> some) {
+    Set<NodeId> nodes = new TreeSet<>();
+    some.forEach(disk -> nodes.add(disk.node()));
+    return members().isQuorum(nodes::contains);
+  }
+
+  private Optional<Disk> mostAdvanced(List<Disk> some) {
+    return some.stream().max(byProgress());
+  }
+
+  /// All copies find the same order, since their disks do not change while they wait.
+  private Comparator<Disk> byProgress() {
+    return Comparator.comparing(this::end)
+        .thenComparing(disk -> disk.copyOf(group).map(GroupCopy::completeIndex).orElse(-1L))
+        .thenComparing(Disk::node);
+  }
+
+  private Position end(Disk disk) {
+    return disk.copyOf(group).map(copy -> copy.end().position()).orElse(Position.START);
   }
 }

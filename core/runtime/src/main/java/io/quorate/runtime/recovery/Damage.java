@@ -19,22 +19,17 @@ import java.util.Optional;
 /// @param log what is wrong with the log, if anything is
 /// @param damagedSnapshots the damaged ones, if they are the newest of their groups
 /// @param intactSnapshots the newest snapshots that are intact, by group
-/// @param olderCopy present if the only damage is that the disk is one
+/// @param olderCopy what the disk holds, if the only damage is that it is an older copy
 public record Damage(
     Identity identity,
     Optional<DamagedLogException> log,
     List<DamagedSnapshot> damagedSnapshots,
     Map<Long, SnapshotHead> intactSnapshots,
-    Optional<OlderCopy> olderCopy) {
+    Optional<Inventory> olderCopy) {
   public Damage {
     damagedSnapshots = List.copyOf(damagedSnapshots);
     intactSnapshots = Map.copyOf(intactSnapshots);
   }
-
-  /// An intact disk that lacks its later writes.
-  ///
-  /// @param starts how often the node was started, as far as this disk tells
-  public record OlderCopy(Inventory inventory, long starts) {}
 
   /// @param stored as its name says
   /// @param baseIndex the log goes on from each snapshot that reaches this entry

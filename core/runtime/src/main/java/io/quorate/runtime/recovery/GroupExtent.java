@@ -10,12 +10,6 @@ import io.quorate.protocol.Configuration;
 /// @param decided all entries up to here are known to be decided
 /// @param members of the last configuration in the log
 public record GroupExtent(long lastEpoch, long lastIndex, long decided, Configuration members) {
-  /// Whether the other log may have decided entries that this one lacks, and not the other way
-  /// round.
-  public boolean isBehind(GroupExtent other) {
-    return lastEpoch != other.lastEpoch ? lastEpoch < other.lastEpoch : lastIndex < other.lastIndex;
-  }
-
   @Override
   public String toString() {
     return "last entry %d/%d, known to be decided up to %d, members %s"

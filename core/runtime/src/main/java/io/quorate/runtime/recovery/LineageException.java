@@ -51,9 +51,10 @@ public final class LineageException extends IllegalStateException {
 
   public static LineageException rolledBack(String peer) {
     return new LineageException(
-        ("node %s has seen this node with a later state of its disk, so the directory is an older"
-                + " copy, and may lack votes and acknowledged entries. Start the node again: it then"
-                + " rebuilds its disk from the other members before it takes part")
+        ("node %s remembers a later state of this node, or of a member with which this node has"
+                + " continued. So the directory is an older copy, and may lack votes and acknowledged"
+                + " entries. Start the node again: it then compares its disk with those of the other"
+                + " members before it takes part")
             .formatted(peer),
         Kind.OTHER);
   }

@@ -10,8 +10,10 @@ import java.util.Set;
 /// @param reader gets each snapshot that the node fetches, on a background thread
 /// @param nodeRemedy what an operator can do about nodes that never answer; may be empty
 /// @param groupRemedy the same for groups that no other node can provide
-public record RebuildGuide(Reader reader, String nodeRemedy, String groupRemedy) {
-  public static final RebuildGuide NONE = new RebuildGuide((_, _) -> Listing.EMPTY, "", "");
+public record RebuildGuide(
+    Reader reader, WriteFilter writes, String nodeRemedy, String groupRemedy) {
+  public static final RebuildGuide NONE =
+      new RebuildGuide((_, _) -> Listing.EMPTY, WriteFilter.ALL_COMMANDS, "", "");
 
   /// What the snapshot of one group says about other groups.
   ///

@@ -8,9 +8,10 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.Ancestry;
+import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.Lineage;
-import io.quorate.runtime.codec.LogEnd;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.NodeRecord;
@@ -19,6 +20,7 @@ import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.runtime.codec.StoredVersion;
 import io.quorate.runtime.register.RegisterStates;
+import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
@@ -64,9 +66,7 @@ public final class RecoveredState {
   private final CoordinatorRecords coordinator = new CoordinatorRecords();
   private final Map<NodeId, Mark> marks = new TreeMap<>();
 
-  /// The first run of each node that the log names after its last entry.
-  private final Map<NodeId, Long> lastActiveRuns = new TreeMap<>();
-
+  private final EntryRuns entryRuns = new EntryRuns();
   private final SortedSet<Long> runs = new TreeSet<>();
   private Lineage lineage = Lineage.FIRST;
   private StoredVersion version = StoredVersion.INITIAL;
@@ -167,9 +167,7 @@ public final class RecoveredState {
   public void replay(long segment, LogRecord record) {
     Optional.ofNullable(groups.get(record.group())).ifPresent(log -> log.begins(segment));
     NodeRecord decoded = RecordCodec.decode(record);
-    if (hasEntries(decoded)) {
-      lastActiveRuns.clear();
-    }
+    entryRuns.replay(decoded);
     releases.replay(decoded);
     switch (decoded) {
       case NodeRecord.RaftBase(var group, var head) ->
@@ -198,7 +196,7 @@ public final class RecoveredState {
       case NodeRecord.Register(var group, var name, var write) ->
           registersOf(group).add(name, write);
       case NodeRecord.PeerIncarnation(var peer, var incarnation) -> incarnation(peer, incarnation);
-      case NodeRecord.OwnLineage(var stored) -> lineage = stored;
+      case NodeRecord.OwnLineage(var stored) -> lineage(stored);
       case NodeRecord.Version(var stored) -> version = stored.requireReadable();
       case NodeRecord.Marks(var byNode) -> byNode.forEach(this::mark);
       case NodeRecord.PeerAddresses(var peer, var where) -> addresses(peer, where);
@@ -218,15 +216,20 @@ public final class RecoveredState {
     }
   }
 
-  /// Votes do not count: they make no logs differ, and are repeated before segments are deleted.
-  private static boolean hasEntries(NodeRecord record) {
-    return record instanceof NodeRecord.RaftEntries
-        || record instanceof NodeRecord.MultiPaxos(_, MultiPaxosRecord.AcceptedValues _);
+  /// An older copy that takes part again has learned its marks from both sides of the rollback.
+  private void lineage(Lineage stored) {
+    if (lineage.standing() == Lineage.Standing.ROLLED_BACK
+        && stored.standing() == Lineage.Standing.GOOD
+        && stored.generation().equals(lineage.generation())) {
+      marks.clear();
+    }
+    lineage = stored;
+    stored.runs().forEach(run -> runs.add(run.run()));
+    stored.runsOfPeers().values().forEach(ended -> ended.forEach(run -> runs.add(run.run())));
   }
 
   private void mark(NodeId node, Mark mark) {
     marks.put(node, mark);
-    lastActiveRuns.putIfAbsent(node, mark.run());
     runs.add(mark.run());
   }
 
@@ -337,22 +340,39 @@ public final class RecoveredState {
     return Collections.unmodifiableSortedSet(runs);
   }
 
-  /// The ends of the logs of the groups that are not hosted.
-  public SortedMap<Long, LogEnd> logEnds(NodeId self) {
-    SortedMap<Long, LogEnd> ends = new TreeMap<>();
+  /// What the disk has of the groups that are not hosted.
+  ///
+  /// @param writesMax how many of the last writes of each group to list
+  public SortedMap<Long, GroupCopy> copies(NodeId self, WriteFilter filter, int writesMax) {
+    SortedMap<Long, GroupCopy> copies = new TreeMap<>();
     groups.forEach((group, found) ->
         found.log.ifPresent(log ->
-            ends.put(
+            copies.put(
                 group,
-                LogEnd.of(log.kind().name(), log.start(self, log.kind(), EngineOptions.DEFAULT)))));
-    return ends;
+                LogSummary.of(
+                    log.kind().name(),
+                    log.start(self, log.kind(), EngineOptions.DEFAULT),
+                    command -> filter.isWrite(group, command),
+                    writesMax,
+                    index -> entryRuns.at(group, index)))));
+    return copies;
   }
 
-  /// Describes this disk as an older copy.
-  Damage.OlderCopy asOlderCopy(NodeId self) {
-    return new Damage.OlderCopy(
-        new Inventory(true, lastActiveRuns.getOrDefault(self, 0L), runs, logEnds(self), dropped),
-        Optional.ofNullable(marks.get(self)).map(Mark::start).orElse(0L));
+  /// Describes the disk of a node that does not run. See [#copies].
+  Inventory inventory(Identity identity, WriteFilter filter, int writesMax) {
+    NodeId self = new NodeId(identity.nodeId());
+    SortedMap<Long, GroupCopy> copies = copies(self, filter, writesMax);
+    return new Inventory(
+        lineage.standing() != Lineage.Standing.GOOD,
+        Ancestry.of(
+            self,
+            lineage,
+            marks,
+            node -> node.equals(self) ? Optional.of(identity.incarnation()) : incarnation(node)),
+        runs,
+        copies,
+        releases.abstentions(copies),
+        dropped);
   }
 
   public CoordinatorRecords coordinator() {

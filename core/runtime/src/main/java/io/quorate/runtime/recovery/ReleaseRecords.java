@@ -2,16 +2,22 @@ package io.quorate.runtime.recovery;
 
 import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
+import io.quorate.runtime.codec.GroupCopy;
+import io.quorate.runtime.codec.GroupCopy.Position;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.NodeRecord.GroupReleased;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.runtime.version.Format;
 import io.quorate.wal.LogRecord;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The groups of which a node has ever released a replica. The log keeps one record for each until
 /// the group is dropped.
@@ -60,6 +66,44 @@ public final class ReleaseRecords {
   public boolean isAbsent(long group) {
     GroupReleased release = byGroup.get(group);
     return release != null && !release.hasReturned();
+  }
+
+  /// The groups in which the node still lacks entries that it has forgotten.
+  ///
+  /// @param copies what it has of its groups
+  public SortedSet<Long> abstentions(Map<Long, GroupCopy> copies) {
+    SortedSet<Long> lacking = new TreeSet<>();
+    byGroup.forEach((group, release) -> {
+      ForgottenLog log = release.forgotten();
+      GroupCopy copy = copies.get(group);
+      if (copy == null ? log.lastIndex() > 0 : !hasCaughtUp(copy, log)) {
+        lacking.add(group);
+      }
+    });
+    return lacking;
+  }
+
+  private static boolean hasCaughtUp(GroupCopy copy, ForgottenLog log) {
+    return switch (copy.engine()) {
+      case RAFT ->
+          copy.end().position().compareTo(new Position(log.lastTerm(), log.lastIndex())) >= 0;
+      case MULTI_PAXOS -> copy.committed().index() >= log.lastIndex();
+    };
+  }
+
+  /// The node has forgotten entries of a group, but keeps those that it has. What it had forgotten
+  /// before still counts.
+  public void addForgotten(long group, ForgottenLog log, boolean hasLog) {
+    ForgottenLog before = forgotten(group).orElse(ForgottenLog.NONE);
+    ForgottenLog end =
+        Collections.max(
+            List.of(before, log),
+            Comparator.comparingLong(ForgottenLog::lastTerm)
+                .thenComparingLong(ForgottenLog::lastIndex));
+    long nextEpoch = Math.max(before.nextEpoch(), log.nextEpoch());
+    add(
+        new GroupReleased(
+            group, new ForgottenLog(nextEpoch, end.lastTerm(), end.lastIndex()), hasLog));
   }
 
   public List<LogRecord> encode(RecordCodec codec) {

@@ -49,6 +49,7 @@ public final class StoppedNode implements AutoCloseable {
   private final SnapshotStore snapshots;
   private final Log log;
   private final Optional<Damage> damage;
+  private final RecoveredState recovery;
   private final Lineage lineage;
   private final ReleaseRecords releases;
   private final SortedMap<Long, RecoveredState.Group> groups = new TreeMap<>();
@@ -70,6 +71,7 @@ public final class StoppedNode implements AutoCloseable {
     this.snapshots = snapshots;
     this.log = log;
     this.damage = damage;
+    this.recovery = recovery;
     this.lineage = recovery.lineage();
     this.releases = recovery.releases();
     for (long group : recovery.groups()) {
@@ -87,7 +89,8 @@ public final class StoppedNode implements AutoCloseable {
     };
   }
 
-  private static StoppedNode of(Storage.Intact sound) {
+  /// A disk that is open already.
+  public static StoppedNode of(Storage.Intact sound) {
     Wal wal = sound.wal();
     Log log =
         new Log() {
@@ -204,6 +207,17 @@ public final class StoppedNode implements AutoCloseable {
     SortedMap<Long, GroupExtent> extents = new TreeMap<>();
     groups.forEach((group, found) -> extents.put(group, found.log().extent()));
     return extents;
+  }
+
+  /// What the disk holds, with all writes whose entries are left, for a [comparison][Disks].
+  public Disks.Disk disk(WriteFilter filter) {
+    return new Disks.Disk(
+        new NodeId(identity.nodeId()), recovery.inventory(identity, filter, Integer.MAX_VALUE));
+  }
+
+  /// Changes with each recovery of the quorum.
+  public long generation() {
+    return lineage.generation().id();
   }
 
   /// The groups in which this node alone is a quorum, so that no other node needs to have their

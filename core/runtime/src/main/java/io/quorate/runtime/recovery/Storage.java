@@ -1,8 +1,8 @@
 package io.quorate.runtime.recovery;
 
-import io.quorate.protocol.NodeId;
 import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.Lineage.Standing;
 import io.quorate.runtime.recovery.Damage.DamagedSnapshot;
 import io.quorate.wal.DamagedLogException;
@@ -59,7 +59,7 @@ public sealed interface Storage {
   /// were durable, so it counts as a damaged log.
   ///
   /// @throws LineageException if the cluster was recovered without this node
-  default Storage forStart(Disk disk) {
+  default Storage forStart(Disk disk, WriteFilter filter) {
     if (!(this instanceof Intact intact) || intact.recovery.lineage().standing() == Standing.GOOD) {
       return this;
     }
@@ -74,7 +74,7 @@ public sealed interface Storage {
     DamagedLogException why =
         new DamagedLogException(disk.path(""), 0, "it is an older copy of the directory");
     Identity identity = intact.wal.identity();
-    Damage.OlderCopy copy = intact.recovery.asOlderCopy(new NodeId(identity.nodeId()));
+    Inventory copy = intact.recovery.inventory(identity, filter, Inventory.WRITES_SENT);
     return new Damaged(
         new Damage(identity, Optional.of(why), List.of(), snapshots, Optional.of(copy)));
   }

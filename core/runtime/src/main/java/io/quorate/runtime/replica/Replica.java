@@ -17,7 +17,8 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
 import io.quorate.runtime.StateMachine;
-import io.quorate.runtime.codec.LogEnd;
+import io.quorate.runtime.codec.GroupCopy;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.group.ApplyQueue;
 import io.quorate.runtime.group.GroupState;
@@ -31,8 +32,10 @@ import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.recovery.LogSummary;
 import io.quorate.runtime.recovery.RecoveredSnapshot;
 import io.quorate.runtime.recovery.SegmentIndex;
+import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.request.ClientRequests;
 import io.quorate.runtime.request.PendingRequests;
 import io.quorate.runtime.snapshot.GroupStateFiles;
@@ -45,6 +48,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -490,8 +494,14 @@ public final class Replica<S extends StateMachine<R>, R> {
         group, kind.name(), engine.epoch(), now.lastIndex(), now.leader(), now.configuration());
   }
 
-  public LogEnd logEnd() {
-    return LogEnd.of(kind.name(), engine);
+  /// @param runs the latest one of each member
+  public GroupCopy copy(WriteFilter filter, SortedSet<Long> runs) {
+    return LogSummary.of(
+        kind.name(),
+        engine,
+        command -> filter.isWrite(group, command),
+        Inventory.WRITES_SENT,
+        _ -> runs);
   }
 
   private boolean isAlone() {

@@ -275,7 +275,17 @@ public final class Sessions<S extends StateMachine<R>, R>
     };
   }
 
-  /// A client opens a session before its first write, which may be a deletion.
+  /// A client opens a session before its first write, which may be a deletion. The command for the
+  /// state machine in an entry of the log; empty if it concerns only sessions.
+  @API(status = API.Status.INTERNAL)
+  public static Optional<Bytes> commandIn(Bytes entry) {
+    return switch (SessionCommand.ofLog(entry)) {
+      case SessionCommand.Plain(var plain) -> Optional.of(plain);
+      case SessionCommand.Execute execute -> Optional.of(execute.command());
+      default -> Optional.empty();
+    };
+  }
+
   @Override
   public boolean freesSpace(Bytes command) {
     return switch (SessionCommand.ofLog(command)) {

@@ -20,13 +20,18 @@ import org.apiguardian.api.API;
 @SuppressWarnings("ImmutableEnumChecker") // the lists are immutable
 public enum Format {
   LOG_SEGMENT(since("0.4", 1)),
-  LOG_RECORDS(since("0.4", 1), since("0.5", 2)),
+  LOG_RECORDS(since("0.4", 1), since("0.5", 2), since("0.6", 3)),
   SNAPSHOT_FILE(since("0.4", 2)),
   SNAPSHOT_METADATA(since("0.4", 3)),
   STATE_FILE(since("0.4", 2)),
   HANDSHAKE(since("0.4", 2)),
   PEER_MESSAGES(
-      since("0.1", 0), since("0.2", 7), since("0.3", 11), since("0.4", 13), since("0.5", 14)),
+      since("0.1", 0),
+      since("0.2", 7),
+      since("0.3", 11),
+      since("0.4", 13),
+      since("0.5", 14),
+      since("0.6", 15)),
   MEMBER_CALLS(since("0.5", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
   KV_COMMANDS(since("0.4", 4), since("0.5", 5)),

@@ -172,16 +172,29 @@ class PeerCodecTest {
             11, 12, Map.of(new NodeId(-3), 13L), new ChecksumScope(14, 15)));
     MESSAGES.add(new PeerMessage.DiskRebuildRequest(-12));
     MESSAGES.add(new PeerMessage.InventoryRequest(-13));
-    LogEnd end =
-        new LogEnd(EngineName.RAFT, new Engine.Epoch(3), 2, 4, 5, Configuration.of(nodes(1, 2)));
+    Ancestry.Runs runs = new Ancestry.Runs(-5, List.of(new Mark(1, 2, 3)), new Mark(2, -4, 6));
+    Ancestry ancestry = new Ancestry(new TreeMap<>(Map.of(new NodeId(-3), runs)));
+    MESSAGES.add(new PeerMessage.AncestryReport(ancestry));
+    GroupCopy copy =
+        new GroupCopy(
+            EngineName.RAFT,
+            Configuration.of(nodes(1, 2)),
+            3,
+            new GroupCopy.Position(1, 2),
+            4,
+            new GroupCopy.Tip(new GroupCopy.Position(2, 6), new TreeSet<>(List.of(-4L, 6L))),
+            new GroupCopy.Tip(new GroupCopy.Position(1, 5), new TreeSet<>(List.of(2L))),
+            3,
+            new TreeMap<>(Map.of(3L, -9L, 5L, 10L)));
     MESSAGES.add(
         new PeerMessage.InventoryResponse(
             13,
             new Inventory(
                 true,
-                -2,
+                ancestry,
                 new TreeSet<>(List.of(-4L, 6L)),
-                new TreeMap<>(Map.of(7L, end)),
+                new TreeMap<>(Map.of(7L, copy)),
+                new TreeSet<>(List.of(9L)),
                 new TreeSet<>(List.of(8L)))));
     MESSAGES.add(PeerMessage.DiskRebuildResponse.rebuilding(12));
     MESSAGES.add(

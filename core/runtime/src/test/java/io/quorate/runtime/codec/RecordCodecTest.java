@@ -363,4 +363,15 @@ class RecordCodecTest {
   void a_recovered_lineage_has_no_runs() {
     assertThat(LINEAGE.recovered(1).runs()).isEmpty();
   }
+
+  @Test
+  void a_lineage_keeps_the_latest_runs_of_each_peer() {
+    NodeId peer = new NodeId(-2);
+    List<Mark> runs =
+        LongStream.rangeClosed(1, 20).mapToObj(start -> new Mark(start, 2 * start, 7)).toList();
+    Lineage lineage = LINEAGE.after(peer, runs.subList(0, 10)).after(peer, runs.subList(8, 20));
+    assertThat(lineage.runsOf(peer)).isEqualTo(runs.subList(20 - Ancestry.RUNS_MAX, 20));
+    assertThat(RecordCodec.decode(codec.encode(lineage)))
+        .isEqualTo(new NodeRecord.OwnLineage(lineage));
+  }
 }

@@ -54,6 +54,7 @@ import io.quorate.runtime.recovery.GroupLog;
 import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
+import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
@@ -453,7 +454,11 @@ class DiskRebuildTest {
     begin(withDamagedLog(raftLog()));
     current()
         .useGuide(
-            new RebuildGuide((_, _) -> new RebuildGuide.Listing(Map.of(), Set.of(OTHER)), "", ""));
+            new RebuildGuide(
+                (_, _) -> new RebuildGuide.Listing(Map.of(), Set.of(OTHER)),
+                WriteFilter.ALL_COMMANDS,
+                "",
+                ""));
     receive(TWO, answer(standing(5, 3)));
     receive(THREE, answer(standing(5, 3)));
     decided(GROUP, 4);

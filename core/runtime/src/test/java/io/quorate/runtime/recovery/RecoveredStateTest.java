@@ -23,6 +23,7 @@ import io.quorate.protocol.raft.RaftState;
 import io.quorate.protocol.raft.RaftWrite;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.MalformedException;
 import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.codec.RecordCodec;
@@ -66,17 +67,26 @@ class RecoveredStateTest {
   /// A copy that runs alone applies its log, and may take a snapshot. That repeats its last vote.
   @Test
   void only_entries_make_a_run_count_for_an_older_copy() {
-    NodeId self = new NodeId(1);
     found(1);
     write(1, hardState(1, 2), entry(1, 1));
-    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(1, 10, 1))));
+    endBatch(new Mark(1, 10, 1));
     write(1, hardState(1, 2));
-    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(2, 20, 1))));
-    assertThat(recovery.asOlderCopy(self).inventory().run()).isEqualTo(10);
+    endBatch(new Mark(2, 20, 1));
+    assertThat(copy().end().runs()).containsExactly(10L, 30L);
 
-    write(1, hardState(2, 2), entry(2, 2));
-    recovery.replay(SEGMENT, codec.encodeMarks(Map.of(self, new Mark(2, 20, 2))));
-    assertThat(recovery.asOlderCopy(self).inventory().run()).isEqualTo(20);
+    write(1, hardState(2, 2), new Entry(2, 2, new Content.NoOp(2)));
+    endBatch(new Mark(2, 20, 2));
+    assertThat(copy().end().runs()).containsExactly(20L, 30L);
+    assertThat(copy().lastWrite().runs()).containsExactly(10L, 30L);
+  }
+
+  private void endBatch(Mark own) {
+    recovery.replay(
+        SEGMENT, codec.encodeMarks(new NodeId(1), own, Map.of(new NodeId(2), new Mark(1, 30, 1))));
+  }
+
+  private GroupCopy copy() {
+    return recovery.copies(new NodeId(1), WriteFilter.ALL_COMMANDS, 1).get(1L);
   }
 
   @Test

@@ -249,38 +249,4 @@ class StoppedNodeTest {
           .isInstanceOf(DirectoryInUseException.class);
     }
   }
-
-  /// It was down for long, and has accepted values of another leader since its restart.
-  @Test
-  void a_multi_paxos_log_with_a_gap_is_behind_one_without() {
-    Accepted opening = new Accepted(5, new Ballot(9, THREE), new Value(9, new Content.NoOp(9)));
-    GroupExtent complete = extentOf(accepted(1), accepted(2), accepted(3), accepted(4));
-    GroupExtent withGap = extentOf(accepted(1), opening);
-    assertThat(withGap.isBehind(complete)).isTrue();
-    assertThat(complete.isBehind(withGap)).isFalse();
-    GroupExtent all = extentOf(accepted(1), accepted(2), accepted(3), accepted(4), opening);
-    assertThat(complete.isBehind(all)).isTrue();
-  }
-
-  private static Accepted accepted(int slot) {
-    return new Accepted(slot, new Ballot(5, TWO), new Value(5, command(slot)));
-  }
-
-  private static GroupExtent extentOf(Accepted... accepted) {
-    PaxosGroupLog log = new PaxosGroupLog(GROUP, EMPTY, 0);
-    log.add(new MultiPaxosRecord.LogStarted(EMPTY, false));
-    log.add(new MultiPaxosRecord.AcceptedValues(List.of(accepted)));
-    return log.extent();
-  }
-
-  @Test
-  void a_log_of_a_later_epoch_counts_as_longer() {
-    Configuration members = EMPTY.configuration();
-    GroupExtent longer = new GroupExtent(4, 90, 0, members);
-    GroupExtent later = new GroupExtent(5, 80, 0, members);
-    assertThat(longer.isBehind(later)).isTrue();
-    assertThat(later.isBehind(longer)).isFalse();
-    assertThat(later.isBehind(later)).isFalse();
-    assertThat(later.isBehind(new GroupExtent(5, 81, 0, members))).isTrue();
-  }
 }

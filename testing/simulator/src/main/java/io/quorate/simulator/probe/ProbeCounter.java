@@ -180,6 +180,7 @@ public final class ProbeCounter
           PeerMessage.NodeHealth _,
           PeerMessage.StateChecksum _,
           PeerMessage.DiskRebuildRequest _,
+          PeerMessage.AncestryReport _,
           PeerMessage.InventoryRequest _,
           PeerMessage.InventoryResponse _,
           PeerMessage.DiskRebuildResponse _,

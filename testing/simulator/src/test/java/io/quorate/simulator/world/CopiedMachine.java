@@ -8,9 +8,12 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.node.Node;
 import io.quorate.runtime.port.Ports;
+import io.quorate.runtime.rebuild.CopyVerdict;
 import io.quorate.runtime.rebuild.DiskRebuild;
 import io.quorate.runtime.recovery.LineageException;
+import io.quorate.runtime.recovery.StoppedNode;
 import io.quorate.runtime.recovery.Storage;
+import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.wal.Identity;
 import io.quorate.wal.WalOptions;
 import io.quorate.wal.memory.MemoryDisk;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,10 +37,9 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A machine of [RestoredVolumes]. It runs a node or a disk rebuild, with the handshakes of
+/// A machine of a [CopiedCluster]. It runs a node or a disk rebuild, with the handshakes of
 /// production, and a supervisor starts the next process when one ends.
 final class CopiedMachine {
-  static final List<Long> GROUPS = List.of(1L, 2L);
   private static final WalOptions LOG =
       new WalOptions(Runnable::run).withBatchBytesMax(16 << 10).withSegmentBytes(64 << 10);
 
@@ -48,7 +51,7 @@ final class CopiedMachine {
   /// Counts the ends of processes, so that their pending actions are dropped.
   int life;
 
-  private final RestoredVolumes world;
+  private final CopiedCluster world;
   private @Nullable Node node;
   private @Nullable DiskRebuild rebuild;
   private boolean isOn;
@@ -58,9 +61,12 @@ final class CopiedMachine {
   static final class Texts implements StateMachine<Boolean> {
     final List<String> all = new ArrayList<>();
 
+    /// Later entries are ignored.
+    long lastIndex = Long.MAX_VALUE;
+
     @Override
     public Boolean apply(long index, Bytes command) {
-      return all.add(command.toUtf8());
+      return index <= lastIndex && all.add(command.toUtf8());
     }
 
     @Override
@@ -79,7 +85,7 @@ final class CopiedMachine {
     }
   }
 
-  CopiedMachine(NodeId id, RestoredVolumes world) {
+  CopiedMachine(NodeId id, CopiedCluster world) {
     this.id = id;
     this.world = world;
   }
@@ -92,6 +98,35 @@ final class CopiedMachine {
     return node != null && node.resumption().isPresent();
   }
 
+  /// What the log of the machine tells the operator, while it is an older copy.
+  Optional<CopyVerdict> verdict() {
+    return Optional.ofNullable(rebuild).flatMap(DiskRebuild::verdict);
+  }
+
+  List<Long> ownGroups() {
+    return world.groups.keySet().stream()
+        .filter(group -> world.groups.get(group).isMember(id))
+        .toList();
+  }
+
+  boolean hasAppliedInAllGroups(String text) {
+    return ownGroups().stream()
+        .allMatch(
+            group -> states.containsKey(group) && states.get(group).all.contains(group + text));
+  }
+
+  /// Those of the commands that belong to a group of this machine, and are not applied here.
+  Set<String> lacks(Set<String> commands) {
+    Set<String> missing = new TreeSet<>(commands);
+    missing.removeIf(command -> !ownGroups().contains(groupOf(command)));
+    states.values().forEach(state -> state.all.forEach(missing::remove));
+    return missing;
+  }
+
+  static long groupOf(String command) {
+    return Long.parseLong(command.substring(0, command.indexOf('/')));
+  }
+
   void start() {
     isOn = true;
     if (runs()) {
@@ -99,8 +134,7 @@ final class CopiedMachine {
     }
     try {
       SnapshotStore store = SnapshotStore.open(disk);
-      Identity identity = new Identity(1, id.value(), id.value());
-      switch (Storage.open(disk, store, identity, LOG, _ -> {}).forStart(disk)) {
+      switch (open(disk, store).forStart(disk, WriteFilter.ALL_COMMANDS)) {
         case Storage.Intact intact -> startNode(intact);
         case Storage.Damaged(var damage) -> {
           store.beginRebuild();
@@ -126,6 +160,16 @@ final class CopiedMachine {
     }
   }
 
+  private Storage open(MemoryDisk from, SnapshotStore store) throws IOException {
+    Identity identity = new Identity(1, id.value(), id.value());
+    return Storage.open(from, store, identity, LOG, world.options.snapshots(), _ -> {});
+  }
+
+  /// Opens a disk of this machine as the commands for a stopped server do.
+  StoppedNode openStopped(MemoryDisk from) throws IOException {
+    return StoppedNode.of((Storage.Intact) open(from, SnapshotStore.open(from)));
+  }
+
   private void startNode(Storage.Intact intact) {
     Ports.Log log =
         (ticket, records) ->
@@ -143,10 +187,10 @@ final class CopiedMachine {
             this::wakeUp);
     node = new Node(id, world.options, ports, intact.recovery());
     node.recordStart(id.value(), 0);
-    for (long group : GROUPS) {
+    for (long group : ownGroups()) {
       Texts state = new Texts();
       states.put(group, state);
-      groups.put(group, node.host(group, world.members, state));
+      groups.put(group, node.host(group, world.groups.get(group), state));
     }
     node.startUpgrade();
   }

@@ -8,6 +8,7 @@ class RestoredVolumesTest {
   @ParameterizedTest
   @EnumSource(RestoredVolumes.Story.class)
   void restored_disks_lose_nothing_that_one_of_them_holds(RestoredVolumes.Story story) {
-    Seeds.of(2, 10, 3).forEach(seed -> RestoredVolumes.run(seed, story));
+    Seeds.of(2, 10, story == RestoredVolumes.Story.OPERATOR ? 20 : 3)
+        .forEach(seed -> RestoredVolumes.run(seed, story));
   }
 }
