@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// | [#reserve] | waits; the accounts with reservations take turns |
 /// | [#tryAdd] | refuses |
 /// | [#add] | counts anyway, and the root [reclaims][#onOverdraft] memory from its holders |
+/// | [#claim] | refuses, and the root reclaims memory, so that a retry succeeds |
 ///
 /// Invariant: when no change is in progress, an account holds its own bytes and those of its open
 /// parts. Thread-safe. Only waiting takes a lock.
@@ -61,6 +62,11 @@ public final class Account {
   /// A new, empty account below this one.
   public Account part() {
     return new Account(this);
+  }
+
+  /// A new, empty account directly below the root, for memory that may outlive this holder.
+  Account detachedPart() {
+    return root.part();
   }
 
   /// The bytes of this account and its parts.
@@ -107,6 +113,20 @@ public final class Account {
   /// Adds bytes unless they exceed the limit.
   public boolean tryAdd(long more) {
     count(more);
+    if (room() < 0) {
+      add(-more);
+      return false;
+    }
+    return true;
+  }
+
+  /// Adds bytes that are not allocated yet, unless they exceed the limit. Unlike [#tryAdd], it lets
+  /// the root reclaim memory, so other holders cannot keep the account full.
+  public boolean claim(long more) {
+    if (more > bytesMax - bytes()) {
+      return false; // reclaiming would not help
+    }
+    add(more);
     if (room() < 0) {
       add(-more);
       return false;

@@ -57,6 +57,30 @@ class AccountTest {
   }
 
   @Test
+  void a_claim_is_refused_until_other_holders_have_released_memory() {
+    Account other = root.part();
+    AtomicInteger overdrafts = new AtomicInteger();
+    root.onOverdraft(overdrafts::incrementAndGet);
+    other.add(90);
+
+    assertThat(root.part().claim(11)).isFalse();
+    assertThat(root.bytes()).isEqualTo(90);
+    assertThat(overdrafts).hasValue(1);
+
+    other.close();
+    assertThat(root.part().claim(11)).isTrue();
+  }
+
+  @Test
+  void a_claim_that_can_never_fit_reclaims_nothing() {
+    Account cache = root.part();
+    root.onOverdraft(() -> cache.set(0));
+    cache.set(50);
+    assertThat(root.part().claim(101)).isFalse();
+    assertThat(root.bytes()).isEqualTo(50);
+  }
+
+  @Test
   void a_part_that_released_more_than_it_added_leaves_no_debt() {
     Account part = root.part();
     part.add(-30);

@@ -35,6 +35,17 @@ public interface CallConnection {
     return true;
   }
 
+  /// Sets the memory of the request that is being parsed, before it is allocated. It counts until
+  /// the handler asks for another request. Only for the call's marshaller.
+  ///
+  /// @return false if there is no room; the charge does not change then
+  default boolean chargeRequest(long bytes) {
+    return true;
+  }
+
+  /// The handler drops the request without an answer, because its client has left.
+  default void releaseRequest() {}
+
   /// See [ClientAddress].
   default String address() {
     return ClientAddress.LOCAL;

@@ -4,16 +4,17 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.netty.channel.Channel;
+import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Counts a gRPC call, and adds the memory that it uses to that of its connection.
 ///
 /// - Each call adds a flat amount, which covers small requests and answers. Most calls therefore
 ///   update the sum only twice: at their start and end.
-/// - A unary request counts with its decompressed size until the call ends, because handlers keep
-///   references to it.
-/// - Of a stream of requests, only the one that is being received counts.
+/// - A request counts while it arrives. Then it counts as a parsed message until the handler asks
+///   for the next one, which a unary call never does. See also [AbandonedRequest].
 /// - Answers on streams count until the client has read nearly all of them. Services send no more
 ///   of them when many are unread.
 final class CallTracer implements CallConnection {
@@ -31,6 +32,7 @@ final class CallTracer implements CallConnection {
   private final Channel channel;
   private final CallCounter counts;
   private final String address;
+  private final Account connection;
 
   /// Thread-safe, because the answer may be sent by another thread while the call is being
   /// cancelled.
@@ -53,12 +55,20 @@ final class CallTracer implements CallConnection {
   private final boolean unary;
   private final long startedAt = System.nanoTime();
 
-  // Sizes of the message that is being received. Used only by the event loop.
-  private long arrived;
-  private long arrivedReserved;
+  // The memory of requests. Used only by the event loop.
+  private long fragmentBytes;
+  private long latestRequestBytes;
+  private long earlierRequestBytes;
 
-  /// Growth of the message by decompression that has not been added yet.
-  private long expansion;
+  /// What [#requests] has for these three. It differs from their sum by at most [#SMALL_BYTES].
+  private long chargedBytes;
+
+  /// Apart from [#memory], so that a watcher's request does not use up what the call may hold. Most
+  /// calls need none.
+  private @Nullable Account requests;
+
+  /// Only while the handler has a large request.
+  private volatile @Nullable AbandonedRequest abandoned;
 
   /// Begins a call.
   ///
@@ -78,6 +88,7 @@ final class CallTracer implements CallConnection {
     this.address = address;
     this.method = counts.started(method);
     this.unary = method.getType() == MethodType.UNARY;
+    this.connection = connection;
     this.memory = connection.part();
     this.unsentAnswers = unsentAnswers;
     memory.add(CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
@@ -151,33 +162,83 @@ final class CallTracer implements CallConnection {
 
   /// A fragment of a message has arrived.
   void arrived(long bytes) {
-    arrived += bytes + PART_BYTES;
-    if (arrived > SMALL_BYTES) {
-      memory.add(arrived);
-      arrivedReserved += arrived;
-      arrived = 0;
-    }
+    fragmentBytes += bytes + PART_BYTES;
+    settle();
   }
 
-  /// A message has arrived completely.
-  void received(long bytes) {
+  /// A message has arrived completely, and is parsed next.
+  ///
+  /// @param restBytes what has arrived of further messages
+  /// @param restFragments in how many fragments that is, at most
+  void received(long bytes, long restBytes, int restFragments) {
     counts.received(bytes);
     method.received();
-    arrived = 0;
-    expansion = -bytes;
-    if (!unary && arrivedReserved > 0) {
-      memory.add(-arrivedReserved);
-      arrivedReserved = 0;
+    fragmentBytes = restBytes + (long) restFragments * PART_BYTES;
+    earlierRequestBytes += latestRequestBytes;
+    latestRequestBytes = 0;
+  }
+
+  @Override
+  public boolean chargeRequest(long bytes) {
+    long more = fragmentBytes + earlierRequestBytes + bytes - chargedBytes;
+    if (more > SMALL_BYTES) {
+      if (!requests().claim(more)) {
+        return false;
+      }
+      chargedBytes += more;
+    }
+    if (bytes > SMALL_BYTES && abandoned == null) {
+      abandoned = new AbandonedRequest(memory);
+    }
+    latestRequestBytes = bytes;
+    settle();
+    return true;
+  }
+
+  /// The handler has executed the requests that it got.
+  void executed() {
+    earlierRequestBytes = 0;
+    latestRequestBytes = 0;
+    settle();
+    if (abandoned != null) {
+      releaseRequest();
+      abandoned = null;
     }
   }
 
-  /// Called repeatedly while a compressed message is being read.
-  void decompressed(long bytes) {
-    expansion += bytes;
-    if (unary && expansion > SMALL_BYTES) {
-      memory.add(expansion);
-      expansion = 0;
+  /// The call has [ended][#ended] while the handler executes its request.
+  void keepRequest() {
+    AbandonedRequest request = abandoned;
+    if (request != null) {
+      request.keep(
+          earlierRequestBytes + latestRequestBytes,
+          (delay, task) -> {
+            var _ = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+          });
     }
+  }
+
+  @Override
+  public void releaseRequest() {
+    AbandonedRequest request = abandoned;
+    if (request != null) {
+      request.release();
+    }
+  }
+
+  private void settle() {
+    long change = fragmentBytes + earlierRequestBytes + latestRequestBytes - chargedBytes;
+    if (Math.abs(change) > SMALL_BYTES) {
+      chargedBytes += change;
+      requests().add(change);
+    }
+  }
+
+  private Account requests() {
+    if (requests == null) {
+      requests = connection.part();
+    }
+    return requests;
   }
 
   /// Answers are ready to be sent.
@@ -213,6 +274,9 @@ final class CallTracer implements CallConnection {
   void ended(Status status) {
     method.handled(status, System.nanoTime() - startedAt);
     memory.close();
+    if (requests != null) {
+      requests.close();
+    }
     closed = true;
     Account answer = unsent;
     if (answer != null) {

@@ -189,6 +189,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
 
   private void want(int count) {
     wanted += count;
+    tracer.executed();
     if (!isDelivering && !hasEnded) {
       deliver();
       stream.consumed(release());
@@ -254,6 +255,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
     }
     try (message) {
       return message == null ? null : method.parseRequest(message);
+    } catch (RefusedRequestException e) {
+      refuse(e.status());
+      return null;
     } catch (IOException | RuntimeException e) {
       refuse(FAILED.withCause(e));
       return null;
@@ -421,6 +425,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       throw new IllegalStateException("the call has ended already");
     }
     isClosed = true;
+    tracer.releaseRequest();
     Metadata first = headers;
     ByteBuf answer = only;
     connection.execute(() -> {
@@ -542,6 +547,10 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       deadline.cancel(false);
     }
     tracer.ended(status);
+    // The handler of a unary call gets its request only with the half-close.
+    if (method.getType() == MethodDescriptor.MethodType.UNARY ? isHalfClosed : wanted == 0) {
+      tracer.keepRequest();
+    }
     Context outer = context.attach();
     try {
       if (isCancel) {

@@ -110,7 +110,7 @@ final class GrpcHeaders {
     trailers.discardAll(InternalStatus.MESSAGE_KEY);
     trailers.put(InternalStatus.CODE_KEY, status);
     if (status.getDescription() != null) {
-      trailers.put(InternalStatus.MESSAGE_KEY, status.getDescription());
+      trailers.put(InternalStatus.MESSAGE_KEY, ErrorText.shortened(status.getDescription()));
     }
     return serialized(trailers);
   }

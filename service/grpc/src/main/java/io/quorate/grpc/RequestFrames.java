@@ -80,8 +80,8 @@ final class RequestFrames {
     return length >= 0 || data.isReadable();
   }
 
-  /// Returns the next message, or null if it has not arrived completely. It must be read before
-  /// another method is called.
+  /// Returns the next message, or null if it has not arrived completely. It must be read and closed
+  /// before another method is called.
   ///
   /// @throws io.grpc.StatusRuntimeException if the prefix is invalid or the message too long
   @Nullable InputStream next() {
@@ -95,10 +95,16 @@ final class RequestFrames {
       return null;
     }
     ByteBuf message = data.readSlice(length);
-    tracer.received(length);
+    tracer.received(length, data.readableBytes(), unreadFragments());
     length = -1;
     InputStream stream = new Message(message);
     return isCompressed ? decompressed(stream) : stream;
+  }
+
+  private int unreadFragments() {
+    return data.isReadable() && data instanceof CompositeByteBuf kept
+        ? kept.numComponents() - kept.toComponentIndex(kept.readerIndex())
+        : 0;
   }
 
   private void readPrefix() {
@@ -134,9 +140,17 @@ final class RequestFrames {
     }
   }
 
-  private static final class Message extends ByteBufInputStream implements KnownLength {
+  private final class Message extends ByteBufInputStream implements KnownLength {
     Message(ByteBuf message) {
       super(message);
+    }
+
+    /// Frees the fragments of the message.
+    @Override
+    public void close() {
+      if (data instanceof CompositeByteBuf kept) {
+        kept.discardReadComponents();
+      }
     }
   }
 
@@ -171,7 +185,6 @@ final class RequestFrames {
 
     private void count(long bytes) {
       count += bytes;
-      tracer.decompressed(bytes);
       if (count > messageBytesMax) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription("Decompressed gRPC message exceeds maximum size " + messageBytesMax)

@@ -2,8 +2,8 @@ package io.quorate.server;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.quorate.api.transaction.TransactionsGrpc;
 import io.quorate.server.activity.CallRecorder;
 import io.quorate.server.audit.CallAudit;
 import io.quorate.server.etcd.HealthService;
@@ -18,7 +18,8 @@ import io.quorate.server.metadata.OpenStreams;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.rpc.ApiMethod;
-import io.quorate.server.rpc.RequestLimits;
+import io.quorate.server.rpc.BoundedMarshaller;
+import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
@@ -131,28 +132,23 @@ final class ClientServices {
   }
 
   /// All services for a gRPC server, including the health service.
-  ///
-  /// @param parsedBytesMax limit for the memory of a parsed request
-  List<ServerServiceDefinition> overGrpc(long parsedBytesMax) {
+  List<ServerServiceDefinition> overGrpc(RequestParser.Limits limits) {
+    List<ServerMethodDefinition<?, ?>> all = new ArrayList<>();
+    methods.forEach(method -> all.add(method.overGrpc()));
+    all.addAll(events.bindService().getMethods());
+    all.addAll(new HealthService().bindService().getMethods());
     List<ServerServiceDefinition> definitions = new ArrayList<>();
-    methods.stream()
-        .collect(groupingBy(method -> method.method().getServiceName()))
-        .forEach(
-            (service, ofService) -> definitions.add(define(service, ofService, parsedBytesMax)));
-    definitions.add(events.bindService());
-    definitions.add(new HealthService().bindService());
+    all.stream()
+        .collect(groupingBy(method -> method.getMethodDescriptor().getServiceName()))
+        .forEach((service, ofService) -> definitions.add(define(service, ofService, limits)));
     return definitions;
   }
 
   private ServerServiceDefinition define(
-      String service, List<ApiMethod> ofService, long parsedBytesMax) {
+      String service, List<ServerMethodDefinition<?, ?>> ofService, RequestParser.Limits limits) {
     ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
-    int messageBytesMax =
-        service.equals(TransactionsGrpc.SERVICE_NAME)
-            ? RequestLimits.transactionBytesMax(requestBytesMax)
-            : RequestLimits.messageBytesMax(requestBytesMax);
     ofService.forEach(
-        method -> builder.addMethod(method.overGrpc(messageBytesMax, parsedBytesMax)));
+        method -> builder.addMethod(BoundedMarshaller.around(method, requestBytesMax, limits)));
     return builder.build();
   }
 }

@@ -48,6 +48,7 @@ import io.quorate.server.port.ServerPorts;
 import io.quorate.server.port.ServerTls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.TenantPages;
 import io.quorate.store.StoreOptions;
@@ -282,7 +283,8 @@ public final class EtcdServer implements AutoCloseable {
     }
     ports.openForClients(
         calls,
-        services.overGrpc(bounds.bytes(Share.RESPONSES)),
+        services.overGrpc(
+            new RequestParser.Limits(bounds.bytes(Share.RESPONSES), bounds.bytes(Share.CLIENTS))),
         core.interceptors(services.bindings()),
         pages);
     ports.openForMonitoring(monitoring);
@@ -446,7 +448,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /// All methods of the client port, also those that only gRPC has.
   List<MethodDescriptor<?, ?>> grpcMethods() {
-    return services.overGrpc(Long.MAX_VALUE).stream()
+    return services.overGrpc(RequestParser.Limits.NONE).stream()
         .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
         .toList();
   }

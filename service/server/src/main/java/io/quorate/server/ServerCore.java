@@ -84,6 +84,7 @@ import io.quorate.server.quorate.SessionService;
 import io.quorate.server.quorate.TransactionService;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
+import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.Bindings;
 import io.quorate.server.transaction.ClusterParticipants;
@@ -341,7 +342,7 @@ public final class ServerCore {
             () -> 0,
             new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
             WorkerThreads.of(readers));
-    return services.overGrpc(Integer.MAX_VALUE).stream()
+    return services.overGrpc(RequestParser.Limits.NONE).stream()
         .map(service -> ServerInterceptors.intercept(service, interceptors(services.bindings())))
         .toList();
   }

@@ -81,6 +81,11 @@ final class RecordedCall<A> implements Reply<A>, FinishedRequest {
   }
 
   @Override
+  public void drop() {
+    reply.drop();
+  }
+
+  @Override
   public boolean isAbandoned() {
     boolean isAbandoned = reply.isAbandoned();
     if (isAbandoned) {

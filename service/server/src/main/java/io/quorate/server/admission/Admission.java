@@ -125,6 +125,7 @@ public final class Admission implements MetricSource {
           Reply<A> admitted = new AdmittedReply<>(reply, limit, turn);
           if (reply.isAbandoned()) {
             turn.end(false);
+            reply.drop();
           } else {
             context.run(new ReplyTask(admitted, () -> handler.accept(admitted)));
           }

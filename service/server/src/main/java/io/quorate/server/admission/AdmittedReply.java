@@ -70,6 +70,11 @@ final class AdmittedReply<A> implements Reply<A> {
   }
 
   @Override
+  public void drop() {
+    reply.drop();
+  }
+
+  @Override
   public boolean isAbandoned() {
     return reply.isAbandoned();
   }

@@ -54,6 +54,11 @@ final class AuditedReply<A> implements Reply<A> {
   }
 
   @Override
+  public void drop() {
+    reply.drop();
+  }
+
+  @Override
   public boolean isAbandoned() {
     boolean isAbandoned = reply.isAbandoned();
     if (isAbandoned) {

@@ -234,6 +234,11 @@ final class KvService {
       }
 
       @Override
+      public void drop() {
+        reply.drop();
+      }
+
+      @Override
       public boolean isAbandoned() {
         return reply.isAbandoned();
       }

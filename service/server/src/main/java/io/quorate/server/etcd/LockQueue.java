@@ -95,7 +95,9 @@ final class LockQueue {
           if (response.succeeded()) {
             Place place = new Place(name, key, response.revision(), lease, response.revision());
             new Turn(place, reply, done).begin(found(response, 1).key().equals(key));
-          } else if (!reply.isAbandoned()) {
+          } else if (reply.isAbandoned()) {
+            reply.drop();
+          } else {
             takeOver(name, found(response, 0), value, reply, done);
           }
         });
@@ -327,6 +329,11 @@ final class LockQueue {
     @Override
     public Object client() {
       return client.client();
+    }
+
+    @Override
+    public void drop() {
+      client.drop();
     }
 
     @Override

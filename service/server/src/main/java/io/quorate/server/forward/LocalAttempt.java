@@ -56,6 +56,11 @@ record LocalAttempt<A>(Object request, Reply<A> reply, Consumer<Status> forward)
   }
 
   @Override
+  public void drop() {
+    reply.drop();
+  }
+
+  @Override
   public boolean isAbandoned() {
     return reply.isAbandoned();
   }

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientHeadroom;
+import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.peer.MemberStream;
 import io.quorate.server.rpc.DeferredRequests;
@@ -15,6 +16,7 @@ import io.quorate.server.rpc.StreamMethod.Requests;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// A forwarded stream at the replica. As on a client's connection, the next request is executed
 /// only when the service asks for it and the client reads its responses.
@@ -23,15 +25,18 @@ import java.util.concurrent.Executor;
 final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   private final Executor nodeThread;
   private final MethodDescriptor<Q, A> method;
+  private final ForwardingParts parts;
   private final Context context;
   private final ReplicaEnd end;
   private final Queue<Bytes> waiting = new ArrayDeque<>(2);
   private Requests<Q> service = new DeferredRequests<>();
   private boolean wantsRequest = true;
+  private @Nullable ServedRequest latest;
 
   private ServedStream(
-      Executor nodeThread, MethodDescriptor<Q, A> method, Context context, ReplicaEnd end) {
-    this.nodeThread = nodeThread;
+      ForwardingParts parts, MethodDescriptor<Q, A> method, Context context, ReplicaEnd end) {
+    this.nodeThread = parts.calls()::execute;
+    this.parts = parts;
     this.method = method;
     this.context = context;
     this.end = end;
@@ -39,8 +44,7 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
 
   static <Q, A> ServedStream<Q, A> begin(
       ForwardingParts parts, StreamMethod<Q, A> stream, Context context, ReplicaEnd end) {
-    ServedStream<Q, A> call =
-        new ServedStream<>(parts.calls()::execute, stream.method(), context, end);
+    ServedStream<Q, A> call = new ServedStream<>(parts, stream.method(), context, end);
     end.send(ReplicaResponse.Kind.ACCEPTED, Bytes.EMPTY);
     call.execute(() -> call.service = stream.call().apply(call));
     return call;
@@ -73,14 +77,21 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
     }
   }
 
-  private void pass(Bytes request) {
-    service.request(
-        Wire.parse(method.getRequestMarshaller(), request),
-        () ->
-            nodeThread.execute(() -> {
-              wantsRequest = true;
-              passRequests();
-            }));
+  private void pass(Bytes message) {
+    ServedRequest request = new ServedRequest(parts, 0);
+    latest = request;
+    try {
+      service.request(
+          request.parse(method, message), () -> nodeThread.execute(() -> passAfter(request)));
+    } catch (RefusedRequestException e) {
+      service.fail(e.status());
+    }
+  }
+
+  private void passAfter(ServedRequest executed) {
+    executed.release();
+    wantsRequest = true;
+    passRequests();
   }
 
   @Override
@@ -93,6 +104,9 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   public void onEnd(Outcome<Bytes> outcome) {
     waiting.clear();
     end.ended();
+    if (latest != null) {
+      latest.callEnded();
+    }
     service.cancel();
   }
 

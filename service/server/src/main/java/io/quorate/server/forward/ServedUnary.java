@@ -4,9 +4,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.LongAnswer;
+import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.http.JsonEncoder;
 import io.quorate.server.peer.MemberStream;
+import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.UnaryMethod;
@@ -25,18 +27,20 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
   private final int shortBytesMax;
   private final Object client;
   private final ReplicaEnd end;
+  private final ServedRequest request;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private @Nullable LongAnswer longResponse;
   private boolean isEncoding;
   private boolean hasEnded;
 
   private ServedUnary(
-      Executor nodeThread,
+      ForwardingParts parts,
       MethodDescriptor<?, A> method,
       ForwardedRequest.Body body,
       Object client,
       ReplicaEnd end) {
-    this.nodeThread = nodeThread;
+    this.nodeThread = parts.calls()::execute;
+    this.request = new ServedRequest(parts, body.message().length());
     this.method = method;
     this.partFormat = body.partFormat();
     this.shortBytesMax = body.shortBytesMax();
@@ -50,25 +54,29 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
       ForwardedRequest request,
       Object client,
       ReplicaEnd end) {
-    ServedUnary<A> call =
-        new ServedUnary<>(parts.calls()::execute, unary.method(), request.body(), client, end);
+    ServedUnary<A> call = new ServedUnary<>(parts, unary.method(), request.body(), client, end);
     Bytes message = request.body().message();
     Runnable execution =
-        () ->
-            unary
-                .handler()
-                .accept(Wire.parse(unary.method().getRequestMarshaller(), message), call);
+        () -> {
+          try {
+            unary.handler().accept(call.request.parse(unary.method(), message), call);
+          } catch (RefusedRequestException e) {
+            call.fail(Errors.withoutEffect(e.status()));
+          }
+        };
     call.answerBy(parts.parserOf(message), request.context().toContext().wrap(execution));
     return call;
   }
 
   @Override
   public void answer(A answer) {
+    request.release();
     end.finish(ReplicaResponse.Kind.MESSAGE, Wire.encode(method.getResponseMarshaller(), answer));
   }
 
   @Override
   public void fail(Status status) {
+    request.release();
     end.finish(status);
   }
 
@@ -88,6 +96,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
 
   @Override
   public void answerInParts(LongAnswer answer) {
+    request.release();
     end.memory().add(answer.memory());
     nodeThread.execute(() -> {
       longResponse = answer;
@@ -132,19 +141,25 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
   }
 
   @Override
+  public void drop() {
+    request.release();
+  }
+
+  @Override
   public boolean isAbandoned() {
     return abandoned.isDone();
   }
 
   @Override
   public void onAbandon(Runnable action) {
-    var _ = abandoned.thenRun(action);
+    var _ = abandoned.thenRun(action).thenRun(request::release);
   }
 
   @Override
   public void onEnd(Outcome<Bytes> outcome) {
     hasEnded = true;
     end.ended();
+    request.callEnded();
     continueLongResponse();
     if (!(outcome instanceof Outcome.Done<Bytes>)) {
       abandoned.complete(null);

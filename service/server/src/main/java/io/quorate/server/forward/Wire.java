@@ -1,17 +1,21 @@
 package io.quorate.server.forward;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
+import io.quorate.grpc.ErrorText;
 import io.quorate.server.keyspace.request.SessionToken;
 import io.quorate.server.keyspace.request.SessionToken.MalformedTokenException;
 import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.RequestParser;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,7 +63,10 @@ final class Wire {
 
   static Bytes encode(Status status) {
     Encoder out = new Encoder().u8(status.getCode().value()).flag(Errors.isWithoutEffect(status));
-    return out.raw(Bytes.utf8(Objects.requireNonNullElse(status.getDescription(), ""))).toBytes();
+    return out.raw(
+            Bytes.utf8(
+                ErrorText.shortened(Objects.requireNonNullElse(status.getDescription(), ""))))
+        .toBytes();
   }
 
   static <M> Bytes encode(Marshaller<M> marshaller, M message) {
@@ -82,8 +89,17 @@ final class Wire {
     return in.atEnd() ? status : status.withDescription(in.rest().toUtf8());
   }
 
-  static <M> M parse(Marshaller<M> marshaller, Bytes encoded) {
-    return UnaryMethod.deep(marshaller).parse(new MessageInput(encoded));
+  /// Parses a response, which is nested as deep as its request.
+  @SuppressWarnings("unchecked") // the prototype determines the message type
+  static <M> M parse(Marshaller<M> usual, Bytes encoded) {
+    Marshaller<M> deep =
+        usual instanceof PrototypeMarshaller<M> known
+                && known.getMessagePrototype() instanceof Message prototype
+            ? (Marshaller<M>)
+                ProtoUtils.marshallerWithRecursionLimit(
+                    prototype, RequestParser.NESTED_MESSAGES_MAX)
+            : usual;
+    return deep.parse(new MessageInput(encoded));
   }
 
   /// With a known length, the parser needs no buffer of its own.

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The HTTP paths of etcd's methods.
-final class ApiPaths {
+public final class ApiPaths {
   private static final String TABLE =
       """
       kv/range                            etcdserverpb.KV/Range
@@ -61,7 +61,7 @@ final class ApiPaths {
       """;
 
   /// The full names of gRPC methods by path, without the version prefix of the path.
-  static final Map<String, String> METHODS =
+  public static final Map<String, String> METHODS =
       TABLE
           .lines()
           .map(line -> line.split(" +"))

@@ -24,6 +24,7 @@ import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.ClientHeadroom;
 import io.quorate.grpc.HttpStream;
 import io.quorate.grpc.LongAnswer;
+import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.metadata.KeyspaceSelector;
@@ -95,6 +96,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /// Whether the handler has not answered the last request yet.
   private boolean awaitsAnswer;
 
+  /// Counts the last request if the connection ends before it is answered.
+  private AbandonedRequest abandoned;
+
   private boolean closeAfterResponse;
 
   /// Whether the current request was refused before it was read completely.
@@ -115,6 +119,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.timeout = new ClientTimeout(limits.stallTimeout());
     this.writer = new ResponseWriter(origins, timeout);
     this.body = new RequestBody(memory);
+    this.abandoned = new AbandonedRequest(memory);
     this.origins = origins;
     this.handler = handler;
   }
@@ -296,6 +301,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     closeAfterResponse |= !HttpUtil.isKeepAlive(request);
     long number = ++requests;
     awaitsAnswer = true;
+    abandoned = new AbandonedRequest(memory);
     if (!origins.admit(request.headers())) {
       answer(context, number, FOREIGN_ORIGIN);
       return;
@@ -335,6 +341,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final ChannelHandlerContext context;
     private final long number;
     private final Account reservation;
+    private final AbandonedRequest request = abandoned;
 
     Exchange(ChannelHandlerContext context, long number, Account reservation) {
       this.context = context;
@@ -344,12 +351,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void accept(Response response) {
+      request.release();
       reservation.add(response.length());
       context.executor().execute(() -> answer(context, number, response));
     }
 
     @Override
     public ResponseStream stream(Runnable onReady, Runnable onClose) {
+      request.release();
       StreamedResponse begun =
           new StreamedResponse(context, memory, timeout, onReady, onClose, () -> finish(context));
       context.executor().execute(() -> begin(context, number, begun));
@@ -363,6 +372,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void sendInParts(LongAnswer answer) {
+      request.release();
       context
           .executor()
           .execute(() -> {
@@ -385,12 +395,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void onClose(Runnable action) {
+      request.release(); // the action will drop it
       context.executor().execute(() -> watchClient(context, number, action));
     }
 
     @Override
     public boolean hold(long bytes, boolean isAssured) {
       return ClientHeadroom.hold(reservation, bytes, isAssured);
+    }
+
+    @Override
+    public boolean claim(long bytes) {
+      return context.channel().isActive() && reservation.claim(bytes);
     }
 
     @Override
@@ -407,6 +423,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public boolean isClosed() {
       return !context.channel().isActive();
+    }
+
+    @Override
+    public void drop() {
+      request.release();
     }
   }
 
@@ -498,7 +519,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     timeout.cancel();
+    long requestBytes = awaitsAnswer ? body.reservation().bytes() : 0;
     body.drop();
+    abandoned.keep(
+        requestBytes,
+        (delay, task) -> {
+          var _ = context.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        });
     if (stream != null) {
       stream.closed();
     }

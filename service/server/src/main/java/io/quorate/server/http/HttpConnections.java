@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -25,6 +26,9 @@ public final class HttpConnections implements AutoCloseable {
 
   /// The limit for connections allows for headers of this size.
   private static final int FREE_HEAD_BYTES = 4 << 10;
+
+  /// The memory of a decoded message without its content.
+  private static final int QUEUED_BYTES = 128;
 
   private final HttpLimits limits;
   private final Origins origins;
@@ -55,13 +59,16 @@ public final class HttpConnections implements AutoCloseable {
     pipeline.channel().config().setAutoRead(false);
     pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     Account decoder = memory.part();
+    Account queued = memory.part();
     pipeline.addLast(
         halfClosed,
         chargeReads(decoder),
         new HttpServerCodec(decoding),
         releaseDecoded(decoder),
         new WebSocketBridge(pages, origins, limits.bodyBytesMax()),
+        countQueued(queued, 1),
         new FlowControlHandler(),
+        countQueued(queued, -1),
         new HttpConnection(limits, memory, origins, pages));
   }
 
@@ -92,6 +99,19 @@ public final class HttpConnections implements AutoCloseable {
           longestHead = Math.max(longestHead, head);
         }
         decoder.set(DECODER_COPIES * (longestHead - FREE_HEAD_BYTES));
+        context.fireChannelRead(message);
+      }
+    };
+  }
+
+  /// Charges or releases a message that waits for the connection. One read can have thousands of
+  /// chunks or frames with one byte each.
+  private static ChannelHandler countQueued(Account queued, int sign) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object message) {
+        long content = message instanceof HttpContent part ? part.content().readableBytes() : 0;
+        queued.add(sign * (QUEUED_BYTES + content));
         context.fireChannelRead(message);
       }
     };

@@ -5,21 +5,24 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Context;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
 import io.quorate.grpc.ClientAddress;
+import io.quorate.grpc.ErrorText;
 import io.quorate.grpc.LongAnswer;
+import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.metadata.CallScope;
 import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.StreamMethod;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.rpc.UnaryMethod;
@@ -55,6 +58,9 @@ public final class JsonGateway {
 
   /// Upper bound for the memory of a member of an object or array, not counting its content.
   private static final int MEMBER_BYTES = 64;
+
+  /// The limit for connections allows for so much in each request.
+  private static final int FREE_ELEMENT_BYTES = 4 << 10;
 
   /// Memory for writing a short answer as JSON, as a multiple of the size of its message. A long
   /// value exists as a copy, as base64 and as a part of the text.
@@ -121,7 +127,7 @@ public final class JsonGateway {
   }
 
   private RequestHandler handler(ApiMethod method) {
-    Message prototype = prototype(method);
+    Message prototype = RequestParser.prototype(method.method());
     return (request, reply) -> {
       if (request.certificate().isPresent() && requiresUsers.getAsBoolean()) {
         reply.accept(NAMED_BY_CERTIFICATE);
@@ -139,29 +145,31 @@ public final class JsonGateway {
     };
   }
 
-  private static Message prototype(ApiMethod method) {
-    if (method.method().getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller
-        && marshaller.getMessagePrototype() instanceof Message prototype) {
-      return prototype;
-    }
-    throw new IllegalArgumentException(
-        "request type is not a protocol buffer message: " + method.method());
-  }
-
   /// Memory for parsing a request in addition to its body: a copy of the body, and the message. A
   /// message with many small elements takes far more memory than its text.
   static long bytesToRead(Bytes body) {
+    return 2L * body.length() + elementBytes(body);
+  }
+
+  /// A stream can also consist of `null`, again and again without a comma.
+  private static long elementBytes(Bytes body) {
     int members = 0;
     for (int i = 0; i < body.length(); i++) {
-      if (body.at(i) == '{' || body.at(i) == ',') {
+      byte letter = body.at(i);
+      if (letter == '{' || letter == ',' || (letter <= ' ' && i > 0 && body.at(i - 1) == 'l')) {
         members++;
       }
     }
-    return 2L * body.length() + (long) members * MEMBER_BYTES;
+    return (long) members * MEMBER_BYTES;
   }
 
   private <Q, A> void call(
       UnaryMethod<Q, A> method, Message prototype, Request request, Responder reply) {
+    long elementBytes = elementBytes(request.body()); // the connection is charged for the text
+    if (elementBytes > FREE_ELEMENT_BYTES && !reply.claim(elementBytes)) {
+      fail(Errors.of(Reason.OVERLOADED), reply);
+      return;
+    }
     Message.Builder builder = prototype.newBuilderForType();
     try {
       JsonRequests.read(request.body().toArray(), builder);
@@ -255,6 +263,11 @@ public final class JsonGateway {
       }
 
       @Override
+      public void drop() {
+        reply.drop();
+      }
+
+      @Override
       public boolean isAbandoned() {
         return reply.isClosed();
       }
@@ -289,7 +302,7 @@ public final class JsonGateway {
         error(
             httpStatus(status),
             status.getCode(),
-            description == null ? status.getCode().name() : description));
+            description == null ? status.getCode().name() : ErrorText.shortened(description)));
   }
 
   /// The field `error` repeats `message`, for clients of etcd up to 3.5.

@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
-import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.RequestParser;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonRequests {
   /// A txn within a txn takes two nested messages, but three levels of JSON: an object, an array
   /// and an object.
-  private static final int DEPTH_MAX = UnaryMethod.NESTED_MESSAGES_MAX / 2 * 3;
+  private static final int DEPTH_MAX = RequestParser.NESTED_MESSAGES_MAX / 2 * 3;
 
   private static final int LONG_BITS = 64;
   private static final int INT_BITS = 32;

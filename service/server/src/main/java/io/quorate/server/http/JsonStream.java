@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.grpc.ErrorText;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
@@ -112,7 +113,9 @@ final class JsonStream<A> implements Answers<A> {
     JsonText error =
         JsonText.object()
             .with("code", code)
-            .with("message", description == null ? status.getCode().name() : description)
+            .with(
+                "message",
+                description == null ? status.getCode().name() : ErrorText.shortened(description))
             .with("grpc_code", code)
             .with("http_code", http.code())
             .with("http_status", http.reasonPhrase());

@@ -44,6 +44,11 @@ public interface Responder extends Consumer<Response> {
     return true;
   }
 
+  /// Charges memory for the parsed request until the response is sent, if there is room.
+  default boolean claim(long bytes) {
+    return true;
+  }
+
   /// See [ClientAddress].
   default String clientAddress() {
     return ClientAddress.LOCAL;
@@ -53,6 +58,9 @@ public interface Responder extends Consumer<Response> {
   default Object connection() {
     return this;
   }
+
+  /// See [io.quorate.server.rpc.OpenCall#drop].
+  default void drop() {}
 
   /// Whether the connection is known to be closed, so that no response is needed.
   default boolean isClosed() {

@@ -67,6 +67,11 @@ public final class LongRead implements HeldView {
       }
 
       @Override
+      public void drop() {
+        call.drop();
+      }
+
+      @Override
       public boolean isAbandoned() {
         return call.isAbandoned();
       }

@@ -8,7 +8,5 @@ public sealed interface ApiMethod permits UnaryMethod, StreamMethod {
   /// The name and the message types.
   MethodDescriptor<?, ?> method();
 
-  /// @param messageBytesMax limit for the length of a request
-  /// @param parsedBytesMax limit for the memory of a parsed request
-  ServerMethodDefinition<?, ?> overGrpc(int messageBytesMax, long parsedBytesMax);
+  ServerMethodDefinition<?, ?> overGrpc();
 }

@@ -1,93 +1,94 @@
 package io.quorate.server.rpc;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Message;
-import com.google.protobuf.WireFormat;
 import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.Status;
+import io.grpc.ServerMethodDefinition;
+import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.grpc.CallConnection;
 import io.quorate.grpc.LimitedRequests;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 
-/// Parses requests, but not those that would take too much memory. The port refuses those that are
-/// too long.
+/// Reads the requests of a gRPC method for its [RequestParser], and charges them to their call. The
+/// port refuses those that are too long.
 ///
-/// An element of a message can be encoded in two bytes but becomes a Java object of many more.
-/// Therefore the elements of a long message are counted before it is parsed.
+/// An event loop parses one message at a time, so the buffer for an ordinary one is not charged.
+/// Therefore a single request may take nearly the whole account.
 ///
-/// @param usual the normal parser
 /// @param messageBytesMax limit for the length of a message
-/// @param bytesMax limit for the estimated memory of a parsed message
-record BoundedMarshaller<Q>(Marshaller<Q> usual, int messageBytesMax, long bytesMax)
-    implements Marshaller<BoundedMarshaller.Parsed<Q>>, LimitedRequests {
-  /// Upper bound for the memory of one element, not counting its content.
-  static final int PART_BYTES = 64;
+/// @param freeBufferBytes the length of the longest ordinary message
+public record BoundedMarshaller<Q>(
+    RequestParser<Q> parser, int messageBytesMax, int freeBufferBytes)
+    implements Marshaller<Q>, LimitedRequests {
+  private static final int SHORT_BYTES = 64 << 10;
 
-  /// Shorter messages are parsed without counting, since they can never take too much memory.
-  private static final int SHORT = 64 << 10;
+  /// Each event loop reads short messages into its own buffer.
+  private static final ThreadLocal<byte[]> SHORT_BUFFER =
+      ThreadLocal.withInitial(() -> new byte[SHORT_BYTES]);
 
-  /// What became of a request.
-  sealed interface Parsed<Q> {
-    record Request<Q>(Q message) implements Parsed<Q> {}
-
-    record Refused<Q>(Status reason) implements Parsed<Q> {}
+  /// The same method with this marshaller.
+  ///
+  /// @param requestBytesMax the value of `--max-request-bytes`
+  public static <Q, A> ServerMethodDefinition<Q, A> around(
+      ServerMethodDefinition<Q, A> definition, int requestBytesMax, RequestParser.Limits limits) {
+    MethodDescriptor<Q, A> method = definition.getMethodDescriptor();
+    int ordinary = RequestLimits.messageBytesMax(requestBytesMax);
+    int longest =
+        TransactionsGrpc.SERVICE_NAME.equals(method.getServiceName())
+            ? RequestLimits.transactionBytesMax(requestBytesMax)
+            : ordinary;
+    Marshaller<Q> requests =
+        new BoundedMarshaller<>(new RequestParser<>(method, limits), longest, ordinary);
+    return ServerMethodDefinition.create(
+        method.toBuilder(requests, method.getResponseMarshaller()).build(),
+        definition.getServerCallHandler());
   }
 
   @Override
-  public InputStream stream(Parsed<Q> message) {
+  public InputStream stream(Q message) {
     throw new UnsupportedOperationException("requests are only parsed, not written");
   }
 
   @Override
-  public Parsed<Q> parse(InputStream stream) {
+  public Q parse(InputStream stream) {
+    RequestParser.Memory memory = CallConnection.KEY.get()::chargeRequest;
     try {
-      if ((stream instanceof KnownLength && stream.available() < SHORT)
-          || !(usual instanceof PrototypeMarshaller<Q> known)
-          || !(known.getMessagePrototype() instanceof Message prototype)) {
-        return new Parsed.Request<>(usual.parse(stream));
-      }
-      byte[] message = stream.readAllBytes();
-
-      CodedInputStream parts = CodedInputStream.newInstance(message);
-      parts.setRecursionLimit(UnaryMethod.NESTED_MESSAGES_MAX);
-      return countParts(parts, prototype.getDescriptorForType(), 0) * PART_BYTES > bytesMax
-          ? new Parsed.Refused<>(Errors.TOO_MUCH_TO_READ)
-          : new Parsed.Request<>(usual.parse(new ByteArrayInputStream(message)));
+      return stream instanceof KnownLength
+          ? parse(stream, stream.available(), memory)
+          : parseCompressed(stream, memory);
     } catch (IOException e) {
-      throw Status.INTERNAL
-          .withDescription("Invalid protobuf byte sequence")
-          .withCause(e)
-          .asRuntimeException();
+      throw RequestParser.malformed(e);
     }
   }
 
-  /// Counts strings, byte strings and messages, including nested ones.
-  private static long countParts(CodedInputStream in, Descriptor type, int depth)
-      throws IOException {
-    long count = 0;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-      if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-        var _ = in.skipField(tag);
-      } else {
-        count++;
-        int length = in.readRawVarint32();
-        if (field != null
-            && field.getType() == FieldDescriptor.Type.MESSAGE
-            && depth < UnaryMethod.NESTED_MESSAGES_MAX) {
-          int outer = in.pushLimit(length);
-          count += countParts(in, field.getMessageType(), depth + 1);
-          in.popLimit(outer);
-        } else {
-          in.skipRawBytes(length);
-        }
-      }
+  private Q parse(InputStream stream, int length, RequestParser.Memory memory) throws IOException {
+    if (length <= SHORT_BYTES) {
+      byte[] buffer = SHORT_BUFFER.get();
+      return parser.parse(buffer, stream.readNBytes(buffer, 0, length), 0, memory);
     }
-    return count;
+    parser.charge(memory, length + chargeOfBuffer(length));
+    byte[] buffer = new byte[length];
+    int read = stream.readNBytes(buffer, 0, length);
+    stream.close(); // frees its copy before the parser makes another one
+    return parser.parse(buffer, read, chargeOfBuffer(length), memory);
+  }
+
+  /// The stream fails when it has returned more than the longest message.
+  private Q parseCompressed(InputStream stream, RequestParser.Memory memory) throws IOException {
+    byte[] buffer = SHORT_BUFFER.get();
+    int length = stream.readNBytes(buffer, 0, buffer.length);
+    while (length == buffer.length) {
+      int capacity = Math.toIntExact(Math.min(2L * length, messageBytesMax + 1L));
+      parser.charge(memory, length + chargeOfBuffer(capacity));
+      buffer = Arrays.copyOf(buffer, capacity);
+      length += stream.readNBytes(buffer, length, capacity - length);
+    }
+    return parser.parse(buffer, length, chargeOfBuffer(buffer.length), memory);
+  }
+
+  private long chargeOfBuffer(int length) {
+    return Math.max(0, length - freeBufferBytes);
   }
 }

@@ -10,5 +10,8 @@ public interface ClientTask extends Runnable {
   /// Whether the client does not need the result any more.
   boolean isAbandoned();
 
+  /// The task is abandoned, and will not run.
+  default void drop() {}
+
   void refuse(Reason reason);
 }

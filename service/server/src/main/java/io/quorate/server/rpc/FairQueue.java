@@ -69,7 +69,7 @@ public final class FairQueue extends WorkerPool.TaskQueue {
 
   /// Drops abandoned tasks. If there are none, returns the last task of the client with most tasks.
   private Optional<ClientTask> makeRoom(ClientTask added) {
-    lines.values().forEach(line -> line.waitingTasks.removeIf(ClientTask::isAbandoned));
+    lines.values().forEach(line -> line.waitingTasks.removeIf(FairQueue::dropIfAbandoned));
     waitingCount = lines.values().stream().mapToInt(line -> line.waitingTasks.size()).sum();
     Optional<ClientTask> refused = Optional.empty();
     if (waitingCount > waitingMax) {
@@ -83,6 +83,14 @@ public final class FairQueue extends WorkerPool.TaskQueue {
     }
     lines.values().removeIf(Line::isIdle);
     return refused;
+  }
+
+  private static boolean dropIfAbandoned(ClientTask task) {
+    boolean isAbandoned = task.isAbandoned();
+    if (isAbandoned) {
+      task.drop();
+    }
+    return isAbandoned;
   }
 
   @Override

@@ -58,8 +58,11 @@ public interface OpenCall {
     return false;
   }
 
+  /// Reports that an abandoned call gets no answer, and that nothing holds its request any more.
+  default void drop() {}
+
   /// Sets what happens if the client cancels the call before it is answered. It may already have
-  /// happened. Some transports do not notice that.
+  /// happened. Some transports do not notice that. The action has to let go of the request.
   default void onAbandon(Runnable action) {}
 
   /// Runs a task that sends the answer on another thread; see [ReplyTask].

@@ -29,6 +29,11 @@ public final class ReplyTask implements ClientTask {
   }
 
   @Override
+  public void drop() {
+    reply.drop();
+  }
+
+  @Override
   public boolean isAbandoned() {
     return reply.isAbandoned();
   }
@@ -41,12 +46,13 @@ public final class ReplyTask implements ClientTask {
   @Override
   public void run() {
     if (isAbandoned()) {
+      drop();
       return;
     }
     try {
       task.run();
     } catch (ReadCancelledException _) {
-      // the client has cancelled the call
+      drop(); // the client has cancelled the call
     } catch (ReadEndedException _) {
       reply.fail(Errors.READ_ENDED);
     } catch (LostValueException _) {

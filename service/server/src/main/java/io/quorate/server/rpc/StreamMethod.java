@@ -9,7 +9,6 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.grpc.AnswerBatch;
 import io.quorate.grpc.CallConnection;
-import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -90,18 +89,14 @@ public record StreamMethod<Q, A>(
   }
 
   @Override
-  public ServerMethodDefinition<Parsed<Q>, A> overGrpc(int messageBytesMax, long parsedBytesMax) {
+  public ServerMethodDefinition<Q, A> overGrpc() {
     return ServerMethodDefinition.create(
-        method.toBuilder(
-                new BoundedMarshaller<>(
-                    method.getRequestMarshaller(), messageBytesMax, parsedBytesMax),
-                method.getResponseMarshaller())
-            .build(),
+        method,
         ServerCalls.asyncBidiStreamingCall(
             observer -> begin((ServerCallStreamObserver<A>) observer)));
   }
 
-  private StreamObserver<Parsed<Q>> begin(ServerCallStreamObserver<A> client) {
+  private StreamObserver<Q> begin(ServerCallStreamObserver<A> client) {
     client.disableAutoRequest();
     GrpcCall<Q, A> begun = new GrpcCall<>(client);
     Requests<Q> requests = call.apply(begun);
@@ -119,11 +114,8 @@ public record StreamMethod<Q, A>(
     client.request(1);
     return new StreamObserver<>() {
       @Override
-      public void onNext(Parsed<Q> parsed) {
-        switch (parsed) {
-          case Parsed.Request(var request) -> requests.request(request, begun::readNext);
-          case Parsed.Refused(var reason) -> requests.fail(reason);
-        }
+      public void onNext(Q request) {
+        requests.request(request, begun::readNext);
       }
 
       @Override

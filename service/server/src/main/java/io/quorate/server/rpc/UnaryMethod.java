@@ -1,20 +1,15 @@
 package io.quorate.server.rpc;
 
-import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.Marshaller;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.grpc.CallConnection;
 import io.quorate.grpc.LongAnswer;
-import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,39 +23,16 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
     implements ApiMethod {
   private static final Logger LOG = LoggerFactory.getLogger(UnaryMethod.class);
 
-  /// Limit for the nesting of messages in a request. etcd allows txns to be nested as deep as
-  /// `--max-txn-ops`, and each level takes two messages. The default of protocol buffers is 100
-  /// messages.
-  public static final int NESTED_MESSAGES_MAX = 600;
-
   /// In the trailers of an error: `no` if the request has certainly had no effect.
   private static final Metadata.Key<String> EXECUTED =
       Metadata.Key.of("quorate-executed", Metadata.ASCII_STRING_MARSHALLER);
 
   @Override
-  public ServerMethodDefinition<Parsed<Q>, A> overGrpc(int messageBytesMax, long parsedBytesMax) {
+  public ServerMethodDefinition<Q, A> overGrpc() {
     return ServerMethodDefinition.create(
-        method.toBuilder(
-                new BoundedMarshaller<>(
-                    deep(method.getRequestMarshaller()), messageBytesMax, parsedBytesMax),
-                method.getResponseMarshaller())
-            .build(),
-        ServerCalls.asyncUnaryCall((request, observer) -> {
-          Reply<A> reply = replyTo(observer);
-          switch (request) {
-            case Parsed.Request(var message) -> handler.accept(message, reply);
-            case Parsed.Refused(var reason) -> reply.fail(Errors.withoutEffect(reason));
-          }
-        }));
-  }
-
-  /// A parser that accepts [#NESTED_MESSAGES_MAX] levels.
-  @SuppressWarnings("unchecked") // the prototype determines the message type
-  public static <Q> Marshaller<Q> deep(Marshaller<Q> usual) {
-    return usual instanceof PrototypeMarshaller<Q> known
-            && known.getMessagePrototype() instanceof Message prototype
-        ? (Marshaller<Q>) ProtoUtils.marshallerWithRecursionLimit(prototype, NESTED_MESSAGES_MAX)
-        : usual;
+        method,
+        ServerCalls.asyncUnaryCall(
+            (request, observer) -> handler.accept(request, replyTo(observer))));
   }
 
   /// An encoder for a long response over gRPC.
@@ -84,7 +56,7 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
     private final MethodDescriptor<?, A> method;
     private final CallConnection connection = CallConnection.KEY.get();
     private boolean isAbandoned;
-    private Runnable onAbandon = () -> {};
+    private @Nullable Runnable onAbandon;
 
     GrpcReply(MethodDescriptor<?, A> method, StreamObserver<A> observer) {
       this.method = method;
@@ -129,6 +101,11 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
     }
 
     @Override
+    public void drop() {
+      connection.releaseRequest();
+    }
+
+    @Override
     public boolean isAbandoned() {
       return observer instanceof ServerCallStreamObserver<A> call && call.isCancelled();
     }
@@ -141,7 +118,7 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
           return;
         }
       }
-      action.run();
+      leave(action);
     }
 
     void abandoned() {
@@ -150,7 +127,14 @@ public record UnaryMethod<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Rep
         isAbandoned = true;
         action = onAbandon;
       }
+      if (action != null) {
+        leave(action);
+      }
+    }
+
+    private void leave(Runnable action) {
       action.run();
+      drop();
     }
   }
 }

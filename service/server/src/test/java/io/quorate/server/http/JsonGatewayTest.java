@@ -174,6 +174,11 @@ class JsonGatewayTest {
   }
 
   @Test
+  void each_null_of_a_stream_counts_as_a_request() {
+    assertThat(JsonGateway.bytesToRead(Bytes.utf8("null ".repeat(1000)))).isGreaterThan(64_000);
+  }
+
+  @Test
   void requests_wait_for_memory() {
     String body = PUT.formatted("A".repeat(4000));
     post(body);

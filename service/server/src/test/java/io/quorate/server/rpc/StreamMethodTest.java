@@ -9,7 +9,6 @@ import io.grpc.Status;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
-import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import io.quorate.server.rpc.StreamMethod.Answers;
 import io.quorate.server.rpc.StreamMethod.Requests;
 import org.junit.jupiter.api.Test;
@@ -49,7 +48,7 @@ class StreamMethodTest {
   }
 
   /// The transport of one call.
-  private static final class Connection extends ServerCall<Parsed<WatchRequest>, WatchResponse> {
+  private static final class Connection extends ServerCall<WatchRequest, WatchResponse> {
     int requested;
     int sent;
     boolean isReady = true;
@@ -95,18 +94,15 @@ class StreamMethodTest {
     }
 
     @Override
-    public MethodDescriptor<Parsed<WatchRequest>, WatchResponse> getMethodDescriptor() {
+    public MethodDescriptor<WatchRequest, WatchResponse> getMethodDescriptor() {
       var usual = WatchGrpc.getWatchMethod();
-      return usual.toBuilder(
-              new BoundedMarshaller<>(usual.getRequestMarshaller(), 1000, 1000),
-              usual.getResponseMarshaller())
-          .build();
+      return usual;
     }
   }
 
   private final Connection connection = new Connection();
   private final Echo[] echo = new Echo[1];
-  private final ServerCall.Listener<Parsed<WatchRequest>> client =
+  private final ServerCall.Listener<WatchRequest> client =
       new StreamMethod<WatchRequest, WatchResponse>(
               WatchGrpc.getWatchMethod(),
               answers -> {
@@ -114,17 +110,17 @@ class StreamMethodTest {
                 return echo[0];
               },
               answer -> answer)
-          .overGrpc(Integer.MAX_VALUE, Long.MAX_VALUE)
+          .overGrpc()
           .getServerCallHandler()
           .startCall(connection, new Metadata());
 
   @Test
   void a_client_that_does_not_read_answers_cannot_send_more_requests() {
     client.onReady();
-    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
+    client.onMessage(WatchRequest.getDefaultInstance());
     assertThat(connection.requested).isEqualTo(2);
     connection.isReady = false;
-    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
+    client.onMessage(WatchRequest.getDefaultInstance());
     assertThat(connection.requested).isEqualTo(2);
     connection.isReady = true;
     client.onReady();
@@ -146,7 +142,7 @@ class StreamMethodTest {
   @Test
   void a_call_ends_alone_if_there_is_no_memory_for_its_answer() {
     connection.hasMemory = false;
-    client.onMessage(new Parsed.Request<>(WatchRequest.getDefaultInstance()));
+    client.onMessage(WatchRequest.getDefaultInstance());
     assertThat(echo[0].isCancelled).isTrue();
     echo[0].client.send(WatchResponse.getDefaultInstance());
     echo[0].client.fail(Status.UNAVAILABLE);

@@ -10,17 +10,16 @@ import io.grpc.Status;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
-import io.quorate.server.rpc.BoundedMarshaller.Parsed;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnaryMethodTest {
   /// A call that runs out of memory when it sends an answer.
-  private static final class Exhausted extends ServerCall<Parsed<PutRequest>, PutResponse> {
-    private final MethodDescriptor<Parsed<PutRequest>, PutResponse> method;
+  private static final class Exhausted extends ServerCall<PutRequest, PutResponse> {
+    private final MethodDescriptor<PutRequest, PutResponse> method;
 
-    Exhausted(MethodDescriptor<Parsed<PutRequest>, PutResponse> method) {
+    Exhausted(MethodDescriptor<PutRequest, PutResponse> method) {
       this.method = method;
     }
 
@@ -44,7 +43,7 @@ class UnaryMethodTest {
     }
 
     @Override
-    public MethodDescriptor<Parsed<PutRequest>, PutResponse> getMethodDescriptor() {
+    public MethodDescriptor<PutRequest, PutResponse> getMethodDescriptor() {
       return method;
     }
   }
@@ -52,14 +51,13 @@ class UnaryMethodTest {
   @Test
   void a_failure_to_send_an_answer_does_not_affect_the_calling_thread() {
     List<Reply<PutResponse>> replies = new ArrayList<>();
-    ServerMethodDefinition<Parsed<PutRequest>, PutResponse> definition =
-        new UnaryMethod<>(KVGrpc.getPutMethod(), (_, reply) -> replies.add(reply))
-            .overGrpc(1000, 1000);
-    ServerCall.Listener<Parsed<PutRequest>> call =
+    ServerMethodDefinition<PutRequest, PutResponse> definition =
+        new UnaryMethod<>(KVGrpc.getPutMethod(), (_, reply) -> replies.add(reply)).overGrpc();
+    ServerCall.Listener<PutRequest> call =
         definition
             .getServerCallHandler()
             .startCall(new Exhausted(definition.getMethodDescriptor()), new Metadata());
-    call.onMessage(new Parsed.Request<>(PutRequest.getDefaultInstance()));
+    call.onMessage(PutRequest.getDefaultInstance());
     call.onHalfClose();
     assertThatCode(() -> replies.getFirst().answer(PutResponse.getDefaultInstance()))
         .doesNotThrowAnyException();

@@ -13,6 +13,7 @@ import io.netty.util.NetUtil;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
+import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
 import io.quorate.server.activity.Requester;
 import io.quorate.server.keyspace.Keyspace;
@@ -56,9 +57,16 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// The zxid in answers that do not depend on a state.
   private static final long NO_ZXID = 0;
 
+  /// The memory of a waiting request without its content.
+  private static final long REQUEST_BYTES = 128;
+
   private final PortContext port;
   private final Channel channel;
   private final Account memory;
+
+  /// The part of the memory for the request that is being read.
+  private final Account parsing;
+
   private final Outbox outbox;
   private final RequestQueue waiting = new RequestQueue();
   private final InetAddress host;
@@ -73,6 +81,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   private volatile Optional<TreeSession> session = Optional.empty();
   private @Nullable TreeRequests requests;
   private @Nullable RecordedBatch executing;
+
+  /// Counts the requests that are being executed if the connection ends before.
+  private volatile AbandonedRequest abandoned;
+
+  private long executingBytes;
 
   private boolean hasBegun;
   private boolean isClosing;
@@ -97,6 +110,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.heard = port.scheduler().nanoTime();
     this.memory = memory;
+    this.parsing = memory.part();
+    this.abandoned = new AbandonedRequest(memory);
     this.address =
         channel.remoteAddress() instanceof InetSocketAddress socket
             ? NetUtil.toSocketAddressString(socket)
@@ -118,6 +133,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   boolean isOpen() {
     return channel.isOpen();
+  }
+
+  /// The requests that were being executed get no answers, and nothing holds them any more.
+  void dropRequests() {
+    abandoned.release();
   }
 
   /// What the client has proved about itself.
@@ -189,6 +209,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /// Closes the connection because requests were not executed, or because that is unknown.
   void fail(String reason) {
+    dropRequests();
     eventLoop().execute(() -> close(reason));
   }
 
@@ -283,7 +304,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private static long earlyBytes(Object message) {
-    return message instanceof Bytes frame ? frame.length() : 0;
+    return REQUEST_BYTES + (message instanceof Bytes frame ? frame.length() : 0);
   }
 
   private void receive(Object message) {
@@ -307,21 +328,27 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
             "too long",
             "refused a request of %s: it has %d bytes, and %d are allowed (--zookeeper-jute-maxbuffer)"
                 .formatted(this, frame.length(), port.options().frameBytesMax()));
-    dispatch(frame.xid(), frame.operation(), new Request.Refused(TreeError.BAD_ARGUMENTS), 0);
+    dispatch(frame.xid(), frame.operation(), new Request.Refused(TreeError.BAD_ARGUMENTS), 0, 0);
   }
 
   private void read(Bytes frame) {
     try {
-      RecordReader in = new RecordReader(frame);
+      RecordReader in = new RecordReader(frame, parsing::claim);
       int xid = in.int32();
       int operation = in.int32();
-      dispatch(xid, operation, RequestReader.read(operation, in), frame.length());
+      Request request = RequestReader.read(operation, in);
+      parsing.set(0);
+      dispatch(xid, operation, request, frame.length(), in.memory());
+    } catch (RecordReader.NoMemoryException _) {
+      close(
+          "there is no memory for its request of %d bytes (QUORATE_MEMORY)"
+              .formatted(frame.length()));
     } catch (MalformedRecordException e) {
       close("a request has no number to answer to: " + e.getMessage());
     }
   }
 
-  private void dispatch(int xid, int operation, Request request, int bytes) {
+  private void dispatch(int xid, int operation, Request request, int bytes, long parsedBytes) {
     try {
       switch (request) {
         case Request.Authenticate(var scheme, var proof) -> {
@@ -344,7 +371,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
         case Request.InOrder inOrder ->
             enqueue(
                 new Received(
-                    xid, Operation.of(operation), inOrder, identities.all(), bytes, heard));
+                    xid,
+                    Operation.of(operation),
+                    inOrder,
+                    identities.all(),
+                    bytes,
+                    REQUEST_BYTES + parsedBytes,
+                    heard));
       }
     } catch (ClientIdentities.RefusedException e) {
       answerAtOnce(new Answer(xid, NO_ZXID, TreeError.AUTH_FAILED));
@@ -386,7 +419,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   // ---- requests in order
 
   private void enqueue(Received request) {
-    memory.add(request.bytes());
+    memory.add(request.memory());
     port.counters().received();
     counters.enqueued();
     waiting.add(request);
@@ -446,6 +479,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (!batch.isEmpty()) {
       RecordedBatch recorded = new RecordedBatch(port.activity(), address, batch);
       executing = recorded;
+      executingBytes = 0;
+      batch.forEach(request -> executingBytes += request.memory());
+      abandoned = new AbandonedRequest(memory);
       isReading = batch.getFirst().request() instanceof Request.Local;
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
       outbox.hold();
@@ -463,12 +499,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void answer(List<Received> batch, List<Answer> answers, RecordedBatch recorded) {
+    abandoned.release();
     if (!channel.isOpen()) {
       return;
     }
     List<Received> answered = batch.subList(0, answers.size());
     waiting.putBack(batch.subList(answered.size(), batch.size()));
-    answered.forEach(request -> memory.add(-request.bytes()));
+    answered.forEach(request -> memory.add(-request.memory()));
 
     int[] sizes = outbox.answer(answers);
     long now = port.scheduler().nanoTime();
@@ -549,7 +586,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     cancelStallTimeout();
     if (executing != null) {
       executing.lost(port.scheduler().nanoTime());
+      abandoned.keep(executingBytes, this::schedule);
     }
+    // The session refers to this connection until it expires.
+    executing = null;
+    waiting.clear();
+    early.clear();
     port.counters().abandoned(counters.unanswered());
     context.fireChannelInactive();
   }

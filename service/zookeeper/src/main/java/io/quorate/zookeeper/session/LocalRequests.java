@@ -196,6 +196,11 @@ final class LocalRequests {
     }
 
     @Override
+    public void drop() {
+      connection.dropRequests();
+    }
+
+    @Override
     public boolean isAbandoned() {
       return !connection.isOpen();
     }

@@ -38,6 +38,11 @@ final class RequestQueue {
     }
   }
 
+  void clear() {
+    waiting.clear();
+    bytes = 0;
+  }
+
   /// Whether so many requests wait that the server must not read more of them.
   boolean isFull() {
     return waiting.size() >= WAITING_MAX || bytes >= WAITING_BYTES_MAX;

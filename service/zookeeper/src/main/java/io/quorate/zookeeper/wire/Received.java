@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param operation empty if this server does not know it
 /// @param identities what the client had proved then
 /// @param bytes length of the frame
+/// @param memory what its connection is charged until it is answered
 /// @param time when it arrived, in nanoseconds
 public record Received(
     int xid,
@@ -17,4 +18,5 @@ public record Received(
     Request.InOrder request,
     List<Identity> identities,
     int bytes,
+    long memory,
     long time) {}

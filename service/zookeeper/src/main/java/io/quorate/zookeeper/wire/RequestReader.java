@@ -14,6 +14,9 @@ public final class RequestReader {
   private static final int PERSISTENT = 0;
   private static final int RECURSIVE = 1;
 
+  /// A part of a `multi` has an object for itself, for its data, and for its result.
+  private static final int PART_OBJECTS = 3;
+
   private final RecordReader in;
 
   private RequestReader(RecordReader in) {
@@ -134,6 +137,7 @@ public final class RequestReader {
 
   /// The operation of the next part of a `multi`; at the end [Operation#MULTI] itself.
   private Operation nextPart() throws MalformedRecordException {
+    in.countObjects(PART_OBJECTS);
     int code = in.int32();
     boolean isEnd = in.bool();
     var _ = in.int32(); // an error, which only answers have

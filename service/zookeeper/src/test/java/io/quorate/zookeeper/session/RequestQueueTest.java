@@ -19,7 +19,13 @@ class RequestQueueTest {
     TreeRequest request = new TreeRequest(Collections.nCopies(changes, change));
     queue.add(
         new Received(
-            xid, Optional.empty(), new Request.Write(request, List.of(), true), List.of(), 1, 0));
+            xid,
+            Optional.empty(),
+            new Request.Write(request, List.of(), true),
+            List.of(),
+            1,
+            1,
+            0));
   }
 
   private List<Integer> take() {
