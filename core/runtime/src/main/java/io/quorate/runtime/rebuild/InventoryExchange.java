@@ -28,6 +28,9 @@ final class InventoryExchange {
   private static final String RECOVER =
       "stop all members, keep their directories, and run 'quorate recover-quorum --data-dir DIR --compare OTHERS' for the one to continue from (embedded nodes: LiveNode.restore)";
 
+  private static final String REPLACE =
+      "stop this member, save its keyspaces with 'quorate snapshot save FILE --data-dir DIR --keyspace NAME', move the directory away, and replace the member with 'quorate rejoin' (embedded nodes: LiveNode.removeNode and LiveNode.addNode)";
+
   /// What the operator can do while there is no verdict.
   static final String ADVICE =
       "Start all members. If they elect no leader then, or some are lost, " + RECOVER;
@@ -103,11 +106,9 @@ final class InventoryExchange {
     return verdict;
   }
 
-  /// Whether the disk may be overwritten. During an upgrade from 0.5 it cannot be compared, and is
-  /// rebuilt as by that release.
+  /// Whether the disk may be overwritten.
   boolean mayRebuild() {
-    return verdict instanceof CopyVerdict.Rebuild
-        || (verdict instanceof CopyVerdict.Undecided && hasEarlierRelease);
+    return verdict instanceof CopyVerdict.Rebuild;
   }
 
   /// What the copy has to remember of each group, if it may take part again. With flexible quorums,
@@ -124,6 +125,10 @@ final class InventoryExchange {
   /// If an operator has to act: what to do, and what the disks have.
   Optional<String> refusal(LongFunction<String> names) {
     return switch (verdict) {
+      case CopyVerdict.Undecided _ when hasEarlierRelease ->
+          Optional.of(
+              "this older copy is kept, because members run a release before 0.6, which cannot compare disks. Upgrade them, or "
+                  + REPLACE);
       case CopyVerdict.Undecided _, CopyVerdict.Rebuild _, CopyVerdict.Resume _ -> Optional.empty();
       case CopyVerdict.Conflict(var findings) ->
           Optional.of(
@@ -131,8 +136,8 @@ final class InventoryExchange {
                   .formatted(RECOVER, list(findings, names)));
       case CopyVerdict.Surplus(var findings) ->
           Optional.of(
-              "this older copy is kept, because it may hold writes that the cluster lacks. If that lasts, stop this member, save its keyspaces with 'quorate snapshot save FILE --data-dir DIR --keyspace NAME', move the directory away, and replace the member with 'quorate rejoin' (embedded nodes: LiveNode.removeNode and LiveNode.addNode). 'quorate keyspace list' shows the groups. The disks differ in "
-                  + list(findings, names));
+              "this older copy is kept, because it may hold writes that the cluster lacks. If that lasts, %s. 'quorate keyspace list' shows the groups. The disks differ in %s"
+                  .formatted(REPLACE, list(findings, names)));
     };
   }
 

@@ -32,6 +32,7 @@ import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.codec.Introduction;
+import io.quorate.runtime.codec.Inventory;
 import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.Addresses;
@@ -54,8 +55,10 @@ import io.quorate.runtime.recovery.GroupLog;
 import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.Storage;
+import io.quorate.runtime.recovery.TestDisk;
 import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
@@ -159,6 +162,60 @@ class DiskRebuildTest {
 
   /// For a group that the log contains, too.
   private List<LogRecord> trace = List.of();
+
+  // ---- an older copy
+
+  @Test
+  void an_older_copy_is_overwritten_only_when_a_member_has_its_writes() throws IOException {
+    beginAsOlderCopy();
+    later();
+    assertThat(requests()).as("before the comparison").isEmpty();
+
+    compareWith("1 1:a 1:b !");
+    assertThat(current().verdict()).containsInstanceOf(CopyVerdict.Surplus.class);
+    assertThat(requests()).isEmpty();
+
+    compareWith("1 1:a 2 2:x 2:y !");
+    assertThat(requests()).isNotEmpty();
+    give(new SnapshotHead(5, 9, MEMBERS), "state");
+    assertThat(current().isComplete()).isTrue();
+  }
+
+  @Test
+  void an_older_copy_is_kept_while_members_run_a_release_that_cannot_compare() throws IOException {
+    beginAsOlderCopy();
+    taken();
+    for (NodeId peer : List.of(TWO, THREE)) {
+      current().connected(peer);
+      receive(peer, new Version(Version.ANCESTRY - 1, false));
+      receive(peer, new PeerMessage.InventoryRequest(1));
+    }
+    later();
+    assertThat(taken())
+        .extracting(Sent::message)
+        .doesNotHaveAnyElementsOfTypes(
+            SnapshotRequest.class,
+            PeerMessage.InventoryRequest.class,
+            PeerMessage.InventoryResponse.class);
+  }
+
+  /// The copy has a write from after its rollback, and the group has let it rejoin.
+  private void beginAsOlderCopy() throws IOException {
+    writeLog(raftLog());
+    Inventory own = TestDisk.copy(1).with(GROUP, MEMBERS, "1 1:a * 2 2:x !").build().inventory();
+    DamagedLogException why = new DamagedLogException(disk.path(""), 0, "an older copy");
+    begin(new Damage(IDENTITY, Optional.of(why), List.of(), Map.of(), Optional.of(own)));
+    receive(TWO, answer(standing(5, 8)));
+    receive(THREE, answer(standing(5, 8)));
+    decided(GROUP, 9);
+  }
+
+  private void compareWith(String logOfPeers) {
+    Inventory theirs = TestDisk.current(2).with(GROUP, MEMBERS, logOfPeers).build().inventory();
+    receive(TWO, new PeerMessage.InventoryResponse(NUMBER, theirs));
+    receive(THREE, new PeerMessage.InventoryResponse(NUMBER, theirs));
+    later();
+  }
 
   // ---- a damaged log
 
