@@ -125,10 +125,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
       recovery.objection(others, othersAreLost).ifPresent(objections::add);
       List<Survivor> survivors = new ArrayList<>();
       for (Path folder : compared) {
-        read(recovery, folder, report)
-            .ifPresentOrElse(
-                survivors::add,
-                () -> objections.add("%s has the data of another cluster".formatted(folder)));
+        read(recovery, folder, report, objections).ifPresent(survivors::add);
       }
       SurvivorComparison comparison =
           new SurvivorComparison(recovery.asSurvivor(folder().toString()), survivors);
@@ -178,7 +175,8 @@ final class RecoverQuorumCommand extends OfflineCommand {
   /// Adds the logs of another survivor to the report.
   ///
   /// @return empty if it belongs to another cluster
-  private Optional<Survivor> read(QuorumRecovery recovery, Path folder, List<String> report)
+  private Optional<Survivor> read(
+      QuorumRecovery recovery, Path folder, List<String> report, List<String> objections)
       throws IOException {
     Path log = Files.isDirectory(folder.resolve("wal")) ? folder.resolve("wal") : folder;
     if (!Files.isDirectory(log)) {
@@ -189,10 +187,16 @@ final class RecoverQuorumCommand extends OfflineCommand {
     }
     try (QuorumRecovery other = QuorumRecovery.open(log)) {
       if (other.identity().clusterId() != recovery.identity().clusterId()) {
+        objections.add("%s has the data of another cluster".formatted(folder));
         return Optional.empty();
       }
       report.add("For comparison, %s holds the data of %s:".formatted(folder, other.identity()));
-      other.damage().ifPresent(damage -> report.add("  the data are damaged: " + damage));
+      if (other.damage().isPresent()) {
+        report.add("  the data are damaged: " + other.damage().get());
+        objections.add(
+            "%s is damaged, so it is unknown which writes it had. To recover all the same, leave it out of --compare"
+                .formatted(folder));
+      }
       other.logs().forEach((name, extent) -> report.add("  %s: %s".formatted(name, extent)));
       return Optional.of(other.asSurvivor(folder.toString()));
     }

@@ -71,6 +71,15 @@ class RecoverQuorumCommandTest {
     }
   }
 
+  @Test
+  void a_damaged_directory_does_not_count_as_compared() throws IOException {
+    Path own = data("own");
+    Path other = copy(own, "other");
+    Files.delete(other.resolve("wal/manifest"));
+    assertThat(recover(own, other)).isEqualTo(1);
+    assertThat(printed.toString(UTF_8)).contains("refused: %s is damaged".formatted(other));
+  }
+
   private Path copy(Path data, String name) throws IOException {
     Path copy = folder.resolve(name);
     try (Stream<Path> files = Files.walk(data)) {

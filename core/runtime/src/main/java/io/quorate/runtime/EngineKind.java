@@ -43,9 +43,11 @@ public sealed interface EngineKind {
   @API(status = INTERNAL)
   Engine found(NodeId self, EngineOptions options, Configuration founders);
 
-  /// An engine for a node that joins a group whose log it has forgotten.
+  /// An engine with an empty log, for a node that may have forgotten one.
+  ///
+  /// @param founders [Configuration#UNKNOWN] if the node joins the group
   @API(status = INTERNAL)
-  Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten);
+  Engine rejoin(NodeId self, EngineOptions options, Configuration founders, ForgottenLog forgotten);
 
   /// The record with which a new group's log begins.
   @API(status = INTERNAL)
@@ -76,8 +78,10 @@ public sealed interface EngineKind {
 
     @API(status = INTERNAL)
     @Override
-    public Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten) {
-      return new io.quorate.protocol.raft.Raft(self, options, RaftState.joining(), 0, forgotten);
+    public Engine rejoin(
+        NodeId self, EngineOptions options, Configuration founders, ForgottenLog forgotten) {
+      return new io.quorate.protocol.raft.Raft(
+          self, options, RaftState.initial(founders), 0, forgotten);
     }
 
     @API(status = INTERNAL)
@@ -125,8 +129,9 @@ public sealed interface EngineKind {
 
     @API(status = INTERNAL)
     @Override
-    public Engine rejoin(NodeId self, EngineOptions options, ForgottenLog forgotten) {
-      return engine(self, options, MultiPaxosState.initial(Configuration.UNKNOWN), forgotten);
+    public Engine rejoin(
+        NodeId self, EngineOptions options, Configuration founders, ForgottenLog forgotten) {
+      return engine(self, options, MultiPaxosState.initial(founders), forgotten);
     }
 
     @API(status = INTERNAL)

@@ -28,7 +28,11 @@ import io.quorate.protocol.raft.RaftMessage.NewerTerm;
 import io.quorate.protocol.raft.RaftMessage.RequestPreVote;
 import io.quorate.protocol.raft.RaftMessage.RequestVote;
 import io.quorate.protocol.raft.RaftMessage.Vote;
+import io.quorate.runtime.codec.Lineage;
+import io.quorate.runtime.codec.Mark;
+import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.version.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
@@ -94,6 +98,19 @@ class ReleaseTest {
   void a_replica_that_was_added_again_is_kept() {
     node.replicate(TWO, 1, members(OTHERS), members(OTHERS.withLearners(List.of(SELF))));
     assertThat(node.crash().node().release(GROUP, 1)).isFalse();
+  }
+
+  /// The move is from after the copies were made, so the other members may wait for this log.
+  @Test
+  void a_resumed_copy_is_kept_until_its_group_has_decided_something() {
+    replicateNotes(2);
+    RecordCodec codec = new RecordCodec();
+    node.crashAndAppend(
+        codec.encode(new NodeRecord.GroupReleased(GROUP, new ForgottenLog(2, 1, 2), true)),
+        codec.encode(Lineage.FIRST.after(new Mark(1, Mark.RESUMED, 0))));
+    assertThat(node.node().release(GROUP, SETTLED)).isFalse();
+    node.replicate(TWO, 2, new Content.NoOp(2));
+    assertThat(node.node().release(GROUP, SETTLED)).isTrue();
   }
 
   @Test

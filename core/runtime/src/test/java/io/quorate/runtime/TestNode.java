@@ -175,6 +175,12 @@ final class TestNode {
     return crash();
   }
 
+  /// Crashes, and starts again after another process has appended these records.
+  TestNode crashAndAppend(LogRecord... records) {
+    write(List.of(records));
+    return crash();
+  }
+
   /// Loses everything but what is durable, and starts again.
   TestNode crash() {
     crashWithoutRunning().run();

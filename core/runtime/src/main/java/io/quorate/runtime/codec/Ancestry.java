@@ -113,6 +113,35 @@ public record Ancestry(SortedMap<NodeId, Runs> byMember) {
     return endsBefore(other);
   }
 
+  /// Whether it knows of later starts of some member than the other disk does, but not how the run
+  /// has ended that the other disk has seen last. A rollback may lie in between.
+  public boolean hasGapAfter(Ancestry other) {
+    return byMember.entrySet().stream()
+        .anyMatch(own ->
+            other
+                .ofDisk(own)
+                .map(theirs -> theirs.last.start())
+                .filter(start -> start < own.getValue().last.start())
+                .filter(start -> own.getValue().marks().noneMatch(mark -> mark.start() == start))
+                .isPresent());
+  }
+
+  /// With the earlier runs of each member whose last run here the other disk knows, too. Disks of
+  /// release 0.5 remember only their own.
+  public Ancestry completedBy(Ancestry other) {
+    SortedMap<NodeId, Runs> completed = new TreeMap<>(byMember);
+    for (Map.Entry<NodeId, Runs> own : byMember.entrySet()) {
+      Runs runs = own.getValue();
+      other
+          .ofDisk(own)
+          .filter(theirs -> runs.ended.isEmpty() && theirs.marks().anyMatch(runs.last::isOfRun))
+          .map(theirs ->
+              theirs.ended.stream().filter(end -> end.start() < runs.last.start()).toList())
+          .ifPresent(ended -> completed.put(own.getKey(), new Runs(runs.disk, ended, runs.last)));
+    }
+    return new Ancestry(completed);
+  }
+
   private Optional<Runs> ofDisk(Map.Entry<NodeId, Runs> member) {
     return Optional.ofNullable(byMember.get(member.getKey()))
         .filter(runs -> runs.disk == member.getValue().disk);

@@ -63,6 +63,7 @@ public sealed interface PeerMessage {
     return switch (this) {
       case Version _,
           VersionReport _,
+          AncestryReport _,
           DiskRebuildRequest _,
           InventoryRequest _,
           InventoryResponse _,
@@ -74,7 +75,6 @@ public sealed interface PeerMessage {
       case StatePart part -> part.appliedIndex() != StatePart.NO_STATE && part.appliedIndex() != 0;
       case NodeHeartbeat _,
           Marks _,
-          AncestryReport _,
           Incarnations _,
           Addresses _,
           WakeRequest _,

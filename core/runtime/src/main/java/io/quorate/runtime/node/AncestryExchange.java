@@ -1,17 +1,20 @@
 package io.quorate.runtime.node;
 
+import io.quorate.net.Lane;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.Mark;
+import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.peer.ClusterUpgrade;
 import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.peer.Marks;
-import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.version.Format;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,23 +33,30 @@ final class AncestryExchange {
   private final ClusterUpgrade upgrade;
   private final KnownPeers knownPeers;
   private final Marks marks;
-  private final Outbox outbox;
+  private final Ports.Network network;
   private final Introductions introductions;
 
   /// The peers whose last ancestry has yielded to this node's.
   private final Set<NodeId> olderPeers = new TreeSet<>();
 
+  /// The peers whose connection had no room for the last ancestry.
+  private final Set<NodeId> untold = new TreeSet<>();
+
   /// How many runs this node knew when it last told all peers.
   private int runsSent;
 
   AncestryExchange(
-      NodeContext context, RecoveredState recovery, Peers peers, Introductions introductions) {
+      NodeContext context,
+      Ports.Network network,
+      RecoveredState recovery,
+      Peers peers,
+      Introductions introductions) {
     this.self = context.self();
     this.recovery = recovery;
     this.upgrade = peers.upgrade();
     this.knownPeers = peers.knownPeers();
     this.marks = peers.marks();
-    this.outbox = peers.outbox();
+    this.network = network;
     this.introductions = introductions;
   }
 
@@ -72,15 +82,22 @@ final class AncestryExchange {
   void run() {
     if (runsSent != marks.runCount() && isAllowed()) {
       runsSent = marks.runCount();
-      PeerMessage message = new PeerMessage.AncestryReport(own());
-      knownPeers.contacted().forEach(peer -> outbox.send(peer, message));
+      knownPeers.contacted().forEach(this::sendTo);
+    } else if (!untold.isEmpty()) {
+      List.copyOf(untold).forEach(this::sendTo);
     }
   }
 
-  /// To be called before anything else is sent to a peer.
+  /// To be called before anything else is sent to a peer. The message does not wait in the outbox,
+  /// which drops frames while the disk stalls.
   void sendTo(NodeId peer) {
+    untold.remove(peer);
     if (isAllowed()) {
-      outbox.send(peer, new PeerMessage.AncestryReport(own()));
+      PeerCodec codec = new PeerCodec();
+      codec.add(new PeerMessage.AncestryReport(own()));
+      if (!network.send(peer, codec.finish(), Lane.URGENT) && network.isBacklogged(peer)) {
+        untold.add(peer);
+      }
     }
   }
 

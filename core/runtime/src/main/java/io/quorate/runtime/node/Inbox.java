@@ -90,9 +90,7 @@ final class Inbox {
     boolean isHeartbeat = false;
     try {
       for (PeerMessage message : PeerCodec.decode(frame)) {
-        if (ancestry.ignores(from)
-            && message.isSentByMember()
-            && !(message instanceof PeerMessage.AncestryReport)) {
+        if (ancestry.ignores(from) && message.isSentByMember()) {
           continue;
         }
         isHeartbeat |= message.isSentByMember();

@@ -42,6 +42,7 @@ import io.quorate.wal.LogRecord;
 import io.quorate.wal.snapshot.FileReference;
 import io.quorate.wal.snapshot.Snapshot;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,7 +127,7 @@ public final class Node {
     this.registers = new RegisterGroups(context, recovery, log, peers.outbox());
     this.introductions =
         new Introductions(context, recovery, ports.snapshots(), log, peers, replicas);
-    this.ancestry = new AncestryExchange(context, recovery, peers, introductions);
+    this.ancestry = new AncestryExchange(context, ports.network(), recovery, peers, introductions);
     this.commitIndexes = new CommitIndexes(context, log, peers.upgrade());
     this.compaction =
         new LogCompaction(
@@ -184,10 +185,7 @@ public final class Node {
     Engine engine =
         recovered
             .map(known -> known.log().start(self, kind, options.engineOptions(), forgotten))
-            .orElseGet(() ->
-                isReturning
-                    ? kind.rejoin(self, options.engineOptions(), forgotten)
-                    : kind.found(self, options.engineOptions(), founders));
+            .orElseGet(() -> kind.rejoin(self, options.engineOptions(), firstMembers, forgotten));
     List<LogRecord> beginning =
         recovered
             .map(known -> known.log().newBeginning(log.codec()))
@@ -285,10 +283,13 @@ public final class Node {
   ///
   /// @param settledIndex see [Engine#forget]
   /// @return false if nothing was changed: the node has no replica, the replica knows that the
-  ///   group needs it, or the cluster version is before 0.5
+  ///   group needs it or [may have its best log][#mayHaveBestLog], or the cluster version is before
+  ///   0.5
   public boolean release(long group, long settledIndex) {
     Optional<ForgottenLog> forgotten = forget(group, settledIndex);
-    if (forgotten.isEmpty() || !ReleaseRecords.areAllowedAt(clusterVersion())) {
+    if (forgotten.isEmpty()
+        || !ReleaseRecords.areAllowedAt(clusterVersion())
+        || mayHaveBestLog(group)) {
       return false;
     }
     Optional<Replica<?, ?>> replica = replicas.remove(group);
@@ -296,6 +297,22 @@ public final class Node {
     releasedFiles.delete(group, () -> replica.filter(Replica::hasBackgroundWork).isPresent());
     left(group, replica);
     return true;
+  }
+
+  /// After older copies have resumed, the caller may know of a move that the group itself has
+  /// forgotten. So a member keeps its log until the group has decided something since.
+  private boolean mayHaveBestLog(long group) {
+    Optional<ForgottenLog> forgotten = recovery.releases().forgotten(group);
+    if (forgotten.isEmpty() || resumption().isEmpty()) {
+      return false;
+    }
+    return replicas
+        .get(group)
+        .map(replica -> replica.copy(WriteFilter.ALL_COMMANDS, Collections.emptySortedSet()))
+        .or(() -> recovery.copy(self, group, WriteFilter.ALL_COMMANDS, 1))
+        .filter(copy -> copy.members().isMember(self))
+        .filter(copy -> copy.committed().epoch() < forgotten.get().nextEpoch())
+        .isPresent();
   }
 
   private Optional<ForgottenLog> forget(long group, long settledIndex) {

@@ -31,7 +31,9 @@ public sealed interface CopyVerdict {
   /// The copy takes part again with its logs ([Resumption]).
   ///
   /// @param forgotten by group
-  record Resume(SortedMap<Long, ForgottenLog> forgotten) implements CopyVerdict {}
+  /// @param released the groups that go on without its log
+  record Resume(SortedMap<Long, ForgottenLog> forgotten, SortedSet<Long> released)
+      implements CopyVerdict {}
 
   /// The cluster works, but may lack writes of the copy. The copy is kept until an operator acts.
   ///
@@ -75,11 +77,15 @@ public sealed interface CopyVerdict {
   private static CopyVerdict withCopies(Disk own, List<Resumption> groups) {
     SortedMap<Long, String> findings = new TreeMap<>();
     SortedMap<Long, ForgottenLog> forgotten = new TreeMap<>();
+    SortedSet<Long> released = new TreeSet<>();
     for (Resumption group : groups) {
+      if (group.releases(own)) {
+        released.add(group.group());
+      }
       group.objection().ifPresent(reason -> findings.put(group.group(), reason));
       forgotten.put(group.group(), group.forgottenBy(own));
     }
-    return findings.isEmpty() ? new Resume(forgotten) : new Conflict(findings);
+    return findings.isEmpty() ? new Resume(forgotten, released) : new Conflict(findings);
   }
 
   private static CopyVerdict withoutCopies(

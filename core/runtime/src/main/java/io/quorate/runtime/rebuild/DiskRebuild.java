@@ -4,7 +4,6 @@ import io.quorate.bytes.Backoff;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Parcel;
 import io.quorate.net.HostPort;
-import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.StateMachine;
@@ -42,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -368,7 +366,7 @@ public final class DiskRebuild {
     if (peers.allMembersHaveAnswered()) {
       groups.listed(peers.takeAnswers());
     }
-    Optional<SortedMap<Long, ForgottenLog>> resumption =
+    Optional<CopyVerdict.Resume> resumption =
         comparison.flatMap(InventoryExchange::resumption).filter(_ -> mayResume());
     if (resumption.isPresent()) {
       resume(resumption.get());
@@ -483,10 +481,12 @@ public final class DiskRebuild {
     return !isOverwriting && ReleaseRecords.areAllowedAt(peers.clusterVersion());
   }
 
-  private void resume(SortedMap<Long, ForgottenLog> forgotten) {
+  private void resume(CopyVerdict.Resume verdict) {
     writingLog = true;
-    Set<Long> stored = damage.olderCopy().orElseThrow().groups().keySet();
-    forgotten.forEach((group, log) -> releases.addForgotten(group, log, stored.contains(group)));
+    verdict
+        .forgotten()
+        .forEach(
+            (group, log) -> releases.addForgotten(group, log, verdict.released().contains(group)));
     RecordCodec codec = new RecordCodec();
     // In this order a crash cannot leave a copy that takes part, but has not recorded the rest.
     List<LogRecord> records = new ArrayList<>(releases.encode(codec));

@@ -1,6 +1,5 @@
 package io.quorate.runtime.rebuild;
 
-import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.multipaxos.Quorums;
 import io.quorate.runtime.EngineKind;
@@ -111,14 +110,14 @@ final class InventoryExchange {
     return verdict instanceof CopyVerdict.Rebuild;
   }
 
-  /// What the copy has to remember of each group, if it may take part again. With flexible quorums,
-  /// an election may not need all keepers.
-  Optional<SortedMap<Long, ForgottenLog>> resumption() {
+  /// Present if the copy may take part again. With flexible quorums, an election may not need all
+  /// keepers.
+  Optional<CopyVerdict.Resume> resumption() {
     boolean isFlexible =
         options.engine() instanceof EngineKind.MultiPaxos(var quorums)
             && !quorums.equals(Quorums.MAJORITIES);
-    return verdict instanceof CopyVerdict.Resume(var forgotten) && !isFlexible
-        ? Optional.of(forgotten)
+    return verdict instanceof CopyVerdict.Resume resume && !isFlexible
+        ? Optional.of(resume)
         : Optional.empty();
   }
 

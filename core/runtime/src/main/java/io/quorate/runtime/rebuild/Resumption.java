@@ -33,7 +33,7 @@ final class Resumption {
   private final List<Disk> all;
   private final Disks disks;
 
-  /// The most advanced log. It names the members.
+  /// The most advanced log that is of one history with the running members. It names the members.
   private final GroupCopy best;
 
   private final List<Disk> keepers = new ArrayList<>();
@@ -43,7 +43,15 @@ final class Resumption {
     this.group = group;
     this.all = all;
     this.disks = disks;
-    this.best = mostAdvanced(all).flatMap(disk -> disk.copyOf(group)).orElseThrow();
+    List<Disk> compatible =
+        all.stream()
+            .filter(disk ->
+                !disk.inventory().isCopy()
+                    || all.stream()
+                        .filter(other -> !other.inventory().isCopy())
+                        .allMatch(other -> disks.areCompatible(group, disk, other)))
+            .toList();
+    this.best = mostAdvanced(compatible).flatMap(disk -> disk.copyOf(group)).orElseThrow();
     List<Disk> voters = all.stream().filter(disk -> members().isVoter(disk.node())).toList();
     voters.stream().filter(this::votesFreely).forEach(keepers::add);
     voters.stream()
@@ -70,6 +78,9 @@ final class Resumption {
   /// Why the copies must not take part with their logs.
   Optional<String> objection() {
     for (Disk disk : all) {
+      if (releases(disk)) {
+        continue;
+      }
       for (Disk keeper : keepers) {
         if (!disks.areCompatible(group, keeper, disk)) {
           return Optional.of(
@@ -85,6 +96,19 @@ final class Resumption {
       }
     }
     return isRaft() || !isNeeded() ? Optional.empty() : changedMembers();
+  }
+
+  /// Whether a copy gives up its log: a keeper has all its writes, and the copy is no member any
+  /// more, or has held elections of its own in a group that does not need it.
+  boolean releases(Disk copy) {
+    if (!copy.inventory().isCopy() || copy.copyOf(group).isEmpty() || keepers.contains(copy)) {
+      return false;
+    }
+    boolean hasForked =
+        keepers.stream().anyMatch(keeper -> !disks.areCompatible(group, keeper, copy));
+    return (hasForked ? !isNeeded() : !members().isMember(copy.node()))
+        && keepers.stream()
+            .anyMatch(keeper -> disks.compare(group, keeper, copy).firstIsComplete());
   }
 
   /// Members that run keep their own entries by the rules of the protocol.

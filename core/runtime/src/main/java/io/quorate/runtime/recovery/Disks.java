@@ -1,6 +1,7 @@
 package io.quorate.runtime.recovery;
 
 import io.quorate.protocol.NodeId;
+import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.GroupCopy.Position;
 import io.quorate.runtime.codec.GroupCopy.Tip;
@@ -29,8 +30,8 @@ import java.util.TreeSet;
 ///
 /// A rollback is followed by a start, and so by a new run. Entries are therefore of one history if
 /// they were stored in the same runs of all members, or in runs that a *current* disk remembers. A
-/// disk is current unless its [ancestry][io.quorate.runtime.codec.Ancestry] or its own log says
-/// that it is an older copy.
+/// disk is current if it is not marked as an older copy, and its [Ancestry] includes all that the
+/// other disks remember.
 public final class Disks {
   /// Two disks may be of the same node, if one is a copy of the other.
   public record Disk(NodeId node, Inventory inventory) {
@@ -39,6 +40,7 @@ public final class Disks {
     }
   }
 
+  private final Set<Disk> older = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Set<Disk> current = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /// The runs that current disks remember.
@@ -47,7 +49,15 @@ public final class Disks {
   /// @param all the more there are, the fewer comparisons end as unknown
   public Disks(List<Disk> all) {
     for (Disk disk : all) {
-      if (!disk.inventory.isCopy() && all.stream().noneMatch(other -> isOlder(disk, other))) {
+      Ancestry own =
+          all.stream()
+              .map(other -> other.inventory.ancestry())
+              .reduce(disk.inventory.ancestry(), Ancestry::completedBy);
+      if (disk.inventory.isCopy() || all.stream().anyMatch(other -> yields(disk, own, other))) {
+        older.add(disk);
+      } else if (all.stream()
+          .filter(other -> !other.inventory.isCopy())
+          .noneMatch(other -> own.hasGapAfter(other.inventory.ancestry()))) {
         current.add(disk);
         currentRuns.addAll(disk.inventory.knownRuns());
       }
@@ -55,15 +65,15 @@ public final class Disks {
   }
 
   /// Of two runs with the same number, a disk that is marked as a copy does not know the original.
-  private static boolean isOlder(Disk disk, Disk other) {
+  private static boolean yields(Disk disk, Ancestry own, Disk other) {
     return other.inventory.isCopy()
-        ? disk.inventory.ancestry().endsBefore(other.inventory.ancestry())
-        : disk.inventory.ancestry().yieldsTo(disk.node, other.node, other.inventory.ancestry());
+        ? own.endsBefore(other.inventory.ancestry())
+        : own.yieldsTo(disk.node, other.node, other.inventory.ancestry());
   }
 
   /// Whether a disk has been rolled back, or has continued with one that was.
   public boolean isOlderCopy(Disk disk) {
-    return !current.contains(disk);
+    return older.contains(disk);
   }
 
   /// A disk that has no copy of the group has no writes.

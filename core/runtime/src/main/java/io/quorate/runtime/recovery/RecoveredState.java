@@ -345,17 +345,24 @@ public final class RecoveredState {
   /// @param writesMax how many of the last writes of each group to list
   public SortedMap<Long, GroupCopy> copies(NodeId self, WriteFilter filter, int writesMax) {
     SortedMap<Long, GroupCopy> copies = new TreeMap<>();
-    groups.forEach((group, found) ->
-        found.log.ifPresent(log ->
-            copies.put(
-                group,
-                LogSummary.of(
-                    log.kind().name(),
-                    log.start(self, log.kind(), EngineOptions.DEFAULT),
-                    command -> filter.isWrite(group, command),
-                    writesMax,
-                    index -> entryRuns.at(group, index)))));
+    groups
+        .keySet()
+        .forEach(group ->
+            copy(self, group, filter, writesMax).ifPresent(copy -> copies.put(group, copy)));
     return copies;
+  }
+
+  /// One of the [#copies].
+  public Optional<GroupCopy> copy(NodeId self, long group, WriteFilter filter, int writesMax) {
+    return Optional.ofNullable(groups.get(group))
+        .flatMap(found -> found.log)
+        .map(log ->
+            LogSummary.of(
+                log.kind().name(),
+                log.start(self, log.kind(), EngineOptions.DEFAULT),
+                command -> filter.isWrite(group, command),
+                writesMax,
+                index -> entryRuns.at(group, index)));
   }
 
   /// Describes the disk of a node that does not run. See [#copies].

@@ -91,9 +91,11 @@ public final class ReleaseRecords {
     };
   }
 
-  /// The node has forgotten entries of a group, but keeps those that it has. What it had forgotten
-  /// before still counts.
-  public void addForgotten(long group, ForgottenLog log, boolean hasLog) {
+  /// The node has forgotten entries of a group. What it had forgotten before still counts.
+  ///
+  /// @param releases whether the node gives up its replica. One that never had a replica may still
+  ///   found the group
+  public void addForgotten(long group, ForgottenLog log, boolean releases) {
     ForgottenLog before = forgotten(group).orElse(ForgottenLog.NONE);
     ForgottenLog end =
         Collections.max(
@@ -103,7 +105,9 @@ public final class ReleaseRecords {
     long nextEpoch = Math.max(before.nextEpoch(), log.nextEpoch());
     add(
         new GroupReleased(
-            group, new ForgottenLog(nextEpoch, end.lastTerm(), end.lastIndex()), hasLog));
+            group,
+            new ForgottenLog(nextEpoch, end.lastTerm(), end.lastIndex()),
+            !releases && !isAbsent(group)));
   }
 
   public List<LogRecord> encode(RecordCodec codec) {

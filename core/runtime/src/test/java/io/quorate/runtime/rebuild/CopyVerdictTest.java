@@ -125,8 +125,31 @@ class CopyVerdictTest {
         .isInstanceOf(CopyVerdict.Conflict.class);
   }
 
+  /// It has elected itself at each start, although the group has grown since the copy was made.
+  @Test
+  void a_former_only_voter_does_not_hold_up_a_group_that_has_its_writes() {
+    TestDisk former = copy(1).with(OLD).with(2, voters(1), "1 1:a * 2 3 !");
+    TestDisk two = current(2).with(OLD).with(2, voters(1, 2, 3), "1 1:a 1:b 2 !");
+    TestDisk three = current(3).with(OLD).with(2, voters(1, 2, 3), "1 1:a 1:b 2 !");
+    assertThat(verdict(former, two, three)).isEqualTo(new CopyVerdict.Rebuild());
+    assertThat(verdict(former.with(3, voters(1), OLD), two, three))
+        .isInstanceOfSatisfying(
+            CopyVerdict.Resume.class, resume -> assertThat(resume.released()).containsExactly(2L));
+  }
+
+  @Test
+  void a_copy_releases_a_group_that_has_moved_away() {
+    assertThat(
+            verdict(
+                copy(1).with(OLD).with(2, voters(1, 2), OLD),
+                copy(2).with(OLD).with(2, voters(2, 3), NEWER),
+                current(3).with(OLD).with(2, voters(2, 3), NEWEST)))
+        .isInstanceOfSatisfying(
+            CopyVerdict.Resume.class, resume -> assertThat(resume.released()).containsExactly(2L));
+  }
+
   private static CopyVerdict resume(Map<Long, ForgottenLog> forgotten) {
-    return new CopyVerdict.Resume(new TreeMap<>(forgotten));
+    return new CopyVerdict.Resume(new TreeMap<>(forgotten), new TreeSet<>());
   }
 
   private static CopyVerdict verdict(TestDisk... disks) {

@@ -9,6 +9,7 @@ import static io.quorate.runtime.recovery.TestDisk.current;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.runtime.codec.Mark;
 import io.quorate.runtime.recovery.Comparison.Relation;
 import io.quorate.runtime.recovery.Disks.Disk;
 import java.util.List;
@@ -103,6 +104,29 @@ class DisksTest {
     assertThat(compare(current(1).with("1 1:a"), current(2)).relation())
         .isEqualTo(FIRST_CONTAINS_SECOND);
     assertThat(compare(current(1).with("1 2"), current(2)).relation()).isEqualTo(EQUAL);
+  }
+
+  /// Release 0.5 stores no runs of other members, and later ones only the last.
+  @Test
+  void a_disk_that_cannot_rule_out_a_rollback_is_not_trusted() {
+    String later = "1 1:a * 2 2:x 2:y ]";
+    Mark seen = new Mark(1, 10, 500);
+    Mark next = new Mark(2, 20, 5);
+    TestDisk witness = current(3).with("1 1:a 1:b !").remembering(seen);
+    assertThat(compare(current(2).with(later).remembering(seen, next), witness).firstIsComplete())
+        .isTrue();
+    assertThat(compare(current(2).with(later).remembering(next), witness).relation())
+        .isEqualTo(Relation.UNKNOWN);
+  }
+
+  @Test
+  void the_disk_of_a_member_shows_how_its_earlier_runs_have_ended() {
+    Mark next = new Mark(2, 20, 5);
+    Disk follower = current(2).remembering(next).build();
+    Disk witness = current(3).remembering(new Mark(1, 10, 500)).build();
+    Disk rolledBack = current(1).remembering(new Mark(1, 10, 300), next).build();
+    assertThat(new Disks(List.of(follower, witness)).isOlderCopy(follower)).isFalse();
+    assertThat(new Disks(List.of(follower, witness, rolledBack)).isOlderCopy(follower)).isTrue();
   }
 
   private static Comparison compare(TestDisk first, TestDisk second) {

@@ -18,9 +18,11 @@ import io.quorate.protocol.raft.HardState;
 import io.quorate.runtime.codec.Ancestry;
 import io.quorate.runtime.codec.GroupCopy;
 import io.quorate.runtime.codec.Inventory;
+import io.quorate.runtime.codec.Mark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -47,6 +49,7 @@ public final class TestDisk {
   private final SortedMap<Long, GroupCopy> groups = new TreeMap<>();
   private final SortedSet<Long> abstentions = new TreeSet<>();
   private final SortedSet<Long> dropped = new TreeSet<>();
+  private Ancestry ancestry = new Ancestry(new TreeMap<>());
   private EngineName engine = EngineName.RAFT;
   private int writesMax = Integer.MAX_VALUE;
 
@@ -76,6 +79,16 @@ public final class TestDisk {
   /// For the logs that are added later.
   public TestDisk listing(int writes) {
     writesMax = writes;
+    return this;
+  }
+
+  /// The runs of node 1. All but the last have ended.
+  public TestDisk remembering(Mark... runs) {
+    List<Mark> ended = List.of(runs).subList(0, runs.length - 1);
+    ancestry =
+        new Ancestry(
+            new TreeMap<>(
+                Map.of(new NodeId(1), new Ancestry.Runs(7, ended, runs[runs.length - 1]))));
     return this;
   }
 
@@ -165,11 +178,6 @@ public final class TestDisk {
     return new Disks.Disk(
         node,
         new Inventory(
-            isCopy,
-            new Ancestry(new TreeMap<>()),
-            new TreeSet<>(List.of(FIRST_RUN)),
-            groups,
-            abstentions,
-            dropped));
+            isCopy, ancestry, new TreeSet<>(List.of(FIRST_RUN)), groups, abstentions, dropped));
   }
 }

@@ -77,6 +77,13 @@ final class CopiedCluster {
     Collections.shuffle(machines, random);
   }
 
+  /// Founds one more group on three members.
+  void createGroup() {
+    groups.put(
+        groups.lastKey() + 1, Configuration.of(some(3).stream().map(each -> each.id).toList()));
+    machines.forEach(CopiedMachine::hostGroups);
+  }
+
   /// So many machines, in a random order.
   List<CopiedMachine> some(int count) {
     List<CopiedMachine> all = new ArrayList<>(machines);

@@ -187,12 +187,25 @@ final class CopiedMachine {
             this::wakeUp);
     node = new Node(id, world.options, ports, intact.recovery());
     node.recordStart(id.value(), 0);
-    for (long group : ownGroups()) {
-      Texts state = new Texts();
-      states.put(group, state);
-      groups.put(group, node.host(group, world.groups.get(group), state));
-    }
+    hostGroups();
     node.startUpgrade();
+  }
+
+  /// Hosts the groups that the running node lacks.
+  void hostGroups() {
+    for (long group : ownGroups()) {
+      if (node != null && !groups.containsKey(group)) {
+        Texts state = new Texts();
+        states.put(group, state);
+        groups.put(group, node.host(group, world.groups.get(group), state));
+      }
+    }
+  }
+
+  /// Whether each replica knows that it votes.
+  boolean votesInAllGroups() {
+    return groups.values().stream()
+        .allMatch(group -> group.status().engine().configuration().isVoter(id));
   }
 
   void kill() {

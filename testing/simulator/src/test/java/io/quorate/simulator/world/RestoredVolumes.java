@@ -77,6 +77,9 @@ public final class RestoredVolumes {
       }
       requireStateOf(machine);
       copies.put(machine.id, machine.disk.copy());
+      if (story != Story.FORK && random.nextInt(4) == 0) {
+        cluster.createGroup();
+      }
     }
     cluster.write();
     cluster.lagging = Optional.empty();
@@ -126,6 +129,7 @@ public final class RestoredVolumes {
     }
     for (CopiedMachine machine : machines) {
       Set<String> missing = machine.lacks(required);
+      SERVES.require(machine.votesInAllGroups(), "node %s does not know its members", machine.id);
       KEPT.require(missing.isEmpty(), "node %s lacks the commands %s", machine.id, missing);
       KEPT.require(
           story != Story.ONE_COPY || !machine.hasResumed(), "a single copy has kept its log");

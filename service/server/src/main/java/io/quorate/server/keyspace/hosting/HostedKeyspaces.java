@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -298,6 +299,7 @@ public final class HostedKeyspaces implements Keyspaces {
     Map<String, Keyspace> before = hosted;
     Map<String, Keyspace> next = new LinkedHashMap<>();
     next.put(DEFAULT, Objects.requireNonNull(before.get(DEFAULT)));
+    Set<Long> unhosted = node.unhosted();
     for (KeyspaceEntry entry : now.entries()) {
       Keyspace known = before.get(entry.name());
       if (known != null && known.entry().group() == entry.group()) {
@@ -305,7 +307,8 @@ public final class HostedKeyspaces implements Keyspaces {
         if (!tryRelease(entry)) {
           next.put(entry.name(), known);
         }
-      } else if (isHolder(entry) && !node.hasDropped(entry.group())) {
+      } else if ((isHolder(entry) || isStillNeeded(entry, unhosted))
+          && !node.hasDropped(entry.group())) {
         LOG.info(
             "{} keyspace {} (group {}, {})",
             entry.placement().isMoving() ? "receiving" : "created",
@@ -354,6 +357,11 @@ public final class HostedKeyspaces implements Keyspaces {
 
   private boolean isHolder(KeyspaceEntry entry) {
     return entry.placement().isHeldBy(cluster.status().engine().self());
+  }
+
+  /// Whether a stored replica has to take part, although its keyspace has moved away.
+  private boolean isStillNeeded(KeyspaceEntry entry, Set<Long> unhosted) {
+    return isRegistered && unhosted.contains(entry.group()) && !tryRelease(entry);
   }
 
   /// Deletes the replica of a keyspace that has moved away. Before the registration, the catalogue
