@@ -202,6 +202,10 @@
 # Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all servers.
 #quorate-lease-drift-percent: 0
 
+# By how much revisions are increased after --force-new-cluster, and when the cluster continues
+# from older copies of its disks. Older revisions count as compacted.
+#bump-revision: 1000000000
+
 # Preference of this server as a leader. A leader with a lower priority transfers its leadership to
 # this server.
 #quorate-leader-priority: 0

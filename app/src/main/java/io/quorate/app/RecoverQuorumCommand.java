@@ -8,6 +8,7 @@ import io.quorate.server.QuorumRecovery;
 import io.quorate.server.QuorumRecovery.OtherMember;
 import io.quorate.server.SurvivorComparison;
 import io.quorate.server.SurvivorComparison.Survivor;
+import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.testkit.CheckFailedException;
 import io.quorate.transaction.InterruptedTransactions;
 import io.quorate.transaction.InterruptedTransactions.Interrupted;
@@ -70,6 +71,15 @@ final class RecoverQuorumCommand extends OfflineCommand {
               + " refuses if one may have writes of clients that --data-dir lacks.")
   private List<Path> compared = List.of();
 
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "COUNT",
+      description =
+          "By how much the revision of each keyspace is increased (default: ${DEFAULT-VALUE}). Older"
+              + " revisions count as compacted. With 0, revisions and history stay: only if no"
+              + " write is lost.")
+  private long addedRevisions = 1_000_000_000;
+
   @Option(names = "--yes", description = "Recover. Without it, nothing changes.")
   private boolean yes;
 
@@ -114,12 +124,17 @@ final class RecoverQuorumCommand extends OfflineCommand {
 
   @Override
   public Integer call() throws IOException {
+    requireAtLeast(0, "--bump-revision", addedRevisions);
+    if (addedRevisions > KeyspaceUpload.REVISION_MAX) {
+      throw usageError("--bump-revision %d is too large".formatted(addedRevisions));
+    }
     PrintWriter out = json ? err() : out();
     try (QuorumRecovery recovery = QuorumRecovery.open(log())) {
       List<OtherMember> others = recovery.others();
       List<Interruption> transactions =
           recovery.transactions().stream().map(Interruption::of).toList();
       List<String> report = new ArrayList<>(recovery.plan(others));
+      report.add(recovery.planOfRevisions(addedRevisions));
       report.addAll(table(transactions));
       List<String> objections = new ArrayList<>();
       recovery.objection(others, othersAreLost).ifPresent(objections::add);
@@ -139,7 +154,7 @@ final class RecoverQuorumCommand extends OfflineCommand {
         throw new CheckFailedException("refused: " + objections.getFirst());
       }
       if (yes) {
-        recovery.execute(folder(), "quorate recover-quorum", intention(report));
+        recovery.execute(folder(), "quorate recover-quorum", intention(report), addedRevisions);
         out.printf(
             "Recovered; see %s. Start the server as before, then add members with 'etcdctl member"
                 + " add'.%n",

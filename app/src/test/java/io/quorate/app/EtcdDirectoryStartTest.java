@@ -203,8 +203,11 @@ class EtcdDirectoryStartTest {
       members.forEach(each -> each.destroyForcibly().onExit().join());
     }
     assertThatThrownBy(() -> start(0)).hasMessageContaining("a member of an etcd cluster");
-    try (EtcdServer server = start(0, "--force-new-cluster")) {
+    try (EtcdServer server = start(0, "--force-new-cluster", "--bump-revision=500")) {
       assertThat(read(server, 0).value().toUtf8()).isEqualTo("acknowledged");
+      try (EtcdClient client = EtcdClient.of(endpoint(0), TIMEOUT)) {
+        assertThat(client.status().revision()).isEqualTo(502);
+      }
     }
   }
 

@@ -51,7 +51,10 @@ import picocli.CommandLine.Parameters;
       "",
       "The options are those of 'etcdutl snapshot restore'. Clients may have seen later revisions"
           + " than the backup has. So the revision is increased by one billion, and the"
-          + " history before that is compacted: watches then restart instead of missing changes."
+          + " history before that is compacted: watches then restart instead of missing changes.",
+      "",
+      "A second restore does not know the revisions of the first. If clients have used that cluster,"
+          + " add its highest revision to --bump-revision."
     },
     footer = {
       "",

@@ -146,6 +146,11 @@ public sealed interface Command {
     }
   }
 
+  /// Continues at a later revision and compacts the history, because clients may have seen the
+  /// revisions before it with another content. It has no effect on a store that has reached the
+  /// revision, so it may be repeated.
+  record SkipRevisions(long revision) implements Command {}
+
   /// From now on only the sender lets leases expire.
   record TakeOverLeases() implements Command {}
 

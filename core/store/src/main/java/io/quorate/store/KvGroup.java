@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 public final class KvGroup {
   private final Sessions<KvStateMachine, KvResult> sessions;
   private final Group<Sessions<KvStateMachine, KvResult>, SessionResult<KvResult>> group;
+  private final RevisionFloor floor = new RevisionFloor(this);
 
   private KvGroup(
       Sessions<KvStateMachine, KvResult> sessions,
@@ -61,11 +62,30 @@ public final class KvGroup {
     return sessions;
   }
 
+  /// The methods with a callback observe it. Those who write through [#group] must do that, too.
+  public RevisionFloor floor() {
+    return floor;
+  }
+
+  private <R> void aboveFloor(Runnable request, Consumer<Outcome<R>> reply) {
+    if (floor.isReached()) {
+      request.run();
+    } else {
+      floor.reach(request, reply);
+    }
+  }
+
+  /// A weaker read may return an old state.
+  private boolean needsFloor(Consistency consistency) {
+    return !floor.isReached() && consistency.equals(Consistency.LINEARIZABLE);
+  }
+
   // ---- commands
 
   /// Executes a command once.
   public void submit(Command command, Consumer<Outcome<KvResult>> reply) {
-    group.submit(encode(command), outcome -> reply.accept(executed(outcome)));
+    aboveFloor(
+        () -> group.submit(encode(command), outcome -> reply.accept(executed(outcome))), reply);
   }
 
   /// As [#submit(Command, Consumer)].
@@ -76,7 +96,11 @@ public final class KvGroup {
   /// As [#submit(Command, Consumer)], for a command that may be executed more than once without
   /// harm; see [Group#submitIdempotent].
   public void submitIdempotent(Command command, Consumer<Outcome<KvResult>> reply) {
-    group.submitIdempotent(encode(command), attempts -> reply.accept(executed(attempts.last())));
+    aboveFloor(
+        () ->
+            group.submitIdempotent(
+                encode(command), attempts -> reply.accept(executed(attempts.last()))),
+        reply);
   }
 
   private static Outcome<KvResult> executed(Outcome<SessionResult<KvResult>> outcome) {
@@ -98,7 +122,11 @@ public final class KvGroup {
   /// See [Group#query(Consistency, Function, Consumer)].
   public <A> void query(
       Consistency consistency, Function<KvStore, A> question, Consumer<Outcome<A>> reply) {
-    group.query(consistency, _ -> question.apply(replica().store()), reply);
+    if (needsFloor(consistency)) {
+      floor.reach(() -> query(consistency, question, reply), reply);
+    } else {
+      group.query(consistency, _ -> question.apply(replica().store()), reply);
+    }
   }
 
   /// See [Group#query(Consistency, Function)].
@@ -113,6 +141,10 @@ public final class KvGroup {
       Predicate<KvStore> awaited,
       BiFunction<KvStore, Staleness, A> question,
       Consumer<Outcome<A>> reply) {
+    if (needsFloor(consistency)) {
+      floor.reach(() -> queryWhen(consistency, awaited, question, reply), reply);
+      return;
+    }
     group.queryWhen(
         consistency,
         _ -> awaited.test(replica().store()),

@@ -98,7 +98,7 @@ public final class InterruptedTransactions {
   /// Returns the state machine to which a keyspace's log is to be applied.
   ///
   /// @param group the number of its group
-  public Sessions<?, KvResult> replay(String keyspace, long group) {
+  public Sessions<KvStateMachine, KvResult> replay(String keyspace, long group) {
     ReplayedKeyspace replayed = new ReplayedKeyspace(keyspace, new NodeId(group));
     keyspaces.put(keyspace, replayed);
     return new KvStateMachine(

@@ -12,9 +12,10 @@ import org.apiguardian.api.API;
 /// @param release its own, such as `0.5`; absent if that is 0.4 or an earlier one, as is `cluster`
 /// @param cluster the cluster version
 /// @param members all members, also the one that has answered
+/// @param timeline changes with every restore and recovery of the cluster; 0 if it has none
 @API(status = INTERNAL)
 public record ClusterVersions(
-    Optional<String> release, Optional<String> cluster, List<Member> members) {
+    Optional<String> release, Optional<String> cluster, List<Member> members, long timeline) {
   /// @param release the last known one
   /// @param pin its pin of the cluster version, if that is below its release
   /// @param takesPart whether it is connected, and negotiates the cluster version
@@ -32,7 +33,8 @@ public record ClusterVersions(
                     given(each.getRelease()),
                     given(each.getPin()),
                     each.getTakesPart()))
-            .toList());
+            .toList(),
+        response.getTimeline());
   }
 
   private static Optional<String> given(String text) {

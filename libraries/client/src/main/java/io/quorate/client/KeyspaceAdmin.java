@@ -142,12 +142,11 @@ public final class KeyspaceAdmin {
             response -> ClusterPlacement.Policy.of(response.getPolicy())));
   }
 
-  /// For `quorate keyspace restore`. Returns the group of the new keyspace.
+  /// For `quorate keyspace restore`.
   @API(status = API.Status.INTERNAL)
-  public long beginRestore(BeginRestoreRequest request) {
+  public BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
     return calls.await(
-        calls.change(
-            KeyspacesGrpc.getBeginRestoreMethod(), request, BeginRestoreResponse::getGroup));
+        calls.change(KeyspacesGrpc.getBeginRestoreMethod(), request, response -> response));
   }
 
   /// For `quorate keyspace restore`. The request is idempotent, so it is repeated like a read.

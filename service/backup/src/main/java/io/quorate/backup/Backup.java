@@ -29,6 +29,12 @@ public interface Backup extends Closeable {
   /// The other keyspaces, if this is the backup of a whole cluster.
   SequencedMap<FurtherKeyspace, ? extends Backup> furtherKeyspaces() throws IOException;
 
+  /// The revisions that the names of keyspaces have used, in the backup of a cluster, as the server
+  /// encodes them; or empty.
+  default Bytes usedRevisions() throws IOException {
+    return Bytes.EMPTY;
+  }
+
   /// The limits and placement rules in the backup of a cluster, as the server encodes them; or
   /// empty.
   default Bytes settings() throws IOException {

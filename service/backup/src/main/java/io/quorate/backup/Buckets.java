@@ -36,6 +36,9 @@ final class Buckets {
   /// Another one, in the backup of a cluster; see [Backup#settings].
   static final Bytes SETTINGS = Bytes.utf8("quorateSettings");
 
+  /// Another one, in the backup of a cluster; see [Backup#usedRevisions].
+  static final Bytes USED_REVISIONS = Bytes.utf8("quorateUsedRevisions");
+
   // In LEASE, the messages have these fields, both varints.
   static final int LEASE_ID_FIELD = 1;
   static final int LEASE_TTL_FIELD = 2;

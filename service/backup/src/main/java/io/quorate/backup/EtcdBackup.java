@@ -227,6 +227,11 @@ public final class EtcdBackup implements Backup {
     return entries(Buckets.META).getOrDefault(Buckets.SETTINGS, Bytes.EMPTY);
   }
 
+  @Override
+  public Bytes usedRevisions() throws IOException {
+    return entries(Buckets.META).getOrDefault(Buckets.USED_REVISIONS, Bytes.EMPTY);
+  }
+
   /// Where the keys come from. Empty if etcd has written the file, or if a release before 0.6 has
   /// written it with only one keyspace.
   public Optional<Origin> origin() {

@@ -52,6 +52,7 @@ public final class EtcdBackupWriter implements Closeable {
   private long lastRevision;
   private boolean mayBeBehind;
   private Bytes settings = Bytes.EMPTY;
+  private Bytes usedRevisions = Bytes.EMPTY;
   private Optional<Origin> origin = Optional.empty();
 
   /// Empty for the keyspace of etcd's clients.
@@ -126,6 +127,11 @@ public final class EtcdBackupWriter implements Closeable {
     mayBeBehind = true;
   }
 
+  /// See [Backup#usedRevisions].
+  public void setUsedRevisions(Bytes encoded) {
+    usedRevisions = encoded;
+  }
+
   /// See [Backup#settings].
   public void setSettings(Bytes encoded) {
     settings = encoded;
@@ -167,6 +173,9 @@ public final class EtcdBackupWriter implements Closeable {
       meta.put(Buckets.SCHEDULED_COMPACTION, encoder.toBytes());
     }
     origin.ifPresent(saved -> saved.writeTo(meta));
+    if (!usedRevisions.isEmpty()) {
+      meta.put(Buckets.USED_REVISIONS, usedRevisions);
+    }
     if (!settings.isEmpty()) {
       meta.put(Buckets.SETTINGS, settings);
     }

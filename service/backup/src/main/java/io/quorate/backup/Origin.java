@@ -13,46 +13,56 @@ import java.util.OptionalLong;
 ///
 /// @param keyspace its name
 /// @param cluster its id; empty in the backup of a cluster that a release before 0.6 has written
-public record Origin(String keyspace, OptionalLong cluster) {
+/// @param timeline that of the cluster; empty before cluster version 0.6
+public record Origin(String keyspace, OptionalLong cluster, OptionalLong timeline) {
   /// Describes the keys of a file without an origin.
   public static final String UNKNOWN = "a keyspace of unknown origin";
 
   private static final Bytes KEYSPACE = Bytes.utf8("quorateKeyspace");
   private static final Bytes CLUSTER = Bytes.utf8("quorateCluster");
+  private static final Bytes TIMELINE = Bytes.utf8("quorateTimeline");
 
   public static Origin of(String keyspace, long cluster) {
-    return new Origin(keyspace, OptionalLong.of(cluster));
+    return new Origin(keyspace, OptionalLong.of(cluster), OptionalLong.empty());
+  }
+
+  /// @param id 0 if the cluster has no timeline
+  public Origin withTimeline(long id) {
+    return new Origin(keyspace, cluster, id == 0 ? OptionalLong.empty() : OptionalLong.of(id));
   }
 
   /// A keyspace of which only the name is known.
   static Origin named(String keyspace) {
-    return new Origin(keyspace, OptionalLong.empty());
+    return new Origin(keyspace, OptionalLong.empty(), OptionalLong.empty());
   }
 
   /// Another keyspace of the same cluster.
   Origin withKeyspace(String other) {
-    return new Origin(other, cluster);
+    return new Origin(other, cluster, timeline);
   }
 
   void writeTo(Map<Bytes, Bytes> meta) {
     meta.put(KEYSPACE, Bytes.utf8(keyspace));
     cluster.ifPresent(id -> meta.put(CLUSTER, new Encoder().u64(id).toBytes()));
+    timeline.ifPresent(id -> meta.put(TIMELINE, new Encoder().u64(id).toBytes()));
   }
 
   static Optional<Origin> read(Map<Bytes, Bytes> meta) {
-    Bytes cluster = meta.get(CLUSTER);
     return Optional.ofNullable(meta.get(KEYSPACE))
-        .map(name ->
-            new Origin(
-                name.toUtf8(),
-                cluster == null ? OptionalLong.empty() : OptionalLong.of(cluster.word(0))));
+        .map(name -> new Origin(name.toUtf8(), number(meta, CLUSTER), number(meta, TIMELINE)));
   }
 
-  /// Such as `keyspace orders of cluster 8e9e05c52164694d`.
+  private static OptionalLong number(Map<Bytes, Bytes> meta, Bytes name) {
+    Bytes value = meta.get(name);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value.word(0));
+  }
+
+  /// Such as `keyspace orders of cluster 8e9e05c52164694d on timeline 5d1c3a70e2b9f846`.
   @Override
   public String toString() {
     return "keyspace "
         + keyspace
-        + (cluster.isPresent() ? " of cluster " + Long.toHexString(cluster.getAsLong()) : "");
+        + (cluster.isPresent() ? " of cluster " + Long.toHexString(cluster.getAsLong()) : "")
+        + (timeline.isPresent() ? " on timeline " + Long.toHexString(timeline.getAsLong()) : "");
   }
 }

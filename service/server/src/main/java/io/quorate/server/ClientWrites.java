@@ -11,6 +11,7 @@ import io.quorate.server.cluster.AlarmCommand;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.PlacementCommand;
+import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.transaction.DecisionLogMachine;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class ClientWrites implements WriteFilter {
     return !(command instanceof MemberCommand.FoundCluster
         || command instanceof MemberCommand.Publish
         || command instanceof PlacementCommand.SetZone
+        || command instanceof TimelineCommand
         || command instanceof AlarmCommand);
   }
 
@@ -48,6 +50,7 @@ final class ClientWrites implements WriteFilter {
       case Command.TakeOverLeases _,
           Command.ExpireLease _,
           Command.DeleteUnusedNodes _,
+          Command.SkipRevisions _,
           Command.Compact _ ->
           false;
       case Command.EndTreeSession end -> end.takeover() == 0;

@@ -119,7 +119,7 @@ final class EtcdImport {
                   Optional.of(new LogReplay(directory.log(), database.alarms())),
                   Map.of(),
                   founder,
-                  0,
+                  addedRevisions(),
                   _ -> {})
               .runBeside(origin);
       directory.log().unsupported().forEach(each -> LOG.warn("not imported: {}", each));
@@ -131,6 +131,11 @@ final class EtcdImport {
           result.revision(),
           String.join(", ", founder.cluster().members().keySet()));
     }
+  }
+
+  /// An import is usually a move, which loses no write.
+  private long addedRevisions() {
+    return options.forcesNewCluster() && options.bump().isGiven() ? options.bump().count() : 0;
   }
 
   /// As in etcd, the members are those of the directory, whatever `--initial-cluster` says. Their

@@ -168,7 +168,7 @@ public final class EtcdServer implements AutoCloseable {
     inquirePeriodically();
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
-    HistoryReplacement.startIfDue(handle, core, options.dataFolder());
+    HistoryReplacement.startIfDue(handle, core, options.dataFolder(), options.bump().count());
     this.alarms = core.alarms(this::shortages);
     this.ports =
         new ServerPorts(

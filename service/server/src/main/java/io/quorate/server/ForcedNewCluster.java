@@ -59,6 +59,7 @@ final class ForcedNewCluster {
         return;
       }
       List<String> report = new ArrayList<>(recovery.plan(others));
+      report.add(recovery.planOfRevisions(options.bump().count()));
       for (InterruptedTransactions.Interrupted each : recovery.transactions()) {
         for (InterruptedTransactions.Part part : each.parts()) {
           report.add(
@@ -77,7 +78,7 @@ final class ForcedNewCluster {
       if (objection.isPresent()) {
         throw new FlagException("--force-new-cluster is refused: " + objection.get());
       }
-      recovery.execute(options.dataFolder(), "--force-new-cluster", report);
+      recovery.execute(options.dataFolder(), "--force-new-cluster", report, options.bump().count());
       LOG.warn(
           "this server is the only member now. Add the others with empty data directories, and never start one with its old data");
     }

@@ -4,13 +4,13 @@ import io.quorate.bytes.Backoff;
 import io.quorate.bytes.system.DurableFiles;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.Participants;
 import io.quorate.transaction.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,57 +20,120 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends the sessions and replaces the history of each keyspace, after this server has resumed with
-/// an older copy of its disk. Acknowledged writes may be lost, as after a [QuorumRecovery].
+/// Follows the resumption of this server with an older copy of its disk. Acknowledged writes may be
+/// lost, as after a [QuorumRecovery]. So it takes two steps:
 ///
-/// Each start repeats this until [QuorumRecovery#RECORD] says that it is done.
+/// 1. It begins a new timeline, in which all keyspaces skip revisions. Until then this server
+///    refuses writes and linearizable reads.
+/// 2. It ends the sessions and replaces the history of each keyspace.
+///
+/// Each start repeats the steps that [QuorumRecovery#RECORD] does not list.
 final class HistoryReplacement {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryReplacement.class);
   private static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
-  private static final SecureRandom RANDOM = new SecureRandom();
 
+  private final ServerCore core;
+  private final HostedKeyspaces hosted;
   private final Participants keyspaces;
   private final Scheduler scheduler;
   private final Path record;
-  private final String report;
+  private final long start;
+  private final long addedRevisions;
   private final Set<Long> replaced = new TreeSet<>();
+  private boolean needsTimeline;
 
-  private HistoryReplacement(ServerCore core, Path record, String report) {
+  private HistoryReplacement(ServerCore core, Path record, long start, long addedRevisions) {
+    this.core = core;
+    this.hosted = core.keyspaces();
     this.keyspaces = core.participants();
-    this.scheduler = core.keyspaces().scheduler();
+    this.scheduler = hosted.scheduler();
     this.record = record;
-    this.report = report;
+    this.start = start;
+    this.addedRevisions = addedRevisions;
   }
 
-  static void startIfDue(NodeHandle node, ServerCore core, Path dataFolder) throws IOException {
+  /// To be called before the server accepts clients.
+  ///
+  /// @param addedRevisions how many revisions each keyspace skips at least
+  static void startIfDue(NodeHandle node, ServerCore core, Path dataFolder, long addedRevisions)
+      throws IOException {
     OptionalLong start = node.resumption();
-    if (start.isEmpty()) {
-      return;
+    if (start.isPresent()) {
+      Path record = dataFolder.resolve(QuorumRecovery.RECORD);
+      new HistoryReplacement(core, record, start.getAsLong(), addedRevisions).startIfDue();
     }
-    Path record = dataFolder.resolve(QuorumRecovery.RECORD);
-    String report =
-        "the cluster has continued from older copies of its disks (start %d of this server), under a new history. Revisions can repeat: restart all clients"
-            .formatted(start.getAsLong());
-    if (!Files.exists(record) || !Files.readString(record).contains(report)) {
-      core.keyspaces().scheduler().execute(new HistoryReplacement(core, record, report)::refresh);
+  }
+
+  private void startIfDue() throws IOException {
+    String done = Files.exists(record) ? Files.readString(record) : "";
+    if (!done.contains(historyReport())) {
+      needsTimeline = !done.contains(timelineReport());
+      scheduler.execute(() -> {
+        hosted.setFloorsUnknown(needsTimeline);
+        refresh();
+      });
     }
+  }
+
+  private String timelineReport() {
+    return "the disk is an older copy (start %d of this server)".formatted(start);
+  }
+
+  private String historyReport() {
+    return "the cluster has continued from older copies of its disks (start %d of this server), under a new history"
+        .formatted(start);
   }
 
   /// The copy may not know all keyspaces.
   private void refresh() {
-    keyspaces.refresh(outcome -> after(outcome, this::replaceNext));
+    keyspaces.refresh(
+        outcome -> after(outcome, needsTimeline ? this::beginTimeline : this::replaceNext));
+  }
+
+  private void beginTimeline() {
+    if (!hosted.timeline().isSupported()) {
+      timelineDone("revisions can repeat, because the cluster version is below 0.6");
+      return;
+    }
+    hosted
+        .timeline()
+        .beginAfterLoss(
+            addedRevisions,
+            outcome -> after(outcome, () -> scheduler.execute(this::timelineBegun)));
+  }
+
+  private void timelineBegun() {
+    timelineDone(
+        "timeline %x has begun, and %s"
+            .formatted(
+                core.clusterState().timeline(),
+                addedRevisions == 0
+                    ? "revisions can repeat, because --bump-revision is 0"
+                    : "all keyspaces skip revisions"));
+  }
+
+  private void timelineDone(String result) {
+    needsTimeline = false;
+    hosted.setFloorsUnknown(false);
+    scheduler.runInBackground(() -> {
+      report(timelineReport() + ": " + result);
+      scheduler.execute(this::replaceNext);
+    });
   }
 
   private void replaceNext() {
     keyspaces.all().stream()
         .filter(keyspace -> !replaced.contains(keyspace.id().value()))
         .findFirst()
-        .ifPresentOrElse(this::replace, () -> scheduler.runInBackground(this::finish));
+        .ifPresentOrElse(
+            this::replace,
+            () ->
+                scheduler.runInBackground(() -> report(historyReport() + ": restart all clients")));
   }
 
   private void replace(Participant keyspace) {
     keyspace.replaceHistory(
-        1 + RANDOM.nextLong(Long.MAX_VALUE - 1),
+        1 + scheduler.random(Long.MAX_VALUE - 1),
         outcome ->
             after(
                 outcome,
@@ -88,15 +151,12 @@ final class HistoryReplacement {
     }
   }
 
-  private void finish() {
-    LOG.warn("{}", report);
+  private void report(String step) {
+    LOG.warn("{}", step);
     try {
-      DurableFiles.append(record, List.of(Instant.now() + " " + report));
+      DurableFiles.append(record, List.of(Instant.now() + " " + step));
     } catch (IOException e) {
-      LOG.warn(
-          "cannot write {}, so the next start replaces the history again: {}",
-          record,
-          e.getMessage());
+      LOG.warn("cannot write {}, so the next start repeats this: {}", record, e.getMessage());
     }
   }
 }

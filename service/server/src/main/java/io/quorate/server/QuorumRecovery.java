@@ -21,6 +21,7 @@ import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.status.GroupNames;
+import io.quorate.store.KvStateMachine;
 import io.quorate.transaction.DecisionLogMachine;
 import io.quorate.transaction.InterruptedTransactions;
 import io.quorate.transaction.InterruptedTransactions.Interrupted;
@@ -60,6 +61,7 @@ public final class QuorumRecovery implements AutoCloseable {
   private final ClusterState state = new ClusterState();
   private InterruptedTransactions transactions = new InterruptedTransactions();
   private List<Interrupted> interrupted = List.of();
+  private final RevisionJump jump;
 
   /// What ends the sessions and the history of each keyspace, by group.
   private final SortedMap<Long, List<Bytes>> endings = new TreeMap<>();
@@ -67,6 +69,7 @@ public final class QuorumRecovery implements AutoCloseable {
   private QuorumRecovery(StoppedNode node) throws IOException {
     this.node = node;
     node.replay(Keyspaces.CLUSTER_GROUP, state);
+    this.jump = new RevisionJump(state, node.clusterVersion());
   }
 
   /// Another member of the cluster.
@@ -248,6 +251,13 @@ public final class QuorumRecovery implements AutoCloseable {
     return lines;
   }
 
+  /// What becomes of the revisions, for the operator.
+  ///
+  /// @param addedRevisions see [#execute(long)]
+  public String planOfRevisions(long addedRevisions) {
+    return jump.plan(addedRevisions);
+  }
+
   private String planFor(KeyspaceEntry entry) {
     List<String> holders =
         state.members().stream()
@@ -314,8 +324,9 @@ public final class QuorumRecovery implements AutoCloseable {
     elsewhere().forEach(entry -> keyspaces.remove(entry.group()));
     for (Map.Entry<Long, String> each : keyspaces.entrySet()) {
       long group = each.getKey();
-      Sessions<?, ?> state = transactions.replay(each.getValue(), group);
+      Sessions<KvStateMachine, ?> state = transactions.replay(each.getValue(), group);
       node.replay(group, state);
+      jump.add(group, each.getValue(), state.state().store());
       endings.put(group, state.commandsAfterLoss(1 + RANDOM.nextLong(Long.MAX_VALUE - 1)));
     }
     DecisionLogMachine decisions = new DecisionLogMachine();
@@ -326,15 +337,16 @@ public final class QuorumRecovery implements AutoCloseable {
     return interrupted;
   }
 
-  /// As [#execute()], and appends the report to [#RECORD]. It is durable before the change, so that
-  /// it explains an interrupted one.
+  /// As [#execute(long)], and appends the report to [#RECORD]. It is durable before the change, so
+  /// that it explains an interrupted one.
   ///
   /// @param cause the command or flag that has asked for the recovery
-  public void execute(Path dataFolder, String cause, List<String> report) throws IOException {
+  public void execute(Path dataFolder, String cause, List<String> report, long addedRevisions)
+      throws IOException {
     List<String> lines = new ArrayList<>(List.of(Instant.now() + " " + cause + " started"));
     lines.addAll(report);
     DurableFiles.append(dataFolder.resolve(RECORD), lines);
-    execute();
+    execute(addedRevisions);
     DurableFiles.append(dataFolder.resolve(RECORD), List.of(Instant.now() + " done"));
   }
 
@@ -343,11 +355,18 @@ public final class QuorumRecovery implements AutoCloseable {
   ///
   /// Acknowledged entries may be lost. So the sessions of all keyspaces end, and each keyspace gets
   /// another history: clients are told instead of continuing what they have read or written before.
-  public void execute() {
-    Map<Long, List<Bytes>> commands = new TreeMap<>(transactions.completions(interrupted));
+  ///
+  /// @param addedRevisions how many revisions each keyspace skips; 0 keeps revisions and history
+  public void execute(long addedRevisions) {
+    Map<Long, List<Bytes>> commands = jump.ofKeyspaces(addedRevisions);
+    transactions
+        .completions(interrupted)
+        .forEach(
+            (group, ends) -> commands.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(ends));
     endings.forEach(
         (group, ending) -> commands.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(ending));
     List<ClusterCommand> changes = new ArrayList<>(removals());
+    changes.addAll(jump.ofCluster(addedRevisions, 1 + RANDOM.nextLong(Long.MAX_VALUE - 1)));
     changes.addAll(placementResets());
     changes.addAll(newKeyspaces());
     commands.put(Keyspaces.CLUSTER_GROUP, changes.stream().map(ClusterCommand::encode).toList());

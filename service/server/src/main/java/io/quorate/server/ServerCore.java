@@ -404,6 +404,7 @@ public final class ServerCore {
             node::now,
             node::clusterVersion,
             node::memberVersions,
+            state::timeline,
             accounts);
     SessionIds sessionIds = keyspaces.sessionIds();
     Keyspaces served = routes.serving(new AddressedKeyspaces(keyspaces, options));

@@ -36,6 +36,7 @@ class ForcedNewClusterTest {
     try (TestServer a = member(0);
         TestServer b = member(1)) {
       assertThat(members(b)).isEqualTo(2);
+      a.await("a timeline", () -> a.server().core().clusterState().timeline() != 0);
       a.put("k", 1);
     }
     assertThatThrownBy(() ->
@@ -52,13 +53,11 @@ class ForcedNewClusterTest {
           .isInstanceOf(FlagException.class)
           .hasMessageContaining("2 of 2 voters are reachable");
     }
-    try (TestServer a = member(0, FORCE)) {
+    try (TestServer a = member(0, FORCE, "--bump-revision=500")) {
       assertThat(members(a)).isOne();
-      assertThat(
-              a.kv()
-                  .range(RangeRequest.newBuilder().setKey(TestServer.bytes("k")).build())
-                  .getCount())
-          .isOne();
+      var found = a.kv().range(RangeRequest.newBuilder().setKey(TestServer.bytes("k")).build());
+      assertThat(found.getCount()).isOne();
+      assertThat(found.getHeader().getRevision()).isEqualTo(502);
       var _ =
           ClusterGrpc.newBlockingStub(a.channel())
               .memberAdd(

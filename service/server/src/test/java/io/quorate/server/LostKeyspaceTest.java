@@ -112,10 +112,12 @@ class LostKeyspaceTest {
       assertThatThrownBy(() ->
               new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", false, 1000))
           .hasMessageContaining("--replace");
-      Origin origin = Origin.of("orders", before.getHeader().getClusterId());
+      Origin origin =
+          Origin.of("orders", before.getHeader().getClusterId())
+              .withTimeline(client.versions().timeline());
       assertThat(
               new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", true, 1000))
-          .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1014, true, Optional.of(origin)));
+          .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1_000_000_000, true, Optional.of(origin)));
 
       assertThat(cluster.kv(0, "orders").range(ALL).getKvsList().equals(before.getKvsList()))
           .isTrue();
@@ -125,7 +127,7 @@ class LostKeyspaceTest {
       var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(5).build());
       RangeResponse after = cluster.kv(1, "orders").range(ALL);
       assertThat(after.getCount()).isEqualTo(7);
-      assertThat(after.getHeader().getRevision()).isEqualTo(1015);
+      assertThat(after.getHeader().getRevision()).isEqualTo(1_000_000_001);
       assertThat(client.keyspaceAdmin().list().getLast().replicas()).isEqualTo(2);
       long group = cluster.server(1).keyspaces().find("orders").orElseThrow().entry().group();
       var users =
@@ -193,7 +195,7 @@ class LostKeyspaceTest {
     try (QuorumRecovery recovery = QuorumRecovery.open(folder.resolve("m0/wal"))) {
       assertThat(recovery.isVoter()).isTrue();
       assertThat(recovery.transactions()).isEmpty();
-      recovery.execute();
+      recovery.execute(0);
     }
 
     try (PlacedCluster alone = new PlacedCluster(ports.subList(0, 1), folder)) {
@@ -235,7 +237,7 @@ class LostKeyspaceTest {
       assertThat(recovery.missing()).isEmpty();
       assertThat(recovery.isVoter()).isTrue();
       assertThat(recovery.transactions()).isEmpty();
-      recovery.execute();
+      recovery.execute(0);
     }
 
     try (PlacedCluster alone = new PlacedCluster(ports.subList(0, 1), folder);

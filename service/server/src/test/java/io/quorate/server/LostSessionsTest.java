@@ -137,7 +137,7 @@ class LostSessionsTest {
     }
     try (QuorumRecovery recovery = QuorumRecovery.open(folder.resolve("first").resolve("wal"))) {
       assertThat(recovery.transactions()).isEmpty();
-      recovery.execute();
+      recovery.execute(0);
     }
     for (int i = 0; i < 2; i++) { // the second time from a snapshot
       try (TestServer server = start("first")) {

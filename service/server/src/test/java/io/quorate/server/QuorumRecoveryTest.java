@@ -48,7 +48,9 @@ class QuorumRecoveryTest {
   /// Otherwise a client that still knows the lost keyspace would continue in the new one.
   @Test
   void a_keyspace_whose_data_are_lost_is_replaced_by_another_one_of_that_name() throws IOException {
-    start().close();
+    try (TestServer server = start()) {
+      server.await("a timeline", () -> server.server().core().clusterState().timeline() != 0);
+    }
     try (StoppedNode disk = StoppedNode.open(folder.resolve("wal"))) {
       Configuration founders =
           Configuration.of(List.of(new NodeId(disk.identity().nodeId()), new NodeId(7)));
@@ -61,7 +63,7 @@ class QuorumRecoveryTest {
     try (QuorumRecovery recovery = QuorumRecovery.open(folder.resolve("wal"))) {
       assertThat(recovery.missing()).containsExactly("keyspace orders");
       assertThat(recovery.transactions()).isEmpty();
-      recovery.execute();
+      recovery.execute(0);
     }
     try (TestServer server = start()) {
       Metadata orders = new Metadata();
@@ -72,7 +74,7 @@ class QuorumRecoveryTest {
                   .put(PutRequest.newBuilder().setKey(TestServer.bytes("k")).build())
                   .getHeader()
                   .getRevision())
-          .isEqualTo(2);
+          .isEqualTo(1_000_000_001);
       var keyspaces = KeyspacesGrpc.newBlockingStub(server.channel());
       var request = CreateKeyspaceRequest.newBuilder().setName("payments").build();
       long next = keyspaces.create(request).getKeyspace().getGroup();

@@ -9,6 +9,7 @@ import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
 import io.quorate.backup.EtcdBackup;
+import io.quorate.kv.Command;
 import io.quorate.server.TestServer;
 import io.quorate.server.backup.Restore;
 import io.quorate.server.flags.ServerOptions;
@@ -105,6 +106,30 @@ class ZooKeeperBackupTest {
                       new RawTreeClient.Record().i64(present).texts("/config").texts().texts())
                   .error())
           .isZero();
+    }
+  }
+
+  /// The values are large enough for files, from which the second start reads the marker.
+  @Test
+  void a_connected_client_continues_after_skipped_zxids() throws Exception {
+    int port = FreePorts.find(1).getFirst();
+    String[] flags = {"--zookeeper-listen=127.0.0.1:" + port, "--snapshot-count=5"};
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT, flags);
+        CuratorFramework client = connect(port)) {
+      for (int i = 1; i <= 12; i++) {
+        client.create().forPath("/n" + i, new byte[400_000]);
+        var keys = server.keyspaces().find("zookeeper").orElseThrow().keys();
+        var _ = keys.submit(new Command.SkipRevisions(i * 1000L)).join().orElseThrow();
+      }
+      assertThat(client.setData().forPath("/n1", new byte[1]).getMzxid()).isEqualTo(12_001);
+    }
+    try (TestServer _ = TestServer.alone(folder, TestServer.TIGHT, flags);
+        RawTreeClient client = RawTreeClient.connected(port)) {
+      client.send(
+          -8,
+          RawTreeClient.SET_WATCHES,
+          new RawTreeClient.Record().i64(11_500).texts("/n2").texts().texts());
+      assertThat(client.readEvent().path()).isEqualTo("/n2");
     }
   }
 

@@ -17,6 +17,7 @@ import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,9 @@ class DisasterRecoveryProcessTest {
     try (LocalCluster cluster = start(3)) {
       List<ServerProcess> nodes = cluster.nodes();
       SessionState session = new SessionState();
+      long former =
+          LocalCluster.await(
+              "a timeline", () -> Optional.of(timeline(nodes.getLast())).filter(id -> id != 0));
       for (ServerProcess node : nodes) {
         nodes.forEach(this::put);
         nodes.forEach(this::put);
@@ -66,6 +70,18 @@ class DisasterRecoveryProcessTest {
                 .findAny();
           });
       nodes.forEach(node -> verify(cluster, node));
+      for (ServerProcess node : nodes) {
+        assertThat(LocalCluster.status(node).orElseThrow().revision()).isGreaterThan(1_000_000_000);
+      }
+      assertThat(timeline(nodes.getFirst()))
+          .isEqualTo(timeline(nodes.getLast()))
+          .isNotIn(0L, former);
+      LocalCluster.await(
+          "the new history",
+          () ->
+              Optional.of(nodes)
+                  .filter(all ->
+                      all.stream().anyMatch(DisasterRecoveryProcessTest::hasReplacedHistory)));
       assertThatThrownBy(() -> read(nodes.getLast(), session)).hasMessageContaining("session");
     }
   }
@@ -283,6 +299,21 @@ class DisasterRecoveryProcessTest {
           () -> Optional.of(client.put(key, key)).filter(Outcome.Done.class::isInstance));
     }
     keys.add(key);
+  }
+
+  private static boolean hasReplacedHistory(ServerProcess node) {
+    Path record = node.dataFolder().resolve("recovered-quorum.txt");
+    try {
+      return Files.exists(record) && Files.readString(record).contains("under a new history");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static long timeline(ServerProcess node) {
+    try (EtcdClient client = client(node)) {
+      return client.versions().timeline();
+    }
   }
 
   private void read(ServerProcess node, SessionState session) {

@@ -80,6 +80,7 @@ public final class CommandExecution {
       case Command.Prepare prepare -> apply(prepare);
       case Command.Finish finish -> apply(finish);
       case Command.RestoreKeys restore -> apply(restore);
+      case Command.SkipRevisions(var revision) -> skipTo(revision);
       case Command.GrantLease grant -> apply(grant);
       case Command.RevokeLease(var lease) -> end(leases.find(lease));
       case Command.TakeOverLeases() ->
@@ -209,6 +210,30 @@ public final class CommandExecution {
       earliest = kv.modRevision();
     }
     return earliest <= restore.revision();
+  }
+
+  /// A tree notes the skipped revisions in its marker, for clients that return with one of them.
+  private KvResult skipTo(long revision) {
+    long last = revisions.present();
+    if (revision > last) {
+      Version marker = keys.living(Tree.MARKER);
+      if (marker != null) {
+        KeyValue saved =
+            new KeyValue(
+                Tree.MARKER,
+                Bytes.EMPTY,
+                marker.createRevision(),
+                marker.revision(),
+                marker.version(),
+                0);
+        writer.restore(Tree.markerAfterRestore(saved, last, revision));
+      }
+      revisions.advanceTo(revision);
+      revisions.leaveGap();
+      obsolete.add();
+      revisions.compact(revision);
+    }
+    return new KvResponse.Commit(revisions.last());
   }
 
   private KvResult apply(Command.GrantLease grant) {

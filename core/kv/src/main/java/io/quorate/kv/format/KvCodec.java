@@ -37,6 +37,7 @@ import java.util.List;
 /// attach, change, unused: see [TreeCodec]
 /// end      = session in eight bytes, takeover, number of keys
 /// restore  = revision before, revision after, key-values as in [KvResultCodec]
+/// skip     = revision after
 /// part     = read set, writes: each a count and its elements
 /// read     = key, range end, revision, count
 /// write    = an op that is a put or a deletion
@@ -62,6 +63,9 @@ public final class KvCodec {
   /// The version of [Command.RestoreKeys].
   private static final int RESTORE_VERSION = 5;
 
+  /// The version of [Command.SkipRevisions].
+  private static final int SKIP_VERSION = 6;
+
   /// Deeper nesting is refused, because it could exhaust the stack.
   public static final int DEPTH_MAX = 200;
 
@@ -84,6 +88,7 @@ public final class KvCodec {
   private static final int TREE_CHANGE_WITH_QUOTAS = 17;
   private static final int TREE_END = 18;
   private static final int RESTORE_KEYS = 19;
+  private static final int SKIP_REVISIONS = 20;
 
   private static final int PREV_KV = 1;
   private static final int IGNORE_VALUE = 2;
@@ -175,6 +180,8 @@ public final class KvCodec {
         KvResultCodec.write(keys, out.varint(afterRevision).varint(revision));
         yield out.toBytes();
       }
+      case Command.SkipRevisions(var revision) ->
+          new Encoder().raw(head).u8(SKIP_VERSION).u8(SKIP_REVISIONS).varint(revision).toBytes();
       case Command.TakeOverLeases() -> startOfLease(head, 0, LEASE_TAKEOVER).toBytes();
       case Command.ExpireLease(var takeover, var number) -> {
         Encoder out =
@@ -227,7 +234,7 @@ public final class KvCodec {
   public static Command decode(Bytes encoded) {
     Decoder<MalformedCommandException> in = Decoder.of(encoded, MalformedCommandException::new);
     int version = in.u8();
-    if (version < VERSION || version > RESTORE_VERSION) {
+    if (version < VERSION || version > SKIP_VERSION) {
       throw in.malformed("unknown command version %d".formatted(version));
     }
     int kind = in.u8();
@@ -249,6 +256,7 @@ public final class KvCodec {
           case LEASE_EXPIRE -> new Command.ExpireLease(in.varint(), in.varint());
           case RESTORE_KEYS ->
               new Command.RestoreKeys(in.varint(), in.varint(), KvResultCodec.readKeyValues(in));
+          case SKIP_REVISIONS -> new Command.SkipRevisions(in.varint());
           case TREE_ATTACH -> TreeCodec.readAttach(in);
           case TREE_CHANGE -> TreeCodec.readChange(in, false);
           case TREE_CHANGE_WITH_QUOTAS -> TreeCodec.readChange(in, true);
@@ -262,6 +270,9 @@ public final class KvCodec {
   }
 
   private static int versionOf(int kind) {
+    if (kind == SKIP_REVISIONS) {
+      return SKIP_VERSION;
+    }
     if (kind == RESTORE_KEYS) {
       return RESTORE_VERSION;
     }

@@ -39,6 +39,7 @@ public final class Cleanup {
     return switch (command) {
       case Command.DeleteRange _,
           Command.Compact _,
+          Command.SkipRevisions _,
           Command.RevokeLease _,
           Command.TakeOverLeases _,
           Command.ExpireLease _,

@@ -43,6 +43,7 @@ public final class Tree {
           Command.Prepare _ ->
           true;
       case Command.Compact _,
+          Command.SkipRevisions _,
           Command.Finish _,
           Command.GrantLease _,
           Command.RevokeLease _,

@@ -100,6 +100,7 @@ public final class ModelStore {
       case Command.Compact compact -> compact(compact.revision());
       case Command.TakeOverLeases _,
           Command.RestoreKeys _,
+          Command.SkipRevisions _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,
@@ -208,6 +209,7 @@ public final class ModelStore {
           Command.GrantLease _,
           Command.TakeOverLeases _,
           Command.RestoreKeys _,
+          Command.SkipRevisions _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,

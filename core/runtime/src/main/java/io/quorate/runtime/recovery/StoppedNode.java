@@ -13,6 +13,7 @@ import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Lineage;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.runtime.codec.RecordCodec;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.FileDisk;
 import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
@@ -52,6 +53,7 @@ public final class StoppedNode implements AutoCloseable {
   private final RecoveredState recovery;
   private final Lineage lineage;
   private final ReleaseRecords releases;
+  private final ClusterVersion version;
   private final SortedMap<Long, RecoveredState.Group> groups = new TreeMap<>();
 
   /// The node's log.
@@ -74,6 +76,7 @@ public final class StoppedNode implements AutoCloseable {
     this.recovery = recovery;
     this.lineage = recovery.lineage();
     this.releases = recovery.releases();
+    this.version = recovery.version().reached();
     for (long group : recovery.groups()) {
       groups.put(group, recovery.group(group).orElseThrow());
     }
@@ -195,6 +198,11 @@ public final class StoppedNode implements AutoCloseable {
   /// The identity of the node.
   public Identity identity() {
     return identity;
+  }
+
+  /// The cluster version, which decides what may be added to the log.
+  public ClusterVersion clusterVersion() {
+    return version;
   }
 
   /// What is wrong if the log or a snapshot is damaged. Entries after the damage may be lost.

@@ -34,7 +34,7 @@ public enum Format {
       since("0.6", 15)),
   MEMBER_CALLS(since("0.5", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
-  KV_COMMANDS(since("0.4", 4), since("0.5", 5)),
+  KV_COMMANDS(since("0.4", 4), since("0.5", 5), since("0.6", 6)),
   KV_RESULTS(since("0.4", 1)),
   KEYSPACE_FILES(since("0.4", 2), since("0.5", 3)),
   SNAPSHOT_KEYS(since("0.4", 2)),
@@ -42,7 +42,7 @@ public enum Format {
   DATABASE_DECISION(since("0.4", 1)),
   FINISHED_TRANSACTIONS(since("0.4", 1)),
   GROUP_BACKUP(since("0.4", 1)),
-  MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6));
+  MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6), since("0.6", 7));
 
   /// The newest version of a format that a release reads.
   private record Step(ClusterVersion release, int version) {}

@@ -546,6 +546,11 @@ public enum EtcdFlag {
       "0",
       "Allowed clock drift for lease reads in percent; 0 disables them. Must be the same on all"
           + " servers."),
+  BUMP_REVISION(
+      OWN,
+      integer(0, 1L << 61),
+      "1000000000",
+      "By how much revisions are increased after --force-new-cluster, and when the cluster continues from older copies of its disks. Older revisions count as compacted."),
   QUORATE_LEADER_PRIORITY(
       OWN,
       integer(0, 100),

@@ -41,6 +41,7 @@ public record ServerOptions(
     Optional<Discovery> discovery,
     InitialClusterState initialClusterState,
     boolean forcesNewCluster,
+    RevisionBump bump,
     MemberRules memberRules,
     EngineName engine,
     int leaderPriority,
@@ -69,6 +70,12 @@ public record ServerOptions(
     NEW,
     EXISTING
   }
+
+  /// How many revisions the keyspaces skip when the server continues although acknowledged writes
+  /// may be lost.
+  ///
+  /// @param isGiven whether the operator has chosen the number
+  public record RevisionBump(long count, boolean isGiven) {}
 
   /// Limits for changes of the members.
   ///
@@ -175,6 +182,8 @@ public record ServerOptions(
             ? InitialClusterState.NEW
             : InitialClusterState.EXISTING,
         flags.bool(EtcdFlag.FORCE_NEW_CLUSTER),
+        new RevisionBump(
+            flags.number(EtcdFlag.BUMP_REVISION), flags.isGiven(EtcdFlag.BUMP_REVISION)),
         new MemberRules(
             flags.bool(EtcdFlag.STRICT_RECONFIG_CHECK), (int) flags.number(EtcdFlag.MAX_LEARNERS)),
         EngineName.of(flags.text(EtcdFlag.ENGINE)).orElseThrow(),
@@ -226,6 +235,7 @@ public record ServerOptions(
         Optional.empty(),
         InitialClusterState.NEW,
         forcesNewCluster,
+        bump,
         memberRules,
         engine,
         leaderPriority,

@@ -98,7 +98,7 @@ public final class DirectoryBackup {
     KeyspaceBackup.write(
         file,
         new BackupContent(replay(keyspace, group).store().snapshot(), state.auth(), true),
-        Origin.of(keyspace, node.identity().clusterId()));
+        Origin.of(keyspace, node.identity().clusterId()).withTimeline(state.timeline()));
     return new Result(
         node.identity().nodeId(),
         extent.lastIndex(),

@@ -148,8 +148,9 @@ public final class KeyspaceBackup {
     }
   }
 
-  private static Origin originOf(Keyspace keyspace) {
-    return Origin.of(keyspace.entry().name(), keyspace.header().getClusterId());
+  private Origin originOf(Keyspace keyspace) {
+    return Origin.of(keyspace.entry().name(), keyspace.header().getClusterId())
+        .withTimeline(state.timeline());
   }
 
   private Check check(Client read) {
@@ -200,6 +201,7 @@ public final class KeyspaceBackup {
       for (ClusterCut.Part part : cut.parts().subList(1, cut.parts().size())) {
         addFurther(writer, part, cut.users());
       }
+      writer.setUsedRevisions(SavedRevisions.encode(state));
       writer.setSettings(
           SavedSettings.of(
                   state.placementSettings(),

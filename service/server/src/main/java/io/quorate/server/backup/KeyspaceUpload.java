@@ -1,6 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.api.keyspace.BeginRestoreRequest;
+import io.quorate.api.keyspace.BeginRestoreResponse;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.backup.EtcdBackup;
 import io.quorate.backup.Origin;
@@ -48,6 +49,8 @@ public final class KeyspaceUpload {
   private final Map<Bytes, KeyVersion> lastVersions = new HashMap<>();
   private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
   private long partBytes;
+  private boolean reusesRevisions;
+  private boolean mayRepeatRevisions;
 
   /// @param name of the keyspace in the cluster
   public KeyspaceUpload(KeyspaceAdmin cluster, String name) {
@@ -61,11 +64,22 @@ public final class KeyspaceUpload {
     return part.getGroup() != 0;
   }
 
+  /// Ignores the revisions that earlier keyspaces with the name have used.
+  public void reuseRevisions() {
+    reusesRevisions = true;
+  }
+
+  /// Whether the cluster did not know the revisions of earlier keyspaces with the name.
+  public boolean mayRepeatRevisions() {
+    return mayRepeatRevisions;
+  }
+
   /// To be called once.
   ///
   /// @param source the keyspace to take from the file, see [SavedKeyspaces#select]
   /// @param replaces whether an open keyspace of the same name is deleted
-  /// @param addedRevisions see [Restore]; but the history is always compacted
+  /// @param addedRevisions see [Restore]; but the history is always compacted, and the keyspace
+  ///   continues above the revisions that its name has used
   public Result run(Path file, String source, boolean replaces, long addedRevisions)
       throws IOException {
     try (EtcdBackup all = EtcdBackup.open(file)) {
@@ -74,13 +88,16 @@ public final class KeyspaceUpload {
         throw new IOException("--bump-revision %d is too large".formatted(addedRevisions));
       }
       survey(backup);
-      part.setGroup(
+      BeginRestoreResponse begun =
           cluster.beginRestore(
               BeginRestoreRequest.newBuilder()
                   .setName(part.getName())
                   .setReplace(replaces)
+                  .setReuseRevisions(reusesRevisions)
                   .setBytes(lastVersions.values().stream().mapToLong(KeyVersion::footprint).sum())
-                  .build()));
+                  .build());
+      part.setGroup(begun.getGroup());
+      mayRepeatRevisions = !begun.hasMinRevision();
       leaseSeconds.forEach((id, seconds) -> {
         part.addLeasesBuilder().setId(id).setTtl(seconds);
         if (part.getLeasesCount() == PART_LEASES) {
@@ -88,7 +105,8 @@ public final class KeyspaceUpload {
         }
       });
       backup.changes(this::add);
-      part.setRevision(backup.revision() + addedRevisions).setLast(true);
+      part.setRevision(Math.max(backup.revision() + addedRevisions, begun.getMinRevision()))
+          .setLast(true);
       sendPart();
       return new Result(
           lastVersions.size(),

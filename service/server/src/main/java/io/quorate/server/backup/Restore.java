@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toMap;
 import io.quorate.backup.Backup;
 import io.quorate.backup.FurtherKeyspace;
 import io.quorate.backup.ZooKeeperDirectory;
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.LeaseHold;
 import io.quorate.memory.MemoryTable;
@@ -25,6 +26,7 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.RestoredFrom;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
@@ -48,6 +50,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -242,7 +247,9 @@ public final class Restore {
 
   private Result restoreGroups(NewNode node, Identity identity, List<Member> founders)
       throws IOException {
+    Set<String> given = Set.copyOf(backups.keySet());
     addFurtherKeyspaces();
+    UsedRevisions used = usedRevisions(given);
     List<Restored> restored = new ArrayList<>();
     Configuration voters =
         Configuration.of(founders.stream().map(member -> new NodeId(member.id())).toList());
@@ -281,7 +288,11 @@ public final class Restore {
         Keyspaces.CLUSTER_GROUP,
         ClusterState.FIRST_INDEX,
         new ClusterState(
-            founders, BackupUsers.boundTo(keyspaces, users), keyspaces, savedSettings.placement()));
+            founders,
+            BackupUsers.boundTo(keyspaces, users),
+            keyspaces,
+            savedSettings.placement(),
+            used));
     node.addGroup(Keyspaces.DECISIONS_GROUP);
     observer.loaded();
     return new Result(
@@ -295,6 +306,18 @@ public final class Restore {
         restored.stream().mapToInt(Restored::missingLeases).sum(),
         restored.stream().mapToLong(Restored::bytesInUse).sum(),
         restored.stream().mapToLong(Restored::residentBytes).sum());
+  }
+
+  /// @param given the keyspaces whose files were named
+  private UsedRevisions usedRevisions(Set<String> given) throws IOException {
+    Backup first = backups.get(Keyspaces.DEFAULT);
+    Bytes saved = first == null ? Bytes.EMPTY : first.usedRevisions();
+    checksum.update(saved.asBuffer());
+    Map<String, Long> revisions = new TreeMap<>();
+    backups.forEach((name, backup) -> revisions.put(name, backup.revision()));
+    Set<String> separate = new TreeSet<>(given);
+    separate.remove(Keyspaces.DEFAULT);
+    return SavedRevisions.restore(saved, revisions, separate, addedRevisions);
   }
 
   /// A keyspace that is named with a file of its own replaces the one in the backup of a cluster.

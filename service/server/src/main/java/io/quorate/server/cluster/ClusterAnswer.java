@@ -4,4 +4,9 @@ import io.quorate.server.auth.AuthAnswer;
 
 /// The result of a command to [ClusterState].
 public sealed interface ClusterAnswer
-    permits MemberAnswer, KeyspaceAnswer, AuthAnswer, AlarmAnswer, PlacementAnswer {}
+    permits MemberAnswer,
+        KeyspaceAnswer,
+        AuthAnswer,
+        AlarmAnswer,
+        PlacementAnswer,
+        TimelineAnswer {}

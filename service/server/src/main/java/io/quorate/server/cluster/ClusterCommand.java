@@ -8,7 +8,12 @@ import java.io.IOException;
 
 /// A command to [ClusterState].
 public sealed interface ClusterCommand
-    permits MemberCommand, KeyspaceCommand, AuthCommand, AlarmCommand, PlacementCommand {
+    permits MemberCommand,
+        KeyspaceCommand,
+        AuthCommand,
+        AlarmCommand,
+        PlacementCommand,
+        TimelineCommand {
   /// The command as stored in the log.
   Bytes encode();
 
@@ -32,7 +37,9 @@ public sealed interface ClusterCommand
       return AuthCommand.decode(kind, in);
     } else if (kind < PlacementCommand.FIRST_KIND) {
       return AlarmCommand.decode(kind, in);
+    } else if (kind < TimelineCommand.FIRST_KIND) {
+      return PlacementCommand.decode(kind, in);
     }
-    return PlacementCommand.decode(kind, in);
+    return TimelineCommand.decode(kind, in);
   }
 }

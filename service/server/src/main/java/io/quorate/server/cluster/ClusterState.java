@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,6 +41,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
+  /// The format of snapshots that also have a timeline and the used revisions.
+  private static final int VERSION_WITH_TIMELINE = 7;
+
   /// Where the log of a restored cluster begins.
   public static final long FIRST_INDEX = 1;
 
@@ -50,6 +54,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
+  private volatile long timeline;
+  private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
   /// Owned by the node's thread, like the following field.
   private Runnable snapshotRequest = () -> {};
@@ -58,14 +64,20 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
 
   public ClusterState() {}
 
-  /// As the following constructor, with the default rules of placement.
+  /// As the following constructor, with the default rules of placement and no used revisions.
   public ClusterState(List<Member> founders, AuthState users, Catalogue keyspaces) {
-    this(founders, users, keyspaces, PlacementSettings.DEFAULT);
+    this(founders, users, keyspaces, PlacementSettings.DEFAULT, UsedRevisions.NONE);
   }
 
-  /// The state with which a restored cluster begins.
+  /// The state with which a restored cluster begins. It has no timeline, because founders cannot
+  /// agree on a random number before they run.
   public ClusterState(
-      List<Member> founders, AuthState users, Catalogue keyspaces, PlacementSettings settings) {
+      List<Member> founders,
+      AuthState users,
+      Catalogue keyspaces,
+      PlacementSettings settings,
+      UsedRevisions used) {
+    usedRevisions = used;
     placementSettings = settings;
     memberList = memberList.after(new MemberCommand.FoundCluster(founders), FIRST_INDEX);
     auth = users;
@@ -76,6 +88,37 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   @SuppressWarnings("exports") // only this module submits such commands
   public static boolean supportsPlacement(ClusterVersion version) {
     return Format.MEMBERS_AND_KEYSPACES.newestAt(version) >= VERSION_WITH_PLACEMENT;
+  }
+
+  /// Whether all members know [TimelineCommand]s, and can skip revisions, at this cluster version.
+  @SuppressWarnings("exports") // only this module submits such commands
+  public static boolean supportsTimelines(ClusterVersion version) {
+    return Format.MEMBERS_AND_KEYSPACES.newestAt(version) >= VERSION_WITH_TIMELINE;
+  }
+
+  /// A random number that identifies the time between two recoveries. Every restore of the cluster,
+  /// quorum recovery and resumption from older copies begins another timeline. 0 until the first
+  /// one has begun. Thread-safe.
+  public long timeline() {
+    return timeline;
+  }
+
+  /// Returns the same instance until a command changes them. Thread-safe.
+  public UsedRevisions usedRevisions() {
+    return usedRevisions;
+  }
+
+  /// Whether a drop is noted in the [#usedRevisions]. Only the state can decide that, since all
+  /// members must apply a command in the same way.
+  public boolean tracksRevisions() {
+    return timeline != 0 || !usedRevisions.equals(UsedRevisions.NONE);
+  }
+
+  /// The names of all keyspaces, with the default one.
+  public Set<String> keyspaceNames() {
+    Set<String> names = new TreeSet<>(catalogue.byName().keySet());
+    names.add(KeyspaceEntry.DEFAULT);
+    return names;
   }
 
   /// The ids of [#members].
@@ -163,18 +206,20 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         case AuthCommand about -> apply(index, about);
         case AlarmCommand about -> apply(about);
         case PlacementCommand about -> apply(about);
+        case TimelineCommand about -> apply(about);
       };
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the command at index " + index, e);
     }
   }
 
-  /// The end of an alarm, and of a keyspace.
+  /// The end of an alarm and of a keyspace, and what has to precede the latter.
   @Override
   public boolean freesSpace(Bytes command) {
     try {
       ClusterCommand decoded = ClusterCommand.decode(command);
       return decoded instanceof KeyspaceCommand.Drop
+          || decoded instanceof TimelineCommand
           || (decoded instanceof AlarmCommand alarm && !alarm.active());
     } catch (IOException _) {
       return false;
@@ -212,6 +257,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       if (addsDrainingMember(entry)) {
         return KeyspaceAnswer.Refusal.MEMBER_GONE;
       }
+      if (tracksRevisions()) {
+        usedRevisions = usedAfter(command, entry.name()); // before other threads see the keyspace
+      }
       catalogue =
           command instanceof KeyspaceCommand.Drop
               ? catalogue.without(entry)
@@ -232,6 +280,50 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       }
     }
     return answer;
+  }
+
+  private UsedRevisions usedAfter(KeyspaceCommand command, String name) {
+    return switch (command) {
+      case KeyspaceCommand.Drop _ -> usedAfterDrop(name);
+      case KeyspaceCommand.Create _ -> usedRevisions.created(name);
+      case KeyspaceCommand.BeginRestore _ ->
+          (catalogue.byName().containsKey(name) ? usedAfterDrop(name) : usedRevisions)
+              .created(name);
+      case KeyspaceCommand.EndRestore _,
+          KeyspaceCommand.Update _,
+          KeyspaceCommand.Move _,
+          KeyspaceCommand.Settle _ ->
+          usedRevisions;
+    };
+  }
+
+  private UsedRevisions usedAfterDrop(String name) {
+    Set<String> others = keyspaceNames();
+    others.remove(name);
+    return usedRevisions.dropped(name, others);
+  }
+
+  private TimelineAnswer apply(TimelineCommand command) {
+    switch (command) {
+      case TimelineCommand.Begin begin -> {
+        if (begin.former() == timeline) {
+          UsedRevisions used = usedRevisions.afterLoss(begin.lostRevisions(), keyspaceNames());
+          usedRevisions = begin.raisesFloors() ? used.withFloorsAtCeilings(keyspaceNames()) : used;
+          timeline = begin.next();
+        }
+      }
+      case TimelineCommand.Report(var group, var revision) ->
+          nameOf(group).ifPresent(name -> usedRevisions = usedRevisions.reached(name, revision));
+      case TimelineCommand.SetFloor(var group, var revision) ->
+          nameOf(group).ifPresent(name -> usedRevisions = usedRevisions.withFloor(name, revision));
+    }
+    return new TimelineAnswer(timeline);
+  }
+
+  private Optional<String> nameOf(long group) {
+    return group == KeyspaceEntry.DEFAULT_GROUP
+        ? Optional.of(KeyspaceEntry.DEFAULT)
+        : catalogue.ofGroup(group).map(KeyspaceEntry::name);
   }
 
   private PlacementAnswer apply(PlacementCommand command) {
@@ -273,6 +365,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   private int snapshotFormat() {
+    if (tracksRevisions()) {
+      return VERSION_WITH_TIMELINE;
+    }
     if (!placementSettings.equals(PlacementSettings.DEFAULT)
         || auth.hasBindings()
         || catalogue.byName().values().stream().anyMatch(KeyspaceEntry::hasLimitsOrPlacement)) {
@@ -288,6 +383,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     AlarmList activeAlarms = alarms;
     AuthState users = auth;
     PlacementSettings settings = placementSettings;
+    long presentTimeline = timeline;
+    UsedRevisions used = usedRevisions;
     int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
@@ -316,6 +413,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         settings.writeTo(out);
         AuthFormat.writeBindings(users, out);
       }
+      if (format >= VERSION_WITH_TIMELINE) {
+        used.writeTo(out.u64(presentTimeline));
+      }
       out.writeTo(stream);
     };
   }
@@ -324,10 +424,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   public Runnable load(InputStream stream) throws IOException {
     Decoder<IOException> in = Decoder.of(stream);
     int format = in.u8();
-    if (format < MemberFormat.VERSION || format > VERSION_WITH_PLACEMENT) {
+    if (format < MemberFormat.VERSION || format > VERSION_WITH_TIMELINE) {
       throw new IOException(
           "unknown format version %d, expected at most %d"
-              .formatted(format, VERSION_WITH_PLACEMENT));
+              .formatted(format, VERSION_WITH_TIMELINE));
     }
     long version = in.u64();
     SortedMap<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
@@ -345,7 +445,12 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     PlacementSettings loadedSettings =
         hasPlacement ? PlacementSettings.read(in) : PlacementSettings.DEFAULT;
     AuthState loadedAuth = hasPlacement ? AuthFormat.readBindings(unbound, in) : unbound;
+    boolean hasTimeline = format >= VERSION_WITH_TIMELINE;
+    long loadedTimeline = hasTimeline ? in.u64() : 0;
+    UsedRevisions loadedRevisions = hasTimeline ? UsedRevisions.read(in) : UsedRevisions.NONE;
     return () -> {
+      timeline = loadedTimeline;
+      usedRevisions = loadedRevisions;
       memberList = loadedMembers;
       catalogue = loadedCatalogue;
       alarms = loadedAlarms;

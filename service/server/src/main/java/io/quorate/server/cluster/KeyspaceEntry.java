@@ -22,6 +22,11 @@ public record KeyspaceEntry(
     boolean isRestoring) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,62}[a-z0-9])?");
 
+  /// The keyspace that every cluster has. It is not in the catalogue.
+  public static final String DEFAULT = "default";
+
+  public static final long DEFAULT_GROUP = 2;
+
   /// The keyspace of ZooKeeper's clients, which is placed like the cluster's own groups.
   public static final String OF_TREES = "zookeeper";
 

@@ -242,6 +242,7 @@ public final class Keyspace {
     if (entry.isRestoring()) {
       return; // the time of its leases begins when clients can renew them
     }
+    keys.floor().maintain();
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
     if (entry.group() != Keyspaces.DEFAULT_GROUP) { // only further keyspaces can be many

@@ -11,13 +11,13 @@ public interface Keyspaces {
   long CLUSTER_GROUP = 1;
 
   /// The keyspace that etcd clients use.
-  String DEFAULT = "default";
+  String DEFAULT = KeyspaceEntry.DEFAULT;
 
   /// The keyspace that the port for ZooKeeper's clients uses.
   String OF_TREES = KeyspaceEntry.OF_TREES;
 
   /// Number of the group that stores the default keyspace.
-  long DEFAULT_GROUP = 2;
+  long DEFAULT_GROUP = KeyspaceEntry.DEFAULT_GROUP;
 
   /// Number of the group that stores the decision log of transactions across keyspaces.
   long DECISIONS_GROUP = 3;

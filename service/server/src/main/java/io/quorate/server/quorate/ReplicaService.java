@@ -106,6 +106,7 @@ public final class ReplicaService {
             .setHostedMs(Duration.ofNanos(now - status.hostedAt()).toMillis())
             .setLeaseDriftPercent(settings.leaseDriftPercent())
             .setLeaderPriority(settings.leaderPriority())
+            .setTimeline(settings.timeline().getAsLong())
             .setGroups(message(isConfined ? ownGroup() : groups.get()))
             .setFileCheck(message(keyspace.fileHealth()))
             .setRelease(ClusterVersion.LATEST.toString())

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 /// @param now the node's clock, to which times in a replica's status refer
 /// @param clusterVersion the present one
 /// @param memberVersions the releases of the members, as far as the node knows them now
+/// @param timeline that of the cluster, as far as the node knows
 /// @param memory the accounts of the node
 public record ReplicaSettings(
     Duration electionTimeout,
@@ -23,4 +24,5 @@ public record ReplicaSettings(
     LongSupplier now,
     Supplier<ClusterVersion> clusterVersion,
     Supplier<List<MemberVersion>> memberVersions,
+    LongSupplier timeline,
     MemoryAccounts memory) {}

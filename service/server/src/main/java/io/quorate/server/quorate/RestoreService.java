@@ -16,6 +16,7 @@ import io.quorate.server.backup.KeyspaceUpload;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.OpenCall;
@@ -86,18 +87,35 @@ public final class RestoreService {
           .beginRestore(
               name,
               former,
-              KeyspaceService.changed(
-                  name,
-                  reply,
-                  entry ->
-                      reply.answer(
-                          BeginRestoreResponse.newBuilder().setGroup(entry.group()).build())));
+              KeyspaceService.changed(name, reply, entry -> begun(request, entry, reply)));
     }
+  }
+
+  private void begun(
+      BeginRestoreRequest request, KeyspaceEntry entry, Reply<BeginRestoreResponse> reply) {
+    BeginRestoreResponse.Builder response =
+        BeginRestoreResponse.newBuilder().setGroup(entry.group());
+    if (!state.tracksRevisions()) {
+      reply.answer(response.build());
+    } else if (request.getReuseRevisions()) {
+      submit(
+          new TimelineCommand.SetFloor(entry.group(), 0),
+          reply,
+          () -> reply.answer(response.setMinRevision(0).build()));
+    } else {
+      reply.answer(response.setMinRevision(state.usedRevisions().floorOf(entry.name())).build());
+    }
+  }
+
+  private void submit(TimelineCommand command, OpenCall reply, Runnable then) {
+    keyspaces.timeline().submit(command, outcome -> reply.continueRead(outcome, _ -> then.run()));
   }
 
   private void addPart(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
     SettingChecks checks = new SettingChecks(keyspaces, state);
-    var _ = checks.inRange("the revision", part.getRevision(), 1, KeyspaceUpload.REVISION_MAX);
+    long revisionMax =
+        Math.max(KeyspaceUpload.REVISION_MAX, state.usedRevisions().floorOf(part.getName()));
+    var _ = checks.inRange("the revision", part.getRevision(), 1, revisionMax);
     for (RestoredLease lease : part.getLeasesList()) {
       var _ =
           checks.inRange(
@@ -174,14 +192,27 @@ public final class RestoreService {
           Status.INVALID_ARGUMENT.withDescription(
               "quorate: the keys after revision %d are invalid, or do not follow those that were restored"
                   .formatted(part.getAfterRevision())));
-    } else if (part.getLast()) {
-      keyspaces
-          .changes()
-          .endRestore(
-              part.getGroup(),
-              KeyspaceService.changed(part.getName(), reply, _ -> reply.answer(done)));
-    } else {
+    } else if (!part.getLast()) {
       reply.answer(done);
+    } else if (state.tracksRevisions()) {
+      // The ceiling of the name must rise before a client sees the revision.
+      submit(
+          new TimelineCommand.Report(part.getGroup(), part.getRevision()),
+          reply,
+          () -> open(part, reply));
+    } else {
+      open(part, reply);
     }
+  }
+
+  private void open(ContinueRestoreRequest part, Reply<ContinueRestoreResponse> reply) {
+    keyspaces
+        .changes()
+        .endRestore(
+            part.getGroup(),
+            KeyspaceService.changed(
+                part.getName(),
+                reply,
+                _ -> reply.answer(ContinueRestoreResponse.getDefaultInstance())));
   }
 }

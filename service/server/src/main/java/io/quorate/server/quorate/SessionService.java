@@ -200,6 +200,7 @@ public final class SessionService {
           Command.RevokeLease _,
           Command.TakeOverLeases _,
           Command.RestoreKeys _,
+          Command.SkipRevisions _,
           Command.ExpireLease _,
           Command.AttachTreeSession _,
           Command.EndTreeSession _,

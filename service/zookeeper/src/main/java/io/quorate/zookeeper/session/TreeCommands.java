@@ -39,7 +39,14 @@ record TreeCommands(KvGroup keys, Scheduler scheduler) {
       BooleanSupplier isWanted,
       Consumer<Outcome<KvResult>> then) {
     this.<SessionResult<KvResult>>repeat(
-        reply -> keys.group().submit(client, KvGroup.encode(command), reply),
+        reply -> {
+          if (keys.floor().isReached()) {
+            keys.group().submit(client, KvGroup.encode(command), reply);
+          } else {
+            keys.floor()
+                .reach(() -> keys.group().submit(client, KvGroup.encode(command), reply), reply);
+          }
+        },
         isWanted,
         outcome ->
             then.accept(

@@ -1,5 +1,6 @@
 package io.quorate.zookeeper.watch;
 
+import io.quorate.kv.Change;
 import io.quorate.kv.Changes;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
@@ -7,6 +8,7 @@ import io.quorate.kv.tree.NodeEvent;
 import io.quorate.kv.tree.PastAcls;
 import io.quorate.kv.tree.SessionEvent;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +37,18 @@ public final class CommandEvents {
     var _ = acls();
   }
 
+  /// A command that skips revisions has compacted them. It has changed no znode there.
+  private Iterator<Change> ofCommand() {
+    return changes.from(Math.max(first, changes.compactRevision()));
+  }
+
   public long first() {
     return first;
   }
 
   public List<NodeEvent> nodes() {
     if (nodes == null) {
-      nodes = NodeEvent.of(changes.from(first));
+      nodes = NodeEvent.of(ofCommand());
     }
     return nodes;
   }
@@ -49,7 +56,7 @@ public final class CommandEvents {
   public List<SessionEvent> sessions() {
     if (sessions == null) {
       boolean hasNone = result instanceof KvResponse.ChangeTree;
-      sessions = hasNone ? List.of() : SessionEvent.of(changes.from(first));
+      sessions = hasNone ? List.of() : SessionEvent.of(ofCommand());
     }
     return sessions;
   }
@@ -58,7 +65,7 @@ public final class CommandEvents {
     if (acls == null) {
       // The end of a session deletes no parents, and the event of a deletion has its own ACL.
       boolean needsNone = result instanceof KvResponse.RevokeLease;
-      acls = new PastAcls(needsNone ? Collections.emptyIterator() : changes.from(first));
+      acls = new PastAcls(needsNone ? Collections.emptyIterator() : ofCommand());
     }
     return acls;
   }

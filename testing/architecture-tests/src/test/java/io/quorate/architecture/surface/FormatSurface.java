@@ -50,7 +50,7 @@ final class FormatSurface {
               "runtime.session.SessionTable",
               "FORMAT"),
           new Entry(
-              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "RESTORE_VERSION"),
+              Format.KV_COMMANDS, "key-value commands", 1, "kv.format.KvCodec", "SKIP_VERSION"),
           new Entry(
               Format.KV_RESULTS, "key-value results", 1, "kv.format.KvResultCodec", "VERSION"),
           new Entry(
@@ -90,7 +90,7 @@ final class FormatSurface {
               "members and keyspaces",
               4,
               "server.cluster.ClusterState",
-              "VERSION_WITH_PLACEMENT"));
+              "VERSION_WITH_TIMELINE"));
 
   private FormatSurface() {}
 

@@ -139,7 +139,7 @@ final class ServerWorld extends SimulatedCluster {
       case TRANSACTIONS -> runsOf(kinds.sharedKeys(), churn);
       case WATCHES -> runsOf(kinds.sharedKeys(), churn, WorkloadKind.LEASES);
       case LEVELS -> runsOf(kinds.sharedKeys(), churn, kinds.readLevels());
-      case KEYSPACES -> runsOf(kinds.replacedKeyspaces(), churn);
+      case KEYSPACES -> runsOf(kinds.replacedKeyspaces(), churn, kinds.reusedName());
       case WIPED, RESTORED ->
           runsOf(kinds.replacedClusters(), churn, kinds.lockCalls(2), kinds.oldSessions());
       case LOCKS -> runsOf(kinds.lockCalls(CLIENTS), WorkloadKind.LOCKS);

@@ -59,6 +59,8 @@ final class ServerTotals {
           "replicas returned",
           "creations: OK",
           "drops: OK",
+          "keyspace restores: OK",
+          "writes above former revisions",
           "crashes at commits",
           "writes in old sessions",
           "wiped",
@@ -122,6 +124,8 @@ final class ServerTotals {
     }
     return switch (missing) {
       case "members died", "replicas returned" -> workload == Workload.Kind.PLACEMENT;
+      case "keyspace restores: OK", "writes above former revisions" ->
+          workload == Workload.Kind.KEYSPACES;
       case "wiped" -> workload == Workload.Kind.WIPED;
       case "restored" -> workload == Workload.Kind.RESTORED;
       case "histories: UNAVAILABLE" -> workload == Workload.Kind.FILES;

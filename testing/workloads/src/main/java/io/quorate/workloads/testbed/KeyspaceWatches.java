@@ -108,6 +108,7 @@ final class KeyspaceWatches extends TestbedWorkload {
     private void receive(WatchResult result) {
       countAnswer("watched");
       switch (result) {
+        case WatchResult.Compacted(long next) when isAtBeginningOfChurn() -> lastRevision = next;
         case WatchResult.Compacted(long next) -> {
           testbed.require(
               ALL_CHANGES, testbed.generation() > 0, "nobody has compacted to %d", next);
@@ -120,6 +121,11 @@ final class KeyspaceWatches extends TestbedWorkload {
                         WatchEvent::revision, LinkedHashMap::new, Collectors.toList()))
                 .forEach(this::check);
       }
+    }
+
+    /// The keyspace skips the revisions of the former ones with its name, before its first write.
+    private boolean isAtBeginningOfChurn() {
+      return keyspace.equals(KeyspaceChurn.KEYSPACE) && lastRevision == FIRST_REVISION;
     }
 
     private void check(long revision, List<WatchEvent> events) {

@@ -29,6 +29,10 @@ public record TestbedKinds(Testbed testbed) {
     return new WorkloadKind("keyspace-churn", setup -> new KeyspaceChurn(setup, testbed));
   }
 
+  public WorkloadKind reusedName() {
+    return new WorkloadKind("reused-name", setup -> new ReusedName(setup, testbed));
+  }
+
   public WorkloadKind oldSessions() {
     return new WorkloadKind("old-sessions", setup -> new OldSessions(setup, testbed));
   }

@@ -61,8 +61,14 @@ final class RestoreCommand extends ClusterCommand {
   @Option(
       names = "--bump-revision",
       paramLabel = "COUNT",
-      description = "By how much the revision is increased (default: ${DEFAULT-VALUE}).")
+      description =
+          "By how much the revision of the file is increased (default: ${DEFAULT-VALUE}). It also rises above all revisions that NAME has had.")
   private long addedRevisions = 1_000_000_000;
+
+  @Option(
+      names = "--reuse-revisions",
+      description = "Ignore the revisions that NAME has had: only if no client remembers them.")
+  private boolean reusesRevisions;
 
   /// What was restored, for output.
   record Report(
@@ -85,8 +91,16 @@ final class RestoreCommand extends ClusterCommand {
     requireAtLeast(0, "--bump-revision", addedRevisions);
     try (EtcdClient client = connect()) {
       KeyspaceUpload upload = new KeyspaceUpload(client.keyspaceAdmin(), keyspace);
+      if (reusesRevisions) {
+        upload.reuseRevisions();
+      }
       try {
         report(upload.run(file, source.isEmpty() ? keyspace : source, replaces, addedRevisions));
+        if (upload.mayRepeatRevisions() && !reusesRevisions) {
+          err()
+              .println(
+                  "warning: before cluster version 0.6, the cluster does not know the revisions that this name has had; if clients have seen a higher one, restore again with a larger --bump-revision");
+        }
         return DONE;
       } catch (EtcdException e) {
         return failed(

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param member null if it did not answer, or has no replica of the keyspace
 /// @param version the member's release
 /// @param clusterVersion null also if the member runs 0.4 or an earlier release
+/// @param timeline changes with every restore and recovery; null before cluster version 0.6
 /// @param memberVersions what the member knows about the releases of all members
 /// @param memory the accounts of its heap
 /// @param placement of all keyspaces; null if the cluster does not use placement
@@ -37,6 +38,7 @@ record MemberReport(
     @Nullable Member member,
     @Nullable String version,
     @Nullable String clusterVersion,
+    @Nullable String timeline,
     List<Versions.OfMember> memberVersions,
     List<MemoryAccount> memory,
     @Nullable PlacementGrid placement) {
@@ -44,7 +46,7 @@ record MemberReport(
 
   /// Without versions.
   MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
-    this(endpoint, problem, member, null, null, List.of(), List.of(), null);
+    this(endpoint, problem, member, null, null, null, List.of(), List.of(), null);
   }
 
   /// The answer of a member.
@@ -204,7 +206,7 @@ record MemberReport(
 
   MemberReport withPlacement(@Nullable PlacementGrid grid) {
     return new MemberReport(
-        endpoint, problem, member, version, clusterVersion, memberVersions, memory, grid);
+        endpoint, problem, member, version, clusterVersion, timeline, memberVersions, memory, grid);
   }
 
   /// With the versions that the member names.
@@ -216,6 +218,7 @@ record MemberReport(
         member,
         said.release().orElse(null),
         said.cluster().orElse(null),
+        said.timeline() == 0 ? null : Long.toHexString(said.timeline()),
         all,
         memory,
         placement);
@@ -223,12 +226,28 @@ record MemberReport(
 
   MemberReport with(List<MemoryAccount> accounts) {
     return new MemberReport(
-        endpoint, problem, member, version, clusterVersion, memberVersions, accounts, placement);
+        endpoint,
+        problem,
+        member,
+        version,
+        clusterVersion,
+        timeline,
+        memberVersions,
+        accounts,
+        placement);
   }
 
   MemberReport withVersion(@Nullable String release) {
     return new MemberReport(
-        endpoint, problem, member, release, clusterVersion, memberVersions, memory, placement);
+        endpoint,
+        problem,
+        member,
+        release,
+        clusterVersion,
+        timeline,
+        memberVersions,
+        memory,
+        placement);
   }
 
   /// If the member does not answer at all, the text says it without the code.

@@ -86,6 +86,7 @@ final class StatusText {
         .distinct()
         .forEach(out::println);
     Versions.lines(reports).forEach(out::println);
+    Timelines.lines(reports).forEach(out::println);
     ClusterProblems.of(reports).lines().forEach(out::println);
     List<Member> answering =
         reports.stream().map(MemberReport::member).filter(Objects::nonNull).toList();

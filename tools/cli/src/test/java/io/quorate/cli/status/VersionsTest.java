@@ -41,6 +41,6 @@ class VersionsTest {
 
   private static MemberReport upgraded(String clusterVersion) {
     return new MemberReport(
-        "new:1", null, OLD.member(), "0.5", clusterVersion, MIXED, List.of(), null);
+        "new:1", null, OLD.member(), "0.5", clusterVersion, null, MIXED, List.of(), null);
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
@@ -72,6 +73,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private final FounderChoice founderChoice;
 
   private final SessionIds sessionIds;
+  private final TimelineKeeper timeline;
 
   /// By name, the default keyspace first. Read by any thread. The map is replaced, never modified.
   private volatile Map<String, Keyspace> hosted;
@@ -84,6 +86,7 @@ public final class HostedKeyspaces implements Keyspaces {
   private volatile boolean nodeQuotasAreSupported;
   private boolean isRegistered;
   private volatile Catalogue seen = Catalogue.EMPTY;
+  private UsedRevisions seenRevisions = UsedRevisions.NONE;
 
   /// When a release that had to wait is tried again, in the node's time.
   private long releaseRetryAt = Long.MAX_VALUE;
@@ -113,6 +116,7 @@ public final class HostedKeyspaces implements Keyspaces {
     this.scheduler = scheduler;
     this.founderChoice = founderChoice;
     this.sessionIds = new SessionIds(scheduler);
+    this.timeline = new TimelineKeeper(node, state, cluster, scheduler);
     this.hosted = Map.of(DEFAULT, host(defaultEntry));
     this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
     this.groups = groupsOf(hosted, _ -> true);
@@ -132,6 +136,17 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Creates and drops keyspaces.
   public KeyspaceChanges changes() {
     return new KeyspaceChanges(this, node, state, cluster, scheduler);
+  }
+
+  public TimelineKeeper timeline() {
+    return timeline;
+  }
+
+  /// Sets whether the keyspaces refuse writes and linearizable reads, because this server knows of
+  /// a loss that the cluster state does not have yet. On the node's thread, or before it starts.
+  public void setFloorsUnknown(boolean areUnknown) {
+    timeline.setFloorsUnknown(areUnknown);
+    hosted.values().forEach(timeline::giveFloor);
   }
 
   FounderChoice founderChoice() {
@@ -292,7 +307,7 @@ public final class HostedKeyspaces implements Keyspaces {
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
     Catalogue now = state.catalogue();
-    if (now == seen && node.now() < releaseRetryAt) {
+    if (now == seen && state.usedRevisions() == seenRevisions && node.now() < releaseRetryAt) {
       return;
     }
     releaseRetryAt = Long.MAX_VALUE;
@@ -318,6 +333,8 @@ public final class HostedKeyspaces implements Keyspaces {
         next.put(entry.name(), host(entry));
       }
     }
+    next.values().forEach(timeline::giveFloor);
+    seenRevisions = state.usedRevisions();
     hosted = next;
     groups = groupsOf(next, _ -> true);
     groupsEverywhere = groupsOf(next, Placement::isEverywhere);
@@ -387,6 +404,7 @@ public final class HostedKeyspaces implements Keyspaces {
     hosted.values().forEach(each -> each.shareMemory(users > 1));
     hosted.values().forEach(each -> each.watcherShare().divideAmong(hosted.size()));
     hosted.values().forEach(each -> each.maintain(compaction, sessionIds, nodeQuotasAreSupported));
+    timeline.maintain(hosted.values());
     leasesAreSupported = isUsed(Keyspace::hasUsedLeases) || isKnownToAll(Version.LEASES);
     usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);
     treesAreSupported = isUsed(Keyspace::hasTree) || isKnownToAll(Version.TREES);

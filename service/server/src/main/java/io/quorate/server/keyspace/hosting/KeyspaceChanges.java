@@ -326,7 +326,24 @@ public final class KeyspaceChanges {
         });
   }
 
+  /// Before the first timeline, the cluster would forget the revisions of a dropped keyspace.
   private void change(KeyspaceCommand command, Consumer<Outcome<KeyspaceAnswer>> reply) {
+    if (keyspaces.timeline().isFirstDue()) {
+      keyspaces
+          .timeline()
+          .beginFirst(outcome -> {
+            switch (outcome) {
+              case Outcome.Done<?> _ -> submit(command, reply);
+              case Outcome.Refused(var reason) -> reply.accept(new Outcome.Refused<>(reason));
+              case Outcome.Unknown(_) -> reply.accept(new Outcome.Refused<>(Reason.NO_LEADER));
+            }
+          });
+    } else {
+      submit(command, reply);
+    }
+  }
+
+  private void submit(KeyspaceCommand command, Consumer<Outcome<KeyspaceAnswer>> reply) {
     cluster.submit(
         command.encode(),
         outcome -> keyspaces.later(() -> reply.accept(outcome.map(KeyspaceAnswer.class::cast))));

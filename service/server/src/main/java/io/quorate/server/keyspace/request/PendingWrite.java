@@ -91,6 +91,14 @@ final class PendingWrite implements Consumer<Outcome<SessionResult<KvResult>>> {
 
   private void submit() {
     shared.proposals.increment();
+    if (shared.keys.floor().isReached()) {
+      propose();
+    } else {
+      shared.keys.floor().reach(this::propose, this);
+    }
+  }
+
+  private void propose() {
     if (kind == Kind.IDEMPOTENT) {
       shared.keys.group().submitIdempotent(reply.client(), command, this::attempted);
     } else {

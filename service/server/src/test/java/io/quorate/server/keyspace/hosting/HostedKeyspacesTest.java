@@ -22,6 +22,7 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberCommand;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
+import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.Keyspaces;
@@ -124,6 +125,7 @@ class HostedKeyspacesTest {
           };
       HostedKeyspaces keyspaces =
           hostedBy(node, state, new Meanwhile(new NodeScheduler(node), others));
+      state.apply(1, new TimelineCommand.Begin(0, 7, 0, false).encode()); // draws no number later
       node.start();
       state.apply(1, created.encode());
       CompletableFuture<KeyspaceChanges.Drop> answer = new CompletableFuture<>();
