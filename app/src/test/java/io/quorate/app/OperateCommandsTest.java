@@ -176,6 +176,8 @@ class OperateCommandsTest {
     assertThat(succeeds("member update %s --peer-urls http://127.0.0.1:2".formatted(learner)))
         .contains("updated in cluster");
     assertThat(succeeds("member remove " + learner)).contains("removed from cluster");
+    assertThat(succeeds("member remove --force " + learner)).contains("was removed before");
+    assertThat(fails("member remove --force 1")).contains("NOT_FOUND");
   }
 
   @Test

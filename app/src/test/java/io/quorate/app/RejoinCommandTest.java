@@ -148,6 +148,16 @@ class RejoinCommandTest {
   }
 
   @Test
+  void a_refusal_for_the_last_good_copy_names_the_option_of_this_command() {
+    asked.removals =
+        Optional.of(
+            Status.FAILED_PRECONDITION.withDescription(
+                "keyspace orders keeps its copy on n3; 'quorate member remove --force'"));
+
+    assertRefused("n3", "keyspace orders keeps its copy on n3", "'quorate rejoin --force'");
+  }
+
+  @Test
   void a_removal_without_an_answer_has_an_unknown_outcome() {
     asked.removals = Optional.of(Status.UNAVAILABLE.withDescription("etcdserver: leader changed"));
 

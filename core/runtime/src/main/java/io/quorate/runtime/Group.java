@@ -175,6 +175,10 @@ public final class Group<S extends StateMachine<R>, R> {
   /// [io.quorate.protocol.Input.ChangeMembers]. Only the leader can do this: another replica
   /// objects with `NOT_LEADER`, and its [#status] names the leader.
   ///
+  /// If the state machine [repairs its files][StateMachine#repairsFiles], a member leaves only when
+  /// a remaining voter has confirmed an intact copy; until then the objection is `QUORUM_AT_RISK`,
+  /// also without `strict`. A voter that is to be the only one has to be a member already.
+  ///
   /// @param basis the commit index that was known when `target` was made from the present members,
   ///   see [io.quorate.protocol.Engine.Status#commitIndex]: if the members have changed since then,
   ///   the leader objects
@@ -197,6 +201,20 @@ public final class Group<S extends StateMachine<R>, R> {
     CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> future = new RequestFuture<>();
     replica.checkChange(target, basis, strict, future::complete);
     return future;
+  }
+
+  /// The change that the leader has just refused to keep the last good copy, if this replica leads
+  /// or has asked it.
+  @API(status = INTERNAL)
+  public Optional<HeldChange> heldChange() {
+    return replica.heldChange();
+  }
+
+  /// Whether this replica is reading all its files in order to become the only voter, or has just
+  /// done so. To be called on the node's thread.
+  @API(status = INTERNAL)
+  public boolean isVerifyingCopy() {
+    return replica.isVerifyingCopy();
   }
 
   /// The voters that could take over at once, if this replica leads and no transfer is under way.

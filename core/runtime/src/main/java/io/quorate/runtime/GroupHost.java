@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import org.apiguardian.api.API;
 
@@ -51,6 +52,12 @@ public interface GroupHost {
 
   /// See [io.quorate.runtime.peer.KnownPeers#locate].
   void locate(NodeId node, List<HostPort> addresses);
+
+  /// Lets a member leave although it may have the last good copy of a value. This holds for some
+  /// election timeouts, so the caller repeats it once in each until the member has left.
+  ///
+  /// @param group empty for all groups
+  void forceRemoval(NodeId member, OptionalLong group);
 
   /// See [io.quorate.runtime.peer.KnownPeers#addresses].
   Map<NodeId, List<HostPort>> addresses();

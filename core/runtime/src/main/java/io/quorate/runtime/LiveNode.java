@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -420,10 +421,17 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// @throws IllegalArgumentException if it is this node, or was never a member
   /// @throws IllegalStateException if this node is not running, or in a callback
   /// @throws TimeoutException if it is not complete in time, for example because too few of the
-  ///   remaining members are running
+  ///   remaining members are running, or the files of all of them are damaged
   public void removeNode(NodeId removed, Duration timeout)
       throws InterruptedException, TimeoutException {
-    new MemberCall(driver, removed, timeout).remove();
+    new MemberCall(driver, removed, timeout).remove(false);
+  }
+
+  /// As [#removeNode], but does not wait for a remaining voter with intact state files. Values that
+  /// only the removed node has are lost.
+  public void forceRemoveNode(NodeId removed, Duration timeout)
+      throws InterruptedException, TimeoutException {
+    new MemberCall(driver, removed, timeout).remove(true);
   }
 
   /// Takes a snapshot of this node's replica of a group, and blocks until it is durable. The next
@@ -496,6 +504,12 @@ public final class LiveNode implements GroupHost, AutoCloseable {
   /// @throws RuntimeException if the directory is in use
   public static SortedSet<Long> repair(Path directory) throws IOException {
     return StateRepair.discardState(directory);
+  }
+
+  @Override
+  @API(status = INTERNAL)
+  public void forceRemoval(NodeId member, OptionalLong group) {
+    driver.executeUnlessStopped(() -> node.forceRemoval(member, group));
   }
 
   /// Sets the addresses of a node, in place of earlier ones, and stores them. If a member moves,

@@ -7,6 +7,7 @@ import io.quorate.protocol.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -18,6 +19,7 @@ final class MemberCall {
   private final NodeId subject;
   private final Deadline deadline;
   private final List<Group<?, ?>> groups;
+  private boolean isForced;
 
   MemberCall(NodeDriver driver, NodeId subject, Duration timeout) {
     this.driver = driver;
@@ -58,8 +60,9 @@ final class MemberCall {
     }
   }
 
-  /// See [LiveNode#removeNode].
-  void remove() throws InterruptedException, TimeoutException {
+  /// See [LiveNode#removeNode] and [LiveNode#forceRemoveNode].
+  void remove(boolean force) throws InterruptedException, TimeoutException {
+    isForced = force;
     try {
       removeFromAll();
     } catch (RejectedExecutionException _) {
@@ -157,6 +160,9 @@ final class MemberCall {
             (leader, change) ->
                 driver.executeUnlessStopped(() -> driver.addresses.send(leader, change)));
     while (!driver.loop.call(() -> members.hasReached(goal))) {
+      if (isForced) {
+        driver.onLoop(() -> driver.node.forceRemoval(subject, OptionalLong.of(group.number())));
+      }
       driver.onLoop(() -> members.advance(goal));
       deadline.pause(driver.loop.call(members::obstacle));
     }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// after a step has removed the leader.
 ///
 /// 1. Note the group's commit index, and choose a step.
-/// 2. Ask the leader for objections. It objects while a new voter has not caught up, and while too
-///    few of the future voters are available. The next attempt then chooses another step.
+/// 2. Ask the leader for objections. It objects while a new voter has not caught up, while too few
+///    of the future voters are available, and while none of them has an intact copy. The next
+///    attempt then chooses another step.
 /// 3. [Read the goal again][Goal#readAgain], and continue only if it still needs the step.
 /// 4. Propose the step for the noted commit index.
 ///
@@ -139,7 +140,10 @@ public final class MemberDriver {
       return group.objectionTo(step.target, basis, true);
     }
     return group
-        .objectionTo(Configuration.of(step.newVoters()), basis, true)
+        .objectionTo(
+            MemberSteps.ofVoters(step.newVoters(), step.basis.configuration().members()),
+            basis,
+            true)
         .thenCompose(answer ->
             permits(answer) || needsMoreVoters(answer)
                 ? group.objectionTo(step.target, basis, true)
@@ -186,6 +190,12 @@ public final class MemberDriver {
     if (objection.get() == ChangeRefused.Reason.LEARNER_BEHIND) {
       return "node %s is a learner of group %d and has not caught up; it has to run, and to join that group"
           .formatted(step.newVoters().getFirst(), group.number());
+    }
+    Optional<HeldChange> held =
+        group.heldChange().filter(change -> change.explains(step.target, objection.get()));
+    if (held.isPresent()) {
+      return held.get().describe("group " + group.number(), node -> "node " + node)
+          + "; wait, or accept the loss of values with forceRemoveNode";
     }
     if (objection.get() == ChangeRefused.Reason.QUORUM_AT_RISK) {
       return "too few of the members %s of group %d are running"

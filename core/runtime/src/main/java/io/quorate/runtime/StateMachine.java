@@ -50,6 +50,21 @@ public interface StateMachine<R> {
   ///   to be read then
   default void checkFiles(Optional<String> damaged) {}
 
+  /// Whether damage in its files is known that another member may be needed to repair. A part that
+  /// all members have lost does not count. Also called while a command is being executed on another
+  /// thread.
+  @API(status = API.Status.INTERNAL)
+  default boolean awaitsRepair() {
+    return false;
+  }
+
+  /// Reads all its files without delay, and then calls `done` on the node's thread. [#awaitsRepair]
+  /// tells the result.
+  @API(status = API.Status.INTERNAL)
+  default void readAllFiles(Runnable done) {
+    done.run();
+  }
+
   /// Why this state machine cannot read a command, if so. [Group#submit(Bytes)] refuses such a
   /// command before it gets into the log, where it would be for good. The answer depends on nothing
   /// but the command. May be called by any thread.

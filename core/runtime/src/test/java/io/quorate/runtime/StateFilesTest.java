@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -1132,6 +1133,29 @@ class StateFilesTest {
       node.pass(Duration.ofHours(1));
     }
     assertThat(states.getLast().checked).hasSize(5).containsOnly(Optional.empty());
+  }
+
+  @Test
+  void a_start_has_only_the_files_checked_that_are_missing_or_too_short() throws IOException {
+    TestNode node = node(1).asLeader();
+    for (int i = 1;
+        snapshots(node).isEmpty() || snapshots(node).getLast().files().size() < 3;
+        i++) {
+      assertThat(i).isLessThan(1000);
+      submit(node, i, i);
+    }
+    node.crash().asLeader();
+    assertThat(states.getLast().checked).isEmpty();
+
+    List<FileReference> files = snapshots(node).getLast().files();
+    String missing = files.get(0).name();
+    String cut = files.get(1).name();
+    node.files().delete(missing);
+    node.files().sync();
+    node.files()
+        .put(cut, Arrays.copyOf(node.files().content(cut), (int) files.get(1).length() - 1));
+    node.crash().asLeader();
+    assertThat(states.getLast().checked).containsExactly(Optional.of(missing), Optional.of(cut));
   }
 
   @Test

@@ -151,6 +151,10 @@ final class DamagedPage {
     return isLost && !wasLost;
   }
 
+  boolean isLost() {
+    return isLost;
+  }
+
   boolean isComplete() {
     return missing.isEmpty();
   }

@@ -121,6 +121,20 @@ final class DamagedPages implements MissingChanges.Listener {
     return repaired.get();
   }
 
+  /// Whether a page is damaged that is not lost for good. The only voter never gives a page up, so
+  /// there it is enough that its learners have answered without the values.
+  boolean awaitsRepair() {
+    if (damages.isEmpty()) {
+      return false;
+    }
+    Set<DamagedPage> nowhere = new HashSet<>();
+    if (files.isOnlyCopy()) {
+      incomplete.stream().filter(page -> !page.isComplete()).forEach(nowhere::add);
+      nowhere.removeAll(missing.maybeElsewhere());
+    }
+    return damages.values().stream().anyMatch(page -> !page.isLost() && !nowhere.contains(page));
+  }
+
   /// What is missing of these pages.
   MissingChanges missing() {
     return missing;

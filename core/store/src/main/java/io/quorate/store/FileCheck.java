@@ -31,6 +31,9 @@ final class FileCheck {
   private boolean isChecking;
   private boolean isReadingPages;
 
+  /// How many files are being read that are known to be damaged.
+  private int damagedFiles;
+
   private final AtomicLong checkedBytes = new AtomicLong();
   private volatile long bytes;
   private volatile @Nullable Instant lastCheck;
@@ -85,7 +88,32 @@ final class FileCheck {
         log.keyFiles().files().stream()
             .filter(each -> each.parts().stream().anyMatch(it -> it.file().name().equals(file)))
             .toList();
-    files.background(() -> check(segments, keys, beginRepair(), false), this::ended);
+    damagedFiles++;
+    files.background(
+        () -> check(segments, keys, beginRepair(), false),
+        result -> {
+          damagedFiles--;
+          ended(result);
+        });
+  }
+
+  /// Whether a file is known to be damaged, but not yet which of its pages.
+  boolean isReadingDamagedFile() {
+    return damagedFiles > 0;
+  }
+
+  /// Reads all files as fast as files are copied. Many keyspaces may do that at once, so they share
+  /// the rate of the disk.
+  void readAll(Runnable done) {
+    List<Segment> segments = log.segments();
+    List<KeyFile.Durable> keys = log.keyFiles().files();
+    long rate = options.copiedBytesPerSecond();
+    files.background(
+        () -> check(segments, keys, files.rateLimit().begin(Kind.MAINTENANCE, rate), false),
+        result -> {
+          ended(result);
+          done.run();
+        });
   }
 
   /// Reads all pages as fast as files are copied, unless that is under way.

@@ -23,6 +23,9 @@ import java.util.TreeSet;
 /// @param awaitedMembers if no other member has these values: those that did not answer
 /// @param undecidedMembers if no other member has these values: those that have not given them up,
 ///   maybe because their disks are full
+/// @param areKeysDamaged whether one of the two copies of the keys is damaged, and not rewritten
+///   yet
+/// @param isOnlyCopy whether no other member has to have the values
 public record FileHealth(
     long checkedBytes,
     long bytes,
@@ -32,7 +35,9 @@ public record FileHealth(
     List<Bytes> lostKeys,
     List<Bytes> missingKeys,
     Set<NodeId> awaitedMembers,
-    Set<NodeId> undecidedMembers) {
+    Set<NodeId> undecidedMembers,
+    boolean areKeysDamaged,
+    boolean isOnlyCopy) {
   public FileHealth {
     lostKeys = List.copyOf(lostKeys);
     missingKeys = List.copyOf(missingKeys);

@@ -348,6 +348,12 @@ final class KeyFiles {
     var _ = stateFiles.damaged(half, why);
   }
 
+  /// Whether a file that is known to be damaged is still in use.
+  boolean isDamaged() {
+    List<Durable> present = files();
+    return !present.isEmpty() && present.getFirst().file().number() <= damagedUpTo.get();
+  }
+
   /// A node is damaged in both files, so the state is of no use.
   ///
   /// @param mayPass whether the disk has refused both reads, as it does during an outage

@@ -361,6 +361,16 @@ public final class KvStateMachine implements StateMachine<KvResult> {
   }
 
   @Override
+  public boolean awaitsRepair() {
+    return log.awaitsRepair();
+  }
+
+  @Override
+  public void readAllFiles(Runnable done) {
+    log.readAllFiles(done);
+  }
+
+  @Override
   public boolean repairsFiles() {
     return true;
   }

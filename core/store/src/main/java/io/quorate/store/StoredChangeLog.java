@@ -390,6 +390,16 @@ final class StoredChangeLog implements ChangeLog {
     damaged.ifPresentOrElse(fileCheck::read, fileCheck::begin);
   }
 
+  /// See [io.quorate.runtime.StateMachine#awaitsRepair].
+  boolean awaitsRepair() {
+    return fileCheck.isReadingDamagedFile() || keyFiles.isDamaged() || damagedPages.awaitsRepair();
+  }
+
+  /// See [io.quorate.runtime.StateMachine#readAllFiles].
+  void readAllFiles(Runnable done) {
+    fileCheck.readAll(done);
+  }
+
   /// Reads all pages at once, to find those that are damaged.
   void findAllDamage() {
     fileCheck.readPages(damagedPages::allFound);
@@ -425,7 +435,9 @@ final class StoredChangeLog implements ChangeLog {
         damagedPages.missing().lostKeys(),
         damagedPages.missing().missingKeys(),
         damagedPages.missing().awaited(),
-        damagedPages.missing().undecided());
+        damagedPages.missing().undecided(),
+        keyFiles.isDamaged(),
+        files.isOnlyCopy());
   }
 
   private void replace(List<Segment> old, List<Segment> replacement) {

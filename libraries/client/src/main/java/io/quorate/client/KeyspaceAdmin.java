@@ -8,6 +8,8 @@ import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.ForceRemovalRequest;
+import io.quorate.api.keyspace.ForceRemovalResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
@@ -66,6 +68,27 @@ public final class KeyspaceAdmin {
         DropKeyspaceRequest.newBuilder().setName(name).setForce(true).build();
     var unused =
         calls.await(calls.change(KeyspacesGrpc.getDropMethod(), request, response -> response));
+  }
+
+  /// Lets the replicas of a member leave although they may have the last good copy of a value. This
+  /// holds for a removal that is under way or follows at once ([EtcdClient#removeMember]), until it
+  /// ends or the node that has answered stops.
+  ///
+  /// @return whether the member was removed already, and only some keyspaces may still have had it
+  public boolean forceRemoval(long member) {
+    return submitForce(ForceRemovalRequest.newBuilder().setMember(member).build());
+  }
+
+  /// As [#forceRemoval], for the replicas that a keyspace gives up in its present move, or after an
+  /// [#update] to fewer replicas.
+  public void forceMoves(String keyspace) {
+    var unused = submitForce(ForceRemovalRequest.newBuilder().setKeyspace(keyspace).build());
+  }
+
+  private boolean submitForce(ForceRemovalRequest request) {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getForceRemovalMethod(), request, ForceRemovalResponse::getRemoved));
   }
 
   /// All keyspaces, by name; the default one comes first.

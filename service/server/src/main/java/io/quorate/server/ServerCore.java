@@ -74,6 +74,7 @@ import io.quorate.server.placement.PlacementRounds;
 import io.quorate.server.placement.ReplicaReporter;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.BindingService;
+import io.quorate.server.quorate.ForcedRemovalService;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.quorate.PlacementService;
@@ -433,6 +434,7 @@ public final class ServerCore {
     methods.addAll(
         new KeyspaceService(keyspaces, participants, state, poll, options.engine()).methods());
     methods.addAll(new PlacementService(keyspaces, state, poll).methods());
+    methods.addAll(new ForcedRemovalService(keyspaces, state, membership.forced()).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     CallRecorder recorder = new CallRecorder(activity, users, logins);

@@ -40,6 +40,7 @@ final class RuntimeLayers {
           "Divergence",
           "EngineKind",
           "Execution",
+          "HeldChange",
           "NodeOptions",
           "Outcome",
           "PeerCheck",

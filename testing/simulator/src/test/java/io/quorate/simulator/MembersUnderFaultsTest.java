@@ -3,10 +3,13 @@ package io.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.simulator.defect.DefectScenarios;
 import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.probe.Probe;
+import io.quorate.simulator.world.LastCopyIsKept;
 import io.quorate.simulator.world.Settings;
 import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.defect.DefectSettings;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +38,20 @@ class MembersUnderFaultsTest {
           totals.add(run);
         });
     assertThat(totals.reached().keySet()).containsAll(required);
+  }
+
+  @ParameterizedTest
+  @EnumSource(EngineName.class)
+  void no_change_leaves_only_damaged_copies(EngineName engine) {
+    DefectScenarios scenarios =
+        new DefectScenarios(
+            List.of(FaultKind.MEMBERS, FaultKind.REMOVALS, FaultKind.DAMAGED_VALUE),
+            DefectSettings.of("clients 2, every 60, lasts 100, millis 3000, rate 200, revisions 1"),
+            engine);
+    Seeds.of(2, 10, 6)
+        .forEach(seed ->
+            assertThat(Simulation.run(scenarios.of(seed), List.of(new LastCopyIsKept())).failure())
+                .isEmpty());
   }
 
   private static Swarm swarm(EngineName engine) {

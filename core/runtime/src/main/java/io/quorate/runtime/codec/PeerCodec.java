@@ -12,6 +12,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.protocol.multipaxos.MultiPaxosMessage;
 import io.quorate.protocol.raft.RaftMessage;
+import io.quorate.runtime.codec.PeerMessage.CopyCheckRequest.Depth;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,6 +72,11 @@ public final class PeerCodec {
   // Version 15. Tag 29 was the inventory of version 14.
   private static final int INVENTORY = 30;
   private static final int ANCESTRY = 31;
+
+  private static final int COPY_CHECK_REQUEST = 60;
+  private static final int COPY_CHECK_RESPONSE = 61;
+  private static final int FORCED_REMOVAL = 62;
+  private static final int CHANGE_HELD = 63;
 
   private final Encoder encoder = new Encoder();
 
@@ -168,6 +174,14 @@ public final class PeerCodec {
           encoder.u8(STATE_PART_REQUEST).u64(group).u64(number).payload(question);
       case PeerMessage.StatePart(var group, var number, var appliedIndex, var content) ->
           encoder.u8(STATE_PART).u64(group).u64(number).u64(appliedIndex).payload(content);
+      case PeerMessage.CopyCheckRequest(var group, var number, var index, var depth) ->
+          encoder.u8(COPY_CHECK_REQUEST).u64(group).u64(number).u64(index).u8(number(depth));
+      case PeerMessage.CopyCheckResponse(var group, var number, var isIntact) ->
+          encoder.u8(COPY_CHECK_RESPONSE).u64(group).u64(number).flag(isIntact);
+      case PeerMessage.ChangeHeld(var group, var target, var isDamaged) ->
+          ContentCodec.encode(encoder.u8(CHANGE_HELD).u64(group).flag(isDamaged), target);
+      case PeerMessage.ForcedRemoval(var group, var member) ->
+          encoder.u8(FORCED_REMOVAL).u64(group).u64(member.value());
       case PeerMessage.RejoinRequest(var group, var number) ->
           encoder.u8(REJOIN_REQUEST).u64(group).u64(number);
       case PeerMessage.NotMember(var group, var number, var forgotten) ->
@@ -317,6 +331,16 @@ public final class PeerCodec {
             case STATE_PART_REQUEST ->
                 new PeerMessage.StatePartRequest(group, in.u64(), in.payload());
             case STATE_PART -> new PeerMessage.StatePart(group, in.u64(), in.u64(), in.payload());
+            case COPY_CHECK_REQUEST ->
+                new PeerMessage.CopyCheckRequest(group, in.u64(), in.u64(), depth(in.u8()));
+            case COPY_CHECK_RESPONSE ->
+                new PeerMessage.CopyCheckResponse(group, in.u64(), in.flag());
+            case CHANGE_HELD -> {
+              boolean isDamaged = in.flag();
+              yield new PeerMessage.ChangeHeld(
+                  group, ContentCodec.decodeConfiguration(in), isDamaged);
+            }
+            case FORCED_REMOVAL -> new PeerMessage.ForcedRemoval(group, new NodeId(in.u64()));
             case REJOIN_REQUEST -> new PeerMessage.RejoinRequest(group, in.u64());
             case NOT_MEMBER ->
                 new PeerMessage.NotMember(group, in.u64(), RecordCodec.decodeForgotten(in));
@@ -411,6 +435,21 @@ public final class PeerCodec {
 
   private static Map<NodeId, List<HostPort>> addresses(Decoder<MalformedException> in) {
     return Sorted.decode(in, NodeId::new, () -> RecordCodec.decodeAddresses(in));
+  }
+
+  private static int number(Depth depth) {
+    return switch (depth) {
+      case KNOWN -> 0;
+      case READ_LATELY -> 1;
+      case READ_NOW -> 2;
+    };
+  }
+
+  private static Depth depth(int number) {
+    return Arrays.stream(Depth.values())
+        .filter(depth -> number(depth) == number)
+        .findFirst()
+        .orElseThrow(() -> new MalformedException("unknown depth of a check " + number));
   }
 
   private static int number(Reason objection) {

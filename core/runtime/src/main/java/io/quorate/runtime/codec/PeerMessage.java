@@ -41,6 +41,10 @@ public sealed interface PeerMessage {
           RejoinRequest _,
           RejoinResponse _,
           NotMember _,
+          CopyCheckRequest _,
+          CopyCheckResponse _,
+          ChangeHeld _,
+          ForcedRemoval _,
           Notice _ ->
           Lane.SHORT;
       case Version _,
@@ -90,6 +94,10 @@ public sealed interface PeerMessage {
           RejoinResponse _,
           NotMember _,
           Notice _,
+          CopyCheckRequest _,
+          CopyCheckResponse _,
+          ChangeHeld _,
+          ForcedRemoval _,
           StatePartRequest _ ->
           true;
     };
@@ -124,7 +132,7 @@ public sealed interface PeerMessage {
   /// | 12 | [Marks] |
   /// | 13 | no message: snapshots may name the root of the keys in state files |
   /// | 14 | [VersionReport], [NotMember] |
-  /// | 15 | [AncestryReport], [InventoryResponse] |
+  /// | 15 | [AncestryReport], [InventoryResponse], [CopyCheckRequest], [CopyCheckResponse], [ChangeHeld], [ForcedRemoval] |
   ///
   /// [io.quorate.runtime.version.Format#PEER_MESSAGES] assigns these versions to releases.
   ///
@@ -177,6 +185,9 @@ public sealed interface PeerMessage {
 
     /// The first version with [AncestryReport] and the present [InventoryResponse].
     public static final int ANCESTRY = 15;
+
+    /// The first version with [CopyCheckRequest].
+    public static final int COPY_CHECKS = 15;
 
     public Version {
       if (version < 0 || version > 255) {
@@ -343,6 +354,38 @@ public sealed interface PeerMessage {
   /// @param objection why the leader would refuse the change; empty if it would accept it
   record ChangeCheckResponse(long group, long number, Optional<ChangeRefused.Reason> objection)
       implements OfGroup {}
+
+  /// The leader asks a voter whether its copy of the state is intact, before another member leaves.
+  ///
+  /// @param number identifies the request at its sender
+  /// @param commitIndex the receiver answers when it has the log up to this entry
+  record CopyCheckRequest(long group, long number, long commitIndex, Depth depth)
+      implements OfGroup {
+    /// What the answer is based on.
+    public enum Depth {
+      /// The damage that the receiver knows of.
+      KNOWN,
+      /// Also a read of all its files, which may be that of an earlier request.
+      READ_LATELY,
+      /// Also a read of all its files that has just ended.
+      READ_NOW
+    }
+  }
+
+  /// @param number that of the request
+  record CopyCheckResponse(long group, long number, boolean isIntact) implements OfGroup {}
+
+  /// Precedes a [ChangeCheckResponse] if the leader objects because of the last good copy.
+  ///
+  /// @param isDamaged see [io.quorate.runtime.HeldChange]
+  record ChangeHeld(long group, Configuration target, boolean isDamaged) implements OfGroup {}
+
+  /// For some election timeouts, a member may leave a group whatever the other copies are like.
+  ///
+  /// @param group or [#ALL_GROUPS]
+  record ForcedRemoval(long group, NodeId member) implements PeerMessage {
+    public static final long ALL_GROUPS = 0;
+  }
 
   /// The checksums of everything that replicas have applied up to `index`, as far as the sender
   /// knows them. Without any checksum the message asks the receiver for its own.

@@ -11,6 +11,7 @@ import io.quorate.runtime.codec.PeerCodec;
 import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.peer.ClusterUpgrade;
+import io.quorate.runtime.peer.ForcedRemovals;
 import io.quorate.runtime.peer.KnownPeers;
 import io.quorate.runtime.peer.LeaderPlacement;
 import io.quorate.runtime.peer.Marks;
@@ -47,6 +48,7 @@ final class Inbox {
   private final Marks marks;
   private final Outbox outbox;
   private final NodeHeartbeats heartbeats;
+  private final ForcedRemovals forcedRemovals;
   private final Replicas replicas;
   private final RegisterGroups registers;
   private final AncestryExchange ancestry;
@@ -71,6 +73,7 @@ final class Inbox {
     this.marks = peers.marks();
     this.outbox = peers.outbox();
     this.heartbeats = peers.heartbeats();
+    this.forcedRemovals = peers.forcedRemovals();
     this.replicas = replicas;
     this.registers = registers;
     this.ancestry = ancestry;
@@ -137,6 +140,7 @@ final class Inbox {
       case PeerMessage.Marks(var byMember) -> marks.received(from, byMember);
       case PeerMessage.Incarnations(var byMember) ->
           knownPeers.incarnationsReceived(from, byMember);
+      case PeerMessage.ForcedRemoval removal -> forcedRemovals.received(removal);
       case PeerMessage.NodeHeartbeat _ -> {} // every frame is a heartbeat
       case PeerMessage.DiskRebuildResponse _,
           PeerMessage.InventoryResponse _,

@@ -18,6 +18,7 @@ import io.quorate.runtime.Registers;
 import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.Introduction;
 import io.quorate.runtime.codec.MemberNotice;
+import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.event.NodeEvent;
 import io.quorate.runtime.log.EntryMemory;
@@ -592,6 +593,12 @@ public final class Node {
 
   public void locate(NodeId peer, List<HostPort> addresses) {
     peers.knownPeers().locate(peer, addresses);
+  }
+
+  /// See [io.quorate.runtime.GroupHost#forceRemoval].
+  public void forceRemoval(NodeId member, OptionalLong group) {
+    long groups = group.orElse(PeerMessage.ForcedRemoval.ALL_GROUPS);
+    peers.forcedRemovals().announce(new PeerMessage.ForcedRemoval(groups, member));
   }
 
   public void useNames(EventNames names) {

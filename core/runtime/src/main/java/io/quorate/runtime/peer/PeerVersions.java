@@ -54,6 +54,13 @@ public final class PeerVersions {
     return versions.getOrDefault(peer, 0) >= PeerMessage.Version.ANCESTRY;
   }
 
+  /// Whether this peer is known to understand [PeerMessage.CopyCheckRequest] and the messages that
+  /// go with it. They leave nothing on a disk, so they cannot keep a member from stepping back, and
+  /// are sent at every cluster version.
+  public boolean checksCopies(NodeId peer) {
+    return versions.getOrDefault(peer, 0) >= PeerMessage.Version.COPY_CHECKS;
+  }
+
   /// The release that this peer runs at least, if it has named its version.
   Optional<ClusterVersion> release(NodeId peer) {
     return Optional.ofNullable(versions.get(peer)).map(Format.PEER_MESSAGES::releaseOf);

@@ -17,7 +17,8 @@ public record Peers(
     LeaderPlacement placement,
     Marks marks,
     Outbox outbox,
-    NodeHeartbeats heartbeats) {
+    NodeHeartbeats heartbeats,
+    ForcedRemovals forcedRemovals) {
   /// @param notSent gets the forwarded commands that were certainly not sent, by group
   public static Peers create(
       NodeContext context,
@@ -33,6 +34,7 @@ public record Peers(
     Outbox outbox =
         new Outbox(network, log.writes(), upgrade, versions, known, placement, marks, notSent);
     NodeHeartbeats heartbeats = new NodeHeartbeats(context.options().engineOptions(), outbox);
-    return new Peers(upgrade, versions, known, placement, marks, outbox, heartbeats);
+    ForcedRemovals forced = new ForcedRemovals(context, versions, known, outbox);
+    return new Peers(upgrade, versions, known, placement, marks, outbox, heartbeats, forced);
   }
 }

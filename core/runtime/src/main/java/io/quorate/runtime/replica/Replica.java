@@ -13,6 +13,7 @@ import io.quorate.protocol.Write;
 import io.quorate.runtime.Attempts;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.EngineKind;
+import io.quorate.runtime.HeldChange;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
@@ -30,6 +31,7 @@ import io.quorate.runtime.group.Quiescence;
 import io.quorate.runtime.log.DiskState;
 import io.quorate.runtime.log.NodeLog;
 import io.quorate.runtime.peer.KnownPeers;
+import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.LogSummary;
@@ -37,8 +39,10 @@ import io.quorate.runtime.recovery.RecoveredSnapshot;
 import io.quorate.runtime.recovery.SegmentIndex;
 import io.quorate.runtime.recovery.WriteFilter;
 import io.quorate.runtime.request.ClientRequests;
+import io.quorate.runtime.request.CopyGuard;
 import io.quorate.runtime.request.PendingRequests;
 import io.quorate.runtime.snapshot.GroupStateFiles;
+import io.quorate.runtime.snapshot.OwnCopy;
 import io.quorate.runtime.snapshot.Snapshots;
 import io.quorate.runtime.snapshot.StateDamage;
 import io.quorate.runtime.snapshot.StateParts;
@@ -110,6 +114,9 @@ public final class Replica<S extends StateMachine<R>, R> {
   private final HeldEntries heldEntries;
   private final Snapshots snapshots;
   private final StateParts parts;
+  private final Outbox outbox;
+  private final OwnCopy ownCopy;
+  private final CopyGuard copyGuard;
   private final ClientRequests<S, R> requests;
   private final ReplicaConsistencyCheck consistency;
   private final AppliedState<S, R> state;
@@ -156,6 +163,10 @@ public final class Replica<S extends StateMachine<R>, R> {
         new Snapshots(
             context, log, peers, transfers, shared.turns(), base, stateMachine, damage, stored);
     this.parts = new StateParts(context, peers, transfers, base, stateMachine, snapshots);
+    this.outbox = peers.outbox();
+    this.ownCopy = new OwnCopy(context, base, stateMachine, snapshots);
+    this.copyGuard =
+        new CopyGuard(context, peers, base, stateMachine.repairsFiles(), ownCopy::check);
     this.requests =
         new ClientRequests<>(
             context,
@@ -164,7 +175,8 @@ public final class Replica<S extends StateMachine<R>, R> {
             base,
             stateMachine,
             shared.queue(),
-            snapshots::mustPrecedeNewMembers);
+            snapshots::mustPrecedeNewMembers,
+            copyGuard);
     this.consistency =
         new ReplicaConsistencyCheck(context, peers, base, stateMachine.fingerprintVersion());
     this.state =
@@ -209,6 +221,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   public void begin() {
     mailbox.open();
     snapshots.dropFirstEntry();
+    snapshots.reportIncompleteFiles();
   }
 
   /// Whether the replica is between [#begin] and [#leave].
@@ -282,6 +295,10 @@ public final class Replica<S extends StateMachine<R>, R> {
           requests.leaderRequests().checkRequested(from, request);
       case PeerMessage.ChangeCheckResponse(_, var number, var objection) ->
           requests.leaderRequests().answered(number, objection);
+      case PeerMessage.CopyCheckRequest request ->
+          ownCopy.check(request, response -> outbox.send(from, response));
+      case PeerMessage.ChangeHeld held -> copyGuard.heldByLeader(held);
+      case PeerMessage.CopyCheckResponse response -> copyGuard.answered(from, response);
       case PeerMessage.StatePartRequest request -> parts.requested(from, request);
       case PeerMessage.StatePart part -> parts.arrived(from, part);
       case PeerMessage.RejoinRequest(_, var number) ->
@@ -330,6 +347,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     snapshots.due(now);
     parts.due(now);
     wakeRequests.due(now);
+    copyGuard.due(now);
     applyQueue.retryIfDue(now);
     if (consistency.nextDeadline() - now <= 0) {
       mailbox.requestStep();
@@ -341,7 +359,8 @@ public final class Replica<S extends StateMachine<R>, R> {
   public long nextDeadline() {
     return Math.min(
         Math.min(
-            Math.min(driver.nextDeadline(), applyQueue.nextDeadline()), requests.nextDeadline()),
+            Math.min(driver.nextDeadline(), applyQueue.nextDeadline()),
+            Math.min(requests.nextDeadline(), copyGuard.nextDeadline())),
         Math.min(
             Math.min(snapshots.nextDeadline(), parts.nextDeadline()),
             Math.min(consistency.nextDeadline(), wakeRequests.nextDeadline())));
@@ -355,6 +374,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// Makes a [step][EngineDriver#step], and returns the engine's status after it.
   public Engine.Status step(long now) {
     driver.step(now);
+    ownCopy.proceed();
     return status().engine();
   }
 
@@ -435,6 +455,16 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// The status after the last step. May be called by any thread.
   public ReplicaStatus status() {
     return monitor.status();
+  }
+
+  /// See [CopyGuard#held].
+  public Optional<HeldChange> heldChange() {
+    return copyGuard.held();
+  }
+
+  /// See [OwnCopy#isVerifying].
+  public boolean isVerifyingCopy() {
+    return ownCopy.isVerifying();
   }
 
   public Engine.Status engineStatus() {

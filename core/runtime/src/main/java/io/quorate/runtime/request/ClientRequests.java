@@ -37,7 +37,8 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
       GroupState state,
       S stateMachine,
       RequestQueue queue,
-      BooleanSupplier mustSnapshotFirst) {
+      BooleanSupplier mustSnapshotFirst,
+      CopyGuard copyGuard) {
     this.context = context;
     this.mailbox = state.mailbox();
     RequestQueue.GroupPart groupPart = queue.newGroupPart();
@@ -47,7 +48,7 @@ public final class ClientRequests<S extends StateMachine<R>, R> {
     this.queries = new Queries<>(context, state, stateMachine, queue, reads, groupPart);
     this.leaderRequests =
         new LeaderRequests(
-            context, peers.outbox(), state, queue, pending, groupPart, mustSnapshotFirst);
+            context, peers, state, queue, pending, groupPart, mustSnapshotFirst, copyGuard);
   }
 
   public Commands<R> commands() {

@@ -13,11 +13,13 @@ import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage;
+import io.quorate.runtime.codec.PeerMessage.CopyCheckRequest.Depth;
 import io.quorate.runtime.group.GroupState;
 import io.quorate.runtime.group.KnownLeader;
 import io.quorate.runtime.group.KnownMembers;
 import io.quorate.runtime.group.Mailbox;
 import io.quorate.runtime.peer.Outbox;
+import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.request.LeaderRequest.Change;
 import io.quorate.runtime.request.LeaderRequest.ChangeCheck;
@@ -42,6 +44,7 @@ public final class LeaderRequests {
 
   private final NodeContext context;
   private final Outbox outbox;
+  private final CopyGuard copyGuard;
   private final long group;
   private final Engine engine;
   private final Mailbox mailbox;
@@ -59,14 +62,16 @@ public final class LeaderRequests {
   /// @param mustSnapshotFirst whether members can be added only after the next snapshot
   LeaderRequests(
       NodeContext context,
-      Outbox outbox,
+      Peers peers,
       GroupState state,
       RequestQueue queue,
       PendingRequests pending,
       RequestQueue.GroupPart groupPart,
-      BooleanSupplier mustSnapshotFirst) {
+      BooleanSupplier mustSnapshotFirst,
+      CopyGuard copyGuard) {
     this.context = context;
-    this.outbox = outbox;
+    this.outbox = peers.outbox();
+    this.copyGuard = copyGuard;
     this.group = state.group();
     this.engine = state.engine();
     this.mailbox = state.mailbox();
@@ -123,8 +128,11 @@ public final class LeaderRequests {
 
   void enter(LeaderRequest<?> request, long now) {
     switch (request) {
-      case Change change -> beginChange(change.input.apply(add(change, now)));
-      case Transfer transfer -> beginTransfer(add(transfer, now), transfer.target);
+      case Change change -> beginChange(change, change.input.apply(add(change, now)));
+      case Transfer transfer -> {
+        forNextStep.add(transfer);
+        beginTransfer(add(transfer, now), transfer.target);
+      }
       case ChangeCheck check -> ask(check, now);
     }
   }
@@ -132,7 +140,6 @@ public final class LeaderRequests {
   private long add(LeaderRequest<?> request, long now) {
     request.endAt(now + context.options().requestTimeout().toNanos());
     request.givenIn(NOT_YET);
-    forNextStep.add(request);
     return pending.add(request);
   }
 
@@ -146,12 +153,48 @@ public final class LeaderRequests {
 
   // ---- changes
 
-  /// Gives a change of the members to the engine with the next step.
-  private void beginChange(Input.ChangeMembers change) {
-    if (mustFollowSnapshot(change)) {
-      refused(new Event.ChangeRefused(change.id(), ChangeRefused.Reason.CHANGE_UNDER_WAY));
+  /// Every change of the members passes here, whoever has asked for it.
+  private void beginChange(Change request, Input.ChangeMembers change) {
+    if (copyGuard.guards(change.target())) {
+      checkWithCopies(change, Depth.READ_NOW, objection -> propose(request, change, objection));
     } else {
+      propose(request, change, Optional.empty());
+    }
+  }
+
+  /// Gives a change to the engine with the next step, unless its request has ended meanwhile.
+  private void propose(
+      Change request, Input.ChangeMembers change, Optional<ChangeRefused.Reason> objection) {
+    if (objection.isPresent()) {
+      refused(new Event.ChangeRefused(change.id(), objection.get()));
+    } else if (mustFollowSnapshot(change)) {
+      refused(new Event.ChangeRefused(change.id(), ChangeRefused.Reason.CHANGE_UNDER_WAY));
+    } else if (pending.get(change.id().sequence(), Change.class).isPresent()) {
+      forNextStep.add(request);
       mailbox.add(change);
+    }
+  }
+
+  /// The copies are checked last, because that may read all files of a member.
+  private void checkWithCopies(
+      Input.ChangeMembers change, Depth depth, Consumer<Optional<ChangeRefused.Reason>> reply) {
+    Optional<ChangeRefused.Reason> objection = objectionTo(change);
+    if (objection.isPresent()) {
+      reply.accept(objection);
+    } else {
+      copyGuard.check(change.target(), depth, reply);
+    }
+  }
+
+  /// Answers a check. One that keeps all members leaves out the copies: a
+  /// [io.quorate.runtime.MemberDriver] asks that way whether a learner is available.
+  private void check(Input.ChangeMembers change, Consumer<Optional<ChangeRefused.Reason>> reply) {
+    Configuration target = change.target();
+    if (copyGuard.guards(target)
+        && !target.members().containsAll(engine.status().configuration().members())) {
+      checkWithCopies(change, Depth.READ_LATELY, reply);
+    } else {
+      reply.accept(objectionTo(change));
     }
   }
 
@@ -289,7 +332,7 @@ public final class LeaderRequests {
     Input.ChangeMembers change = check.input.apply(number);
     mailbox.activate();
     if (leader.isSelf()) {
-      answered(number + context.origin(), objectionTo(change));
+      check(change, objection -> answered(number + context.origin(), objection));
     } else if (leader.isKnown()) {
       outbox.send(
           leader.id().orElseThrow(),
@@ -307,8 +350,13 @@ public final class LeaderRequests {
     Input.ChangeMembers change =
         new Input.ChangeMembers(
             RequestId.NONE, request.target(), request.basis(), request.strict());
-    outbox.send(
-        from, new PeerMessage.ChangeCheckResponse(group, request.number(), objectionTo(change)));
+    check(
+        change,
+        objection -> {
+          objection.ifPresent(reason -> copyGuard.explain(from, request.target(), reason));
+          outbox.send(
+              from, new PeerMessage.ChangeCheckResponse(group, request.number(), objection));
+        });
   }
 
   public void answered(long number, Optional<ChangeRefused.Reason> objection) {

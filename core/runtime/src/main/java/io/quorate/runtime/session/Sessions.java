@@ -166,6 +166,18 @@ public final class Sessions<S extends StateMachine<R>, R>
   }
 
   @Override
+  @API(status = API.Status.INTERNAL)
+  public boolean awaitsRepair() {
+    return state.awaitsRepair();
+  }
+
+  @Override
+  @API(status = API.Status.INTERNAL)
+  public void readAllFiles(Runnable done) {
+    state.readAllFiles(done);
+  }
+
+  @Override
   public Optional<String> objectionTo(Bytes command) {
     try {
       return switch (SessionCommand.decode(command)) {

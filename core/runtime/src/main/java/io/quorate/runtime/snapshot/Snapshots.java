@@ -72,6 +72,11 @@ public final class Snapshots {
   /// it.
   private Optional<FetchedState> pendingState = Optional.empty();
 
+  private long loadedStates;
+
+  /// The files of the start's snapshot that are missing or too short, until they are reported.
+  private List<StateFile.Part> incompleteFiles = List.of();
+
   /// The state in another member's snapshot, which is durable here.
   ///
   /// @param install makes it the replica's state
@@ -136,7 +141,9 @@ public final class Snapshots {
   /// Gives the state machine the state in a snapshot of this node, at a start.
   public void restore(Snapshot snapshot) {
     try (InputStream content = store.content(snapshot)) {
-      load(content, store.files(snapshot)).run();
+      List<StateFile.Part> parts = store.files(snapshot);
+      load(content, parts).run();
+      incompleteFiles = parts.stream().filter(part -> part.shortage().isPresent()).toList();
     } catch (IOException e) {
       stateDamage.cannotLoad(e);
       throw new UncheckedIOException(
@@ -144,11 +151,33 @@ public final class Snapshots {
     }
   }
 
+  /// Reports the files that the start has found missing or too short, and begins their repair. A
+  /// state machine reads only what it needs, so it might not notice them before the daily check.
+  public void reportIncompleteFiles() {
+    for (StateFile.Part part : incompleteFiles) {
+      String name = part.file().name();
+      part.shortage().ifPresent(why -> stateDamage.damaged(name, why));
+      applyQueue.betweenCommands(() -> stateMachine.checkFiles(Optional.of(name)));
+    }
+    incompleteFiles = List.of();
+  }
+
+  /// How often a snapshot has replaced the state.
+  long loadedStates() {
+    return loadedStates;
+  }
+
+  /// Whether the newest snapshot has all that [#request] was called for.
+  boolean meetsStateMachine() {
+    return policy.meetsStateMachine();
+  }
+
   /// See [StateMachine#load].
   private Runnable load(InputStream content, List<StateFile.Part> parts) throws IOException {
     Runnable state = stateMachine.load(content, parts);
     return () -> {
       parts.forEach(part -> files.use(part.file()));
+      loadedStates++;
       state.run();
     };
   }

@@ -244,6 +244,12 @@ class PeerCodecTest {
             new StoredVersion(new ClusterVersion(0, 5), new ClusterVersion(0, 6)),
             true));
     MESSAGES.add(new PeerMessage.NotMember(11, -12, new ForgottenLog(15, 13, 14)));
+    MESSAGES.add(
+        new PeerMessage.CopyCheckRequest(
+            11, -12, 13, PeerMessage.CopyCheckRequest.Depth.READ_LATELY));
+    MESSAGES.add(new PeerMessage.CopyCheckResponse(11, -12, true));
+    MESSAGES.add(new PeerMessage.ChangeHeld(11, Configuration.of(nodes(1, 2)), true));
+    MESSAGES.add(new PeerMessage.ForcedRemoval(11, new NodeId(-12)));
   }
 
   /// A new kind of message fails here until it has a sample above. No node runs Zab.

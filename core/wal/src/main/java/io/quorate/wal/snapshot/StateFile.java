@@ -55,6 +55,26 @@ public final class StateFile {
       return new FileReference(file.group, file.number, length, file.digestAt(length));
     }
 
+    /// What is wrong if the file is missing, or ends before this part does. Reads nothing.
+    @API(status = INTERNAL)
+    public Optional<DamagedSnapshotException> shortage() {
+      long size;
+      try {
+        size = file.file.size();
+      } catch (IOException _) {
+        return Optional.empty(); // the next read finds out what is wrong with the disk
+      } finally {
+        Reference.reachabilityFence(file);
+      }
+      String problem =
+          file.file instanceof MissingFile
+              ? "the file is missing"
+              : "the file ends here, and should have %d bytes".formatted(length);
+      return size < length
+          ? Optional.of(new DamagedSnapshotException(file.path, size, problem))
+          : Optional.empty();
+    }
+
     /// Finds the pages that are left if the file is damaged. A page of more than 256 KiB comes in
     /// several parts.
     ///

@@ -23,6 +23,7 @@ import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.PlacementPolicy;
 import io.quorate.api.keyspace.Retention;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
@@ -82,6 +83,8 @@ final class AdministrationFields {
           keyspace(begin.getName()).with("replace", begin.getReplace());
       case ContinueRestoreRequest last -> keyspace(last.getName());
       case ConfigurePlacementRequest placement -> settings(placement.getPolicy());
+      case ForceRemovalRequest force ->
+          force.hasMember() ? member(force.getMember()) : keyspace(force.getKeyspace());
       case ResolveRequest resolve ->
           transaction(resolve.getId()).with("outcome", resolve.getOutcome());
       default -> new AuditLine();

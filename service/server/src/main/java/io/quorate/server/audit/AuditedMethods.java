@@ -22,7 +22,7 @@ public final class AuditedMethods {
           Cluster.MemberAdd Cluster.MemberRemove Cluster.MemberUpdate Cluster.MemberPromote
           Maintenance.Alarm Maintenance.MoveLeader Maintenance.Downgrade
           Keyspaces.Create Keyspaces.Update Keyspaces.Drop Keyspaces.ConfigurePlacement
-          Keyspaces.BindUser Keyspaces.BeginRestore Keyspaces.ContinueRestore
+          Keyspaces.BindUser Keyspaces.BeginRestore Keyspaces.ContinueRestore Keyspaces.ForceRemoval
           Transactions.Resolve
           """);
 

@@ -4,8 +4,10 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
+import io.quorate.runtime.HeldChange;
 import io.quorate.runtime.event.EventNames;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Says for operators why a group has not adopted the member list yet.
@@ -24,14 +26,26 @@ final class GroupDelay {
             .filter(member -> !member.learner())
             .map(member -> new NodeId(member.id()))
             .filter(id -> !current.isVoter(id))
-            .map(id -> names.node(id).orElse(Long.toHexString(id.value())))
+            .map(id -> name(id, names))
             .collect(Collectors.joining(", "));
     if (status.leader().isEmpty() || current.equals(Configuration.UNKNOWN)) {
       return name + " has no leader";
     }
+    Optional<HeldChange> held = group.heldChange();
+    if (held.isPresent()) {
+      return of(group, held.get(), names);
+    }
     return learning.isEmpty()
         ? name + " still changes its members"
         : "%s waits until %s has its data".formatted(name, learning);
+  }
+
+  static String of(Group<?, ?> group, HeldChange held, EventNames names) {
+    return held.describe(name(group, names), id -> name(id, names));
+  }
+
+  private static String name(NodeId member, EventNames names) {
+    return names.node(member).orElse(Long.toHexString(member.value()));
   }
 
   static String name(Group<?, ?> group, EventNames names) {

@@ -31,6 +31,11 @@ public sealed interface MemberAnswer extends ClusterAnswer {
   /// The change was refused by the leader of a group. Nothing has changed.
   record Objection(ChangeRefused.Reason reason) implements MemberAnswer {}
 
+  /// The leader of a group keeps the last good copy of its values. Nothing has changed.
+  ///
+  /// @param why names the keyspace and the members
+  record LastCopy(String why, boolean isDamaged) implements MemberAnswer {}
+
   /// No leader of this group could say in time whether it accepts the change. Nothing has changed.
   record NoLeader(String group) implements MemberAnswer {}
 

@@ -26,6 +26,9 @@ final class MemberChangeAttempt {
   private static final Outcome<Optional<ChangeRefused.Reason>> JOINING =
       new Outcome.Refused<>(Outcome.Reason.NO_LEADER);
 
+  /// How long a voter may read its files. Clients should get the answer before their own timeout.
+  private static final int READING_ELECTION_TIMEOUTS = 3;
+
   private final MemberChange change;
   private final Membership.Rules rules;
   private final Group<ClusterState, ClusterAnswer> cluster;
@@ -117,10 +120,11 @@ final class MemberChangeAttempt {
       return;
     }
     Group<?, ?> group = groups.next();
+    boolean isReading = group.heldChange().filter(held -> !held.isDamaged()).isPresent();
     new RepeatedCheck(
             answer -> askGroup(group, answer),
             scheduler,
-            rules.electionTimeout(),
+            rules.electionTimeout().multipliedBy(isReading ? READING_ELECTION_TIMEOUTS : 1),
             deadline,
             objection -> {
               switch (objection) {
@@ -131,11 +135,22 @@ final class MemberChangeAttempt {
                 case Outcome.Refused(var reason) -> reply.accept(new Outcome.Refused<>(reason));
                 case Outcome.Unknown(var doubt) -> reply.accept(new Outcome.Unknown<>(doubt));
                 case Outcome.Done(var reason, _) when reason.isPresent() ->
-                    reply.accept(new Outcome.Done<>(new MemberAnswer.Objection(reason.get()), 0));
+                    reply.accept(new Outcome.Done<>(refusalOf(group, reason.get()), 0));
                 case Outcome.Done<?> _ -> askAgain(groups, objections, command);
               }
             })
         .begin(Objects.requireNonNull(objections.get(group)));
+  }
+
+  private MemberAnswer refusalOf(Group<?, ?> group, ChangeRefused.Reason reason) {
+    Configuration current = group.status().engine().configuration();
+    return change
+        .target()
+        .apply(current)
+        .flatMap(target -> group.heldChange().filter(held -> held.explains(target, reason)))
+        .<MemberAnswer>map(
+            held -> new MemberAnswer.LastCopy(GroupDelay.of(group, held, names), held.isDamaged()))
+        .orElseGet(() -> new MemberAnswer.Objection(reason));
   }
 
   /// Finds out whether the leader of a group objects to the change. Skips the question if the

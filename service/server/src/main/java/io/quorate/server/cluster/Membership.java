@@ -84,6 +84,7 @@ public final class Membership {
   private final Map<Group<?, ?>, PendingGroup> pendingGroups = new LinkedHashMap<>();
 
   private final MemberDriver clusterDriver;
+  private final ForcedChanges forced;
   private final GroupHost node;
   private final Scheduler scheduler;
   private final LongSupplier newIds;
@@ -185,6 +186,7 @@ public final class Membership {
     this.rules = rules;
     this.self = cluster.status().engine().self();
     this.clusterDriver = new MemberDriver(cluster);
+    this.forced = new ForcedChanges(state, node, this::isInSomeGroup, rules);
     this.node = node;
     this.scheduler = scheduler;
     this.newIds = newIds;
@@ -267,6 +269,10 @@ public final class Membership {
   /// The members that this server knows, which may be outdated.
   public List<Member> knownMembers() {
     return state.memberList().members();
+  }
+
+  public ForcedChanges forced() {
+    return forced;
   }
 
   // ---- changes
@@ -490,6 +496,7 @@ public final class Membership {
           .forEach(group -> pendingGroups.computeIfAbsent(group, PendingGroup::new));
       memberList.members().forEach(this::locate);
     }
+    forced.reconcile();
     if (!memberList.members().isEmpty()) {
       advanceGroups(memberList);
     }

@@ -166,6 +166,7 @@ final class ClusterService {
                 case MemberAnswer.Members(var members) -> done.accept(members);
                 case MemberAnswer.Refusal refusal -> reply.fail(MemberErrors.of(refusal));
                 case MemberAnswer.Objection(var reason) -> reply.fail(MemberErrors.of(reason));
+                case MemberAnswer.LastCopy lastCopy -> reply.fail(MemberErrors.of(lastCopy));
                 case MemberAnswer.NoLeader noLeader -> reply.fail(MemberErrors.of(noLeader));
                 case MemberAnswer.Draining draining -> reply.fail(MemberErrors.of(draining));
                 case MemberAnswer.NotFollowed delays -> reply.fail(MemberErrors.of(delays));

@@ -39,7 +39,7 @@ public final class MemberErrors {
     };
   }
 
-  static Status of(MemberAnswer.Refusal refusal) {
+  public static Status of(MemberAnswer.Refusal refusal) {
     return switch (refusal) {
       case NOT_FOUND -> Errors.etcd(Code.NOT_FOUND, "etcdserver: member not found");
       case ID_TAKEN -> Errors.etcd(Code.FAILED_PRECONDITION, "etcdserver: member ID already exist");
@@ -57,6 +57,16 @@ public final class MemberErrors {
           Status.UNAVAILABLE.withDescription(
               "quorate: another change of the members is in progress; try again");
     };
+  }
+
+  static Status of(MemberAnswer.LastCopy answer) {
+    return Status.FAILED_PRECONDITION.withDescription(
+        "quorate: the members were not changed: %s; %s, or accept the loss of values with 'quorate member remove --force'"
+            .formatted(
+                answer.why(),
+                answer.isDamaged()
+                    ? "try again when 'quorate status' shows no damage"
+                    : "try again when they have been read, and their member runs and has caught up"));
   }
 
   public static Status of(MemberAnswer.NoLeader answer) {

@@ -58,6 +58,7 @@ import io.quorate.api.keyspace.ConfigurePlacementRequest;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
+import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.PlacementRequest;
@@ -191,6 +192,7 @@ public final class RequiredAccess {
           BeginRestoreRequest _,
           ContinueRestoreRequest _,
           ConfigurePlacementRequest _,
+          ForceRemovalRequest _,
           ListRequest _,
           ResolveRequest _,
           WatchObservationsRequest _ ->

@@ -11,7 +11,12 @@ import java.util.List;
 /// A member's answer to a [MemberPoll]. Later releases may append fields.
 ///
 /// @param acceptsReplicas whether the member has published its zone, and has room
-record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
+/// @param heldGroups those that the member leads, and whose move waits for the repair of a copy
+record MemberReport(boolean acceptsReplicas, List<Replica> replicas, List<Long> heldGroups) {
+  MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
+    this(acceptsReplicas, replicas, List.of());
+  }
+
   /// @param voters empty if the replica has not joined its group yet
   /// @param operationsPerSecond the average of some minutes
   /// @param fetchedBytes of the snapshot that the replica is fetching
@@ -33,6 +38,7 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
       replica.voters.forEach(voter -> out.u64(voter.value()));
       out.u64(replica.bytes).u64(replica.operationsPerSecond).u64(replica.fetchedBytes);
     }
+    heldGroups.forEach(out.u32(heldGroups.size())::u64);
     return out.toBytes();
   }
 
@@ -52,7 +58,11 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
               in.u64(),
               in.u64()));
     }
-    return new MemberReport(acceptsReplicas, replicas);
+    List<Long> heldGroups = new ArrayList<>();
+    for (int count = in.atEnd() ? 0 : in.u32(); count > 0; count--) { // absent up to release 0.5
+      heldGroups.add(in.u64());
+    }
+    return new MemberReport(acceptsReplicas, replicas, heldGroups);
   }
 
   private static List<NodeId> readVoters(Decoder<IOException> in) throws IOException {

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -33,11 +35,13 @@ public final class PlacementReport {
   private final Map<Long, MemberReport.Replica> newest = new HashMap<>();
   private final SortedMap<Long, NodeId> leaders = new TreeMap<>();
   private final Map<Long, Double> weights = new HashMap<>();
+  private final Set<Long> heldGroups = new HashSet<>();
 
   PlacementReport(Map<NodeId, MemberReport> answers) {
     this.answers = new TreeMap<>(answers);
     this.answers.forEach(
         (member, answer) -> answer.replicas().forEach(replica -> add(member, replica)));
+    this.answers.values().forEach(answer -> heldGroups.addAll(answer.heldGroups()));
   }
 
   private void add(NodeId member, MemberReport.Replica replica) {
@@ -122,7 +126,8 @@ public final class PlacementReport {
                 entry.group(),
                 entry.placement(),
                 leaders.containsKey(entry.group()) ? voters(entry.group()) : List.of(),
-                weights.getOrDefault(entry.group(), 1.0)))
+                weights.getOrDefault(entry.group(), 1.0),
+                heldGroups.contains(entry.group())))
         .toList();
   }
 }

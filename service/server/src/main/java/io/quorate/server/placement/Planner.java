@@ -106,9 +106,10 @@ final class Planner {
     return groups.stream().map(rule).flatMap(Optional::stream).findFirst();
   }
 
-  /// A move that waits for members that are down must not hold up repairs meanwhile.
+  /// A move that waits for members that are down, or for a damaged copy, must not hold up repairs
+  /// meanwhile.
   private boolean makesProgress(GroupState group) {
-    if (!group.placement().isMoving()) {
+    if (!group.placement().isMoving() || group.isHeld()) {
       return false;
     }
     if (!group.hasLeader()) {

@@ -1,6 +1,7 @@
 package io.quorate.server.placement;
 
 import io.quorate.protocol.Engine;
+import io.quorate.runtime.HeldChange;
 import io.quorate.server.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ public final class ReplicaReporter {
     Map<Long, Rate> earlier = rates;
     rates = new HashMap<>();
     List<MemberReport.Replica> replicas = new ArrayList<>();
+    List<Long> held = new ArrayList<>();
     for (Keyspace keyspace : hosted.get()) {
       long group = keyspace.entry().group();
       long operations = keyspace.counts().operations();
@@ -45,6 +47,9 @@ public final class ReplicaReporter {
       Engine.Status status = keyspace.status().engine();
       if (status.configuration().isVoter(status.self())) { // a learner replays old operations
         rates.put(group, rate);
+      }
+      if (keyspace.keys().group().heldChange().filter(HeldChange::isDamaged).isPresent()) {
+        held.add(group);
       }
       replicas.add(
           new MemberReport.Replica(
@@ -57,6 +62,6 @@ public final class ReplicaReporter {
               Math.round(rate.perSecond),
               keyspace.keys().group().fetchedBytes()));
     }
-    return new MemberReport(acceptsReplicas.getAsBoolean(), replicas);
+    return new MemberReport(acceptsReplicas.getAsBoolean(), replicas, held);
   }
 }

@@ -44,7 +44,7 @@ public enum MethodReach {
       Cluster: MemberAdd MemberRemove MemberUpdate MemberPromote
       Maintenance: Downgrade
       Keyspaces: Create Update Drop ConfigurePlacement BindUser ListBindings
-      Keyspaces: BeginRestore ContinueRestore
+      Keyspaces: BeginRestore ContinueRestore ForceRemoval
       Transactions: List Resolve
       Observations: Watch
       """);

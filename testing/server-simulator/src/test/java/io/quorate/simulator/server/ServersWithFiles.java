@@ -47,6 +47,15 @@ final class ServersWithFiles extends SimulatedCluster {
     ask(client -> client.inKeyspace(keyspace).get(key(0), ReadLevel.SERIALIZABLE));
   }
 
+  /// Lets a server find the damage, whether or not it can repair it.
+  void readValueAt(long server, String keyspace) {
+    var _ =
+        begin(
+            server(server),
+            client -> client.inKeyspace(keyspace).get(key(0), ReadLevel.SERIALIZABLE));
+    world.advance(Duration.ofSeconds(1));
+  }
+
   private static Bytes key(int number) {
     return Bytes.utf8("key" + number);
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Changes of members and leaders. They are no faults, but must be handled while faults occur
-/// (M11.7, M11.8). A change is skipped if it would leave only a voter that lacks some values.
+/// (M11.7, M11.8).
 public sealed interface MemberFault extends Fault {
   /// All leaders are asked to transfer their leadership to this node.
   record Transfer(int node) implements MemberFault {
@@ -60,10 +60,7 @@ public sealed interface MemberFault extends Fault {
 
     @Override
     public void begin(World world) {
-      Configuration target = Configuration.of(ids(voters)).withLearners(ids(learners));
-      if (!world.wouldLoseValues(target)) {
-        world.changeMembers(target);
-      }
+      world.changeMembers(Configuration.of(ids(voters)).withLearners(ids(learners)));
     }
 
     @Override
@@ -94,7 +91,6 @@ public sealed interface MemberFault extends Fault {
         left.remove(node);
         targets.add(Configuration.of(left));
       }
-      targets.removeIf(world::wouldLoseValues);
       world.changeMembersAtOnce(targets);
     }
 
@@ -119,10 +115,7 @@ public sealed interface MemberFault extends Fault {
 
     @Override
     public void begin(World world) {
-      Configuration target = Configuration.of(ids(voters));
-      if (!world.wouldLoseValues(target)) {
-        world.move(target);
-      }
+      world.move(Configuration.of(ids(voters)));
     }
 
     @Override

@@ -188,6 +188,10 @@ public final class ProbeCounter
           PeerMessage.RejoinRequest _,
           PeerMessage.RejoinResponse _,
           PeerMessage.NotMember _,
+          PeerMessage.CopyCheckRequest _,
+          PeerMessage.CopyCheckResponse _,
+          PeerMessage.ChangeHeld _,
+          PeerMessage.ForcedRemoval _,
           PeerMessage.StatePartRequest _,
           PeerMessage.StatePart _ -> {}
     }

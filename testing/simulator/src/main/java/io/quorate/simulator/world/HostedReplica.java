@@ -41,6 +41,9 @@ public sealed class HostedReplica permits KvReplica {
   @SuppressWarnings("ReferenceEquality")
   void checkStatus() {
     ReplicaStatus before = last;
+    if (anyGroup.isVerifyingCopy()) {
+      member.ifPresent(its -> its.onVerifyingCopy(process.electionTimeout()));
+    }
     if (anyGroup.status() != before) {
       last = anyGroup.status();
       member.ifPresent(its -> its.onRun(before, last));

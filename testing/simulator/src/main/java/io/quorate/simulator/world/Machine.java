@@ -471,23 +471,22 @@ public final class Machine {
   }
 
   /// Fails the next read. For a running node the second attempt fails as well, so that it has to do
-  /// without the data. A starting node would take that for damage. A node that is or becomes a
-  /// quorum by itself would take the value for lost, which no workload expects.
+  /// without the data. A starting node would take that for damage. A node that is a quorum by
+  /// itself would take the value for lost, which no workload expects.
   public void failNextRead() {
     boolean isRunning = node.isPresent();
-    disk.failNext(Operation.Kind.READ, () -> isRunning && !isQuorumOfAnyGroup());
+    disk.failNext(
+        Operation.Kind.READ,
+        () ->
+            isRunning
+                && !isQuorumOfAnyGroup()
+                && groups().stream().noneMatch(group -> group.isVerifiedAsLastCopy(this)));
   }
 
   private boolean isQuorumOfAnyGroup() {
-    return groups().stream().anyMatch(group -> group.isLeftTo(this));
-  }
-
-  /// Whether some values are damaged on its disk, or were unreadable and are not repaired yet.
-  boolean lacksValues() {
-    return disk.hasDamagedValues()
-        || groups().stream()
-            .flatMap(group -> group.member(this).replica().stream())
-            .anyMatch(replica -> replica.group().replica().health().damagedPages() > 0);
+    return groups().stream()
+        .flatMap(group -> group.member(this).status().stream())
+        .anyMatch(status -> status.configuration().isQuorum(id::equals));
   }
 
   /// Alters a random byte of a state file, which may have values that are still needed.
@@ -555,6 +554,10 @@ public final class Machine {
   /// Nanoseconds on this machine's clock since the process started.
   public long time() {
     return pace.monotonic() - startedAt;
+  }
+
+  long simulatedNanos() {
+    return queue.now();
   }
 
   void addTrace(Kind kind, long number, Supplier<String> what) {

@@ -7,11 +7,13 @@ import io.quorate.protocol.raft.EntryId;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.codec.NodeRecord;
 import io.quorate.simulator.event.TraceEvent.Kind;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// A machine as a member of one group: what its disk holds of the group's log, and its replica
 /// while the node runs. Observers of a group see machines as members.
@@ -41,6 +43,9 @@ public final class Member {
 
   /// Its applied index when all of its records were last durable.
   private long durablyApplied;
+
+  /// See [#isVerifyingCopy]; in the time of the simulation.
+  private OptionalLong verifyingUntil = OptionalLong.empty();
 
   Member(Machine machine, ReplicatedGroup group, Observers observers) {
     this.machine = machine;
@@ -88,6 +93,19 @@ public final class Member {
   /// See [Machine#time].
   public long time() {
     return machine.time();
+  }
+
+  void onVerifyingCopy(Duration electionTimeout) {
+    verifyingUntil = OptionalLong.of(machine.simulatedNanos() + electionTimeout.toNanos());
+  }
+
+  boolean hasVerifiedCopy() {
+    return verifyingUntil.isPresent();
+  }
+
+  /// Whether it verifies its files to become the only voter, or a leader may still take its answer.
+  boolean isVerifyingCopy() {
+    return verifyingUntil.isPresent() && machine.simulatedNanos() < verifyingUntil.getAsLong();
   }
 
   // ---- the log

@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -212,6 +213,10 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     return (KvReplica) Optional.ofNullable(hosted.get(ReplicatedGroup.FIRST)).orElseThrow();
   }
 
+  Duration electionTimeout() {
+    return settings.electionTimeout();
+  }
+
   // ---- GroupHost
 
   @Override
@@ -290,6 +295,11 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   @Override
   public void locate(NodeId peer, List<HostPort> addresses) {
     node.locate(peer, addresses);
+  }
+
+  @Override
+  public void forceRemoval(NodeId member, OptionalLong group) {
+    node.forceRemoval(member, group);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -36,7 +37,9 @@ public final class ReplicatedGroup {
   private final Placements placements = new Placements();
   private boolean dropped;
   private boolean memberChangeUnderWay;
-  private Optional<Configuration> requestedMembers = Optional.empty();
+
+  /// Requests of [#changeMembersAtOnce] that a leader may still carry out.
+  private final List<CompletableFuture<?>> changesAtOnce = new ArrayList<>();
 
   /// @param founders its first voters; other nodes join later
   /// @param managed whether an [Application] changes its members
@@ -118,20 +121,22 @@ public final class ReplicatedGroup {
     return canDecide(Set.copyOf(healthy().stream().map(Member::id).toList()));
   }
 
-  /// Whether this machine is a quorum by itself, or will be after the change that was requested
-  /// last.
-  boolean isLeftTo(Machine machine) {
-    Optional<Configuration> target =
-        placements.isEmpty() ? requestedMembers : Optional.of(placements.current().voters());
-    return Stream.concat(
-            target.stream(), member(machine).status().map(Engine.Status::configuration).stream())
-        .anyMatch(configuration -> configuration.isQuorum(machine.id()::equals));
+  /// Whether this machine has read its files to become the only voter, and that change may still
+  /// take effect. No server could notice damage after that read, so the copy counts as the last one
+  /// from then on.
+  boolean isVerifiedAsLastCopy(Machine machine) {
+    return member(machine).isVerifyingCopy()
+        || (member(machine).hasVerifiedCopy()
+            && leader()
+                .flatMap(Member::status)
+                .filter(status -> !status.configuration().voters().equals(List.of(machine.id())))
+                .isEmpty());
   }
 
   /// Whether a voter on another healthy machine has all values of this one, without damage. A
   /// single voter may lag, but each quorum has every committed entry.
   boolean hasIntactCopyWithout(Machine machine) {
-    if (isLeftTo(machine)) {
+    if (isVerifiedAsLastCopy(machine)) {
       return false;
     }
     boolean isQuorumIntact = canDecideWithout(machine);
@@ -316,13 +321,16 @@ public final class ReplicatedGroup {
   /// @return whether they are
   public boolean ensureHealthyVoters() {
     Configuration whole = Configuration.of(healthy().stream().map(Member::id).toList());
+    changesAtOnce.removeIf(CompletableFuture::isDone);
     boolean is =
-        leader()
-            .flatMap(Member::status)
-            .filter(status ->
-                status.configuration().equals(whole)
-                    && status.configurationIndex() <= status.commitIndex())
-            .isPresent();
+        !memberChangeUnderWay
+            && changesAtOnce.isEmpty()
+            && leader()
+                .flatMap(Member::status)
+                .filter(status ->
+                    status.configuration().equals(whole)
+                        && status.configurationIndex() <= status.commitIndex())
+                .isPresent();
     if (!is) {
       changeMembers(whole);
     }
@@ -344,7 +352,6 @@ public final class ReplicatedGroup {
       return;
     }
     memberChangeUnderWay = true;
-    requestedMembers = Optional.of(target);
     HostedReplica replica = leading.get();
     Runnable over = () -> memberChangeUnderWay = false;
     replica.process().onExit(over);
@@ -367,8 +374,9 @@ public final class ReplicatedGroup {
         .ifPresent(replica -> {
           long known = replica.status().engine().commitIndex();
           for (Configuration target : targets) {
-            requestedMembers = Optional.of(target);
-            var _ = replica.anyGroup().changeMembers(target, known, false);
+            CompletableFuture<?> change = replica.anyGroup().changeMembers(target, known, false);
+            changesAtOnce.add(change);
+            replica.process().onExit(() -> changesAtOnce.remove(change));
           }
         });
   }

@@ -379,13 +379,6 @@ public final class World {
         .allMatch(group -> group.isDropped() || group.hasIntactCopyWithout(machine));
   }
 
-  /// Whether these members would leave the groups to one voter that lacks some values. It would
-  /// take them for lost.
-  public boolean wouldLoseValues(Configuration target) {
-    return machines().stream()
-        .anyMatch(machine -> target.isQuorum(machine.id()::equals) && machine.lacksValues());
-  }
-
   /// Whether a peer has dropped entries of the first group that this machine needs.
   public boolean needsSnapshot(Machine machine) {
     long last = group().member(machine).status().map(Engine.Status::lastIndex).orElse(0L);

@@ -12,6 +12,7 @@ import io.quorate.simulator.commit.CommitSimulation;
 import io.quorate.simulator.commit.CommitSwarm;
 import io.quorate.simulator.commit.CommitVerdict;
 import io.quorate.simulator.workload.ReadLevel;
+import io.quorate.simulator.world.LastCopyIsKept;
 import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.RestoredVolumes;
 import io.quorate.simulator.world.Violation;
@@ -55,6 +56,10 @@ public final class DefectRun implements DefectSimulation {
     if (numbers.is("sessions")) {
       ReadLevel level = level(defect.caughtBy());
       return seed -> describe(Simulation.run(scenarios.of(seed), level.workload()).failure());
+    }
+    if (defect.caughtBy().equals(LastCopyIsKept.NAME)) {
+      return seed ->
+          describe(Simulation.run(scenarios.of(seed), List.of(new LastCopyIsKept())).failure());
     }
     return seed ->
         describe(Simulation.run(scenarios.of(seed), List.of(new WallClocks())).failure());

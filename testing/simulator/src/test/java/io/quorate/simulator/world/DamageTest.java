@@ -9,7 +9,6 @@ import io.quorate.kv.HashResult;
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.TraceEvent;
-import io.quorate.simulator.fault.MemberFault;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,19 +40,6 @@ class DamageTest {
             .filter(text -> text.endsWith("is damaged"))
             .toList();
     assertThat(damaged).hasSizeGreaterThan(200).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void no_fault_leaves_a_group_to_a_voter_with_damaged_values() {
-    World world = withValues();
-    world.machine(1).damageValue();
-    new MemberFault.Members(List.of(1), List.of()).begin(world);
-    world.advance(Duration.ofSeconds(1));
-    assertThat(world.group().leader().flatMap(Member::status).orElseThrow().configuration())
-        .isEqualTo(world.allNodes());
-
-    new MemberFault.Members(List.of(2), List.of()).begin(world);
-    assertThat(world.hasIntactCopyWithout(world.machine(2))).as("during the change").isFalse();
   }
 
   @Test

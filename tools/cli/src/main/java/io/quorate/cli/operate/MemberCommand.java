@@ -7,6 +7,7 @@ import io.quorate.api.etcd.MemberAddResponse;
 import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.MemberPromoteRequest;
 import io.quorate.api.etcd.MemberRemoveRequest;
+import io.quorate.api.etcd.MemberRemoveResponse;
 import io.quorate.api.etcd.MemberUpdateRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.cli.CommandGroup;
@@ -139,14 +140,34 @@ public final class MemberCommand extends CommandGroup {
   @Command(
       name = "remove",
       header = "Removes a member permanently.",
-      description = {"", "Its server stops. It cannot return with its data.", ""})
+      description = {
+        "",
+        "Its server stops. It cannot return with its data. The removal is refused, or waits, while"
+            + " no remaining member has an intact copy of a keyspace.",
+        ""
+      })
   static final class Remove extends OneMember {
+    @Option(
+        names = "--force",
+        description =
+            "Remove it even if it may have the last good copy of some values, which are then lost.")
+    private boolean force;
+
     @Override
     public Integer call() {
-      return send(
-          ClusterGrpc.getMemberRemoveMethod(),
-          MemberRemoveRequest.newBuilder().setID(id).build(),
-          done -> Answer.of(done, sentence("removed from", done.getHeader())));
+      return send(client -> {
+        if (force && client.keyspaceAdmin().forceRemoval(id)) {
+          return Answer.of(
+              MemberRemoveResponse.getDefaultInstance(),
+              "Member %s was removed before; keyspaces that still have it now give up its copy"
+                  .formatted(idInSentence(id)));
+        }
+        MemberRemoveResponse done =
+            client.call(
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(id).build());
+        return Answer.of(done, sentence("removed from", done.getHeader()));
+      });
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `quorate rejoin`.
@@ -30,8 +31,8 @@ import picocli.CommandLine.Parameters;
           + " log, and then becomes a voter automatically. If the lost member was a learner, the"
           + " new one stays one.",
       "",
-      "The command refuses to remove a member that still answers, or that the cluster needs for a"
-          + " majority."
+      "The command refuses to remove a member that still answers, that the cluster needs for a"
+          + " majority, or that may have the last good copy of some values."
     },
     footer = {
       "",
@@ -43,10 +44,20 @@ import picocli.CommandLine.Parameters;
 public final class RejoinCommand extends ClusterCommand {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
+  /// What a server advises if the member may have the last good copy.
+  private static final String FORCED_REMOVAL = "quorate member remove --force";
+
   @Parameters(
       paramLabel = "NAME-OR-ID",
       description = "Name of the lost member, or its ID as etcdctl prints it.")
   private String nameOrId = "";
+
+  @Option(
+      names = "--force",
+      description =
+          "Replace the member even if the files of all others are damaged. Values that only its"
+              + " disk had are lost.")
+  private boolean force;
 
   private RejoinCommand() {}
 
@@ -62,6 +73,9 @@ public final class RejoinCommand extends ClusterCommand {
     List<ClusterMember> members = client.members();
     ClusterMember lost = lost(members);
     refuseIfAlive(lost, Stream.concat(endpoints.stream(), advertised(lost, client)).toList());
+    if (force) {
+      var _ = client.keyspaceAdmin().forceRemoval(lost.id());
+    }
     remove(client, lost);
     return RejoinReport.of(lost, add(client, lost), members);
   }
@@ -123,6 +137,9 @@ public final class RejoinCommand extends ClusterCommand {
     try {
       client.removeMember(lost.id());
     } catch (EtcdException e) {
+      if (e.failure().message().contains(FORCED_REMOVAL)) {
+        throw refused(e.failure().message().replace(FORCED_REMOVAL, "quorate rejoin --force"));
+      }
       if (isRefusal(e.failure())) {
         throw refused(
             "the cluster cannot remove %s, and nothing was changed (%s); a majority of the other members must be healthy"

@@ -7,6 +7,7 @@ import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
+import io.quorate.runtime.HeldChange;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.codec.PeerMessage.Version;
@@ -286,10 +287,32 @@ public final class HostedKeyspaces implements Keyspaces {
 
   /// The keyspaces with damaged files, each with a remedy; for operators.
   public List<String> damages(Collection<Keyspace> shown) {
-    return shown.stream()
-        .flatMap(each ->
-            FileDamage.describe(each.entry().name(), each.fileHealth(), this::nameOf).stream())
-        .toList();
+    List<String> damages = new ArrayList<>();
+    for (Keyspace each : shown) {
+      FileDamage.describe(each.entry().name(), each.fileHealth(), this::nameOf)
+          .ifPresent(damages::add);
+      each.keys()
+          .group()
+          .heldChange()
+          .filter(HeldChange::isDamaged)
+          .ifPresent(held -> damages.add(describe(each.entry(), held)));
+    }
+    return damages;
+  }
+
+  /// A member that is being removed may be in many keyspaces, so it is forced as a whole.
+  private String describe(KeyspaceEntry entry, HeldChange held) {
+    String command =
+        held.leaving().stream()
+            .filter(member ->
+                !state.memberIds().contains(member)
+                    || state.placementSettings().draining().contains(member)
+                    || entry.name().equals(DEFAULT))
+            .findFirst()
+            .map(member -> "member remove --force " + Long.toHexString(member.value()))
+            .orElse("keyspace update --force " + entry.name());
+    return "%s; wait for their repair, or accept the loss of values with 'quorate %s'"
+        .formatted(held.describe("keyspace " + entry.name(), this::nameOf), command);
   }
 
   private String nameOf(NodeId member) {

@@ -27,7 +27,7 @@ public final class FileDamage {
     }
     if (!health.missingKeys().isEmpty() && !health.awaitedMembers().isEmpty()) {
       return Optional.of(
-          "keyspace %s lacks values of the keys %s, and commands that need them wait; start the members %s, which may have them, or remove them"
+          "keyspace %s lacks values of the keys %s, and commands that need them wait; start the members %s, which may have them, or remove them with --force"
               .formatted(
                   keyspace, list(health.missingKeys()), list(health.awaitedMembers(), members)));
     }
@@ -37,11 +37,18 @@ public final class FileDamage {
               .formatted(
                   keyspace, list(health.missingKeys()), list(health.undecidedMembers(), members)));
     }
-    return health.damagedPages() == 0
-        ? Optional.empty()
-        : Optional.of(
-            "files of keyspace %s; the values are being fetched from the other members"
-                .formatted(keyspace));
+    if (health.damagedPages() > 0) {
+      String next =
+          health.isOnlyCopy()
+              ? "no other member has a copy, so the server is finding out whether values are lost"
+              : "the values are being fetched from the other members";
+      return Optional.of("files of keyspace %s; %s".formatted(keyspace, next));
+    }
+    return health.areKeysDamaged()
+        ? Optional.of(
+            "a file of the keys of keyspace %s; it is being rewritten from its second copy"
+                .formatted(keyspace))
+        : Optional.empty();
   }
 
   private static String list(Set<NodeId> members, Function<NodeId, String> names) {

@@ -6,6 +6,7 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.store.FileHealth;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Function;
@@ -69,7 +70,13 @@ public final class KeyspaceMetrics implements MetricSource {
         "quorate_keyspace_damaged_pages",
         Kind.GAUGE,
         "Damaged pages in the keyspace's files that are not repaired yet.");
-    samples(text, all, keyspace -> keyspace.fileHealth().damagedPages());
+    samples(
+        text,
+        all,
+        keyspace -> {
+          FileHealth health = keyspace.fileHealth();
+          return health.damagedPages() + (health.areKeysDamaged() ? 1 : 0);
+        });
     text.family(
         "quorate_keyspace_repaired_pages_total",
         Kind.COUNTER,

@@ -1,0 +1,71 @@
+package io.quorate.server.quorate;
+
+import io.grpc.Status;
+import io.quorate.api.keyspace.ForceRemovalRequest;
+import io.quorate.api.keyspace.ForceRemovalResponse;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.protocol.NodeId;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.ForcedChanges;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.MemberAnswer;
+import io.quorate.server.etcd.MemberErrors;
+import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.hosting.HostedKeyspaces;
+import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.UnaryMethod;
+import java.util.List;
+import java.util.Optional;
+
+/// The call of Quorate's `Keyspaces` service behind the option `--force` of removals and moves.
+public final class ForcedRemovalService {
+  private static final Status NOTHING_NAMED =
+      Status.INVALID_ARGUMENT.withDescription(
+          "quorate: name a member, or a keyspace other than 'default', whose replicas may leave");
+
+  private final HostedKeyspaces keyspaces;
+  private final ClusterState state;
+  private final ForcedChanges forced;
+
+  public ForcedRemovalService(HostedKeyspaces keyspaces, ClusterState state, ForcedChanges forced) {
+    this.keyspaces = keyspaces;
+    this.state = state;
+    this.forced = forced;
+  }
+
+  public List<UnaryMethod<?, ?>> methods() {
+    return List.of(new UnaryMethod<>(KeyspacesGrpc.getForceRemovalMethod(), this::force));
+  }
+
+  private void force(ForceRemovalRequest request, Reply<ForceRemovalResponse> reply) {
+    if (request.hasMember()) {
+      keyspaces.tryRefresh(_ -> forceMember(request.getMember(), reply));
+    } else if (request.hasKeyspace() && !request.getKeyspace().equals(Keyspaces.DEFAULT)) {
+      keyspaces.tryRefresh(_ -> forceKeyspace(request.getKeyspace(), reply));
+    } else {
+      reply.fail(NOTHING_NAMED);
+    }
+  }
+
+  private void forceMember(long id, Reply<ForceRemovalResponse> reply) {
+    boolean isRemoved = forced.isRemoved(new NodeId(id));
+    if (isRemoved || state.memberIds().contains(new NodeId(id))) {
+      forced.forceRemoval(new NodeId(id));
+      reply.answer(ForceRemovalResponse.newBuilder().setRemoved(isRemoved).build());
+    } else {
+      reply.fail(MemberErrors.of(MemberAnswer.Refusal.NOT_FOUND));
+    }
+  }
+
+  private void forceKeyspace(String name, Reply<ForceRemovalResponse> reply) {
+    Optional<KeyspaceEntry> entry =
+        state.catalogue().entries().stream().filter(each -> each.name().equals(name)).findFirst();
+    if (entry.isPresent()) {
+      forced.forceMoves(entry.get().group());
+      reply.answer(ForceRemovalResponse.getDefaultInstance());
+    } else {
+      reply.fail(KeyspaceSelector.unknown(name));
+    }
+  }
+}
