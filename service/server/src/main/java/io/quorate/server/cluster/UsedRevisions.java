@@ -117,7 +117,7 @@ public record UsedRevisions(SortedMap<String, Bounds> byName, long otherNames) {
             .sorted(Comparator.comparingLong((String name) -> ofExisting(name).ceiling).reversed())
             .skip(DROPPED_NAMES_MAX)
             .toList();
-    SortedMap<String, Bounds> kept = new TreeMap<>(byName);
+    TreeMap<String, Bounds> kept = new TreeMap<>(byName);
     forgotten.forEach(kept::remove);
     return new UsedRevisions(
         kept,
