@@ -191,7 +191,7 @@
 # instead of default.
 #listen-keyspace-urls: ''
 
-# Pins the cluster version, such as 0.4, so that every member can step back to that release.
+# Pins the cluster version, such as 0.5, so that every member can step back to that release.
 # Without a pin, the version rises when all members run a later release.
 #cluster-version: ''
 

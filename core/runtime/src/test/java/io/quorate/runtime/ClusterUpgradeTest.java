@@ -75,6 +75,21 @@ class ClusterUpgradeTest {
   }
 
   @Test
+  void the_version_rises_to_that_of_the_oldest_member_and_further_after_its_upgrade() {
+    ClusterVersion old = ClusterVersion.parse("0.5");
+    Version messages = new Version(Format.PEER_MESSAGES.newestAt(old), false);
+    StoredVersion promise = new StoredVersion(INITIAL, old);
+    TestNode node = started(TestNode.of(3)).receive(TWO, PRESENT, report(LATEST, old, promise));
+
+    node.receive(THREE, messages, new VersionReport(old, old, old, promise, false));
+
+    assertThat(version(node)).isEqualTo(old);
+    assertThat(stored(node)).as("the way back").allMatch(each -> each.prepared().equals(old));
+    assertThat(version(node.receive(TWO, PREPARED).receive(THREE, PRESENT, PREPARED)))
+        .isEqualTo(LATEST);
+  }
+
+  @Test
   void a_prepared_node_that_has_missed_the_addition_of_a_member_does_not_raise_the_version() {
     // Nodes 2 and 3 have added a member that is pinned or old, so they are not ready any more.
     VersionReport waits = report(LATEST, INITIAL, PROMISE);

@@ -532,7 +532,7 @@ public enum EtcdFlag {
       OWN,
       text(),
       "",
-      "Pins the cluster version, such as 0.4, so that every member can step back to that release."
+      "Pins the cluster version, such as 0.5, so that every member can step back to that release."
           + " Without a pin, the version rises when all members run a later release."),
   ZONE(
       OWN,
