@@ -1,5 +1,6 @@
 package io.quorate.kv.range;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
 import io.quorate.kv.mvcc.SortFile.UnusableException;
@@ -17,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// disk of a replica.
 ///
 /// Values may not fit into memory together. A pass reads each of them once, in the order of the log
-/// as far as its memory allows, and keeps a prefix. A value is only read again for a comparison if
-/// it has the same prefix as another one.
+/// as far as its memory allows, and keeps a part of it ([SortEntry]). A value is only read again
+/// for a comparison if that part is the same in another one.
 public final class SortedScan {
   /// The memory between two versions. A pass takes three times as much.
   static final int BATCH_BYTES = 512 << 10;
 
   /// More passes cost more than a file.
   private static final int PASSES_MAX = 2;
+
+  private static final int PIVOT_BYTES_MAX = 16 << 10;
 
   private static final Comparator<SortEntry> LOG_ORDER =
       Comparator.comparingLong((SortEntry entry) -> entry.head().modRevision())
@@ -39,6 +42,9 @@ public final class SortedScan {
   private long wanted;
 
   private @Nullable SortEntry last;
+
+  /// The beginning of the first value that was read.
+  private @Nullable Bytes pivot;
 
   /// The entries that the last pass has selected, and how many of them were returned.
   private final List<SortEntry> batch = new ArrayList<>();
@@ -166,11 +172,19 @@ public final class SortedScan {
       }
       if (isByValue) {
         entries.sort(LOG_ORDER);
-        entries.replaceAll(entry -> entry.withPrefix(scan.log()));
+        entries.replaceAll(entry -> entry.withPrefix(scan.log(), pivot(entry)));
       }
       entries.removeIf(entry -> last != null && compare(entry, last) <= 0);
       return entries;
     }
+  }
+
+  private Bytes pivot(SortEntry first) {
+    if (pivot == null) {
+      Bytes value = first.read(scan.log()).value();
+      pivot = Bytes.wrap(value.slice(0, Math.min(value.length(), PIVOT_BYTES_MAX)).toArray());
+    }
+    return pivot;
   }
 
   private int compare(SortEntry a, SortEntry b) {
@@ -179,12 +193,8 @@ public final class SortedScan {
   }
 
   private int compareTargets(SortEntry a, SortEntry b) {
-    if (!isByValue) {
-      return Long.compare(target.number(a.head()), target.number(b.head()));
-    }
-    int byPrefix = a.head().value().compareTo(b.head().value());
-    return byPrefix != 0
-        ? byPrefix
-        : a.read(scan.log()).value().compareTo(b.read(scan.log()).value());
+    return isByValue
+        ? a.compareValue(b, scan.log())
+        : Long.compare(target.number(a.head()), target.number(b.head()));
   }
 }
