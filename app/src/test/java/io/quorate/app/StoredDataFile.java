@@ -33,18 +33,23 @@ final class StoredDataFile {
   ///
   /// @return the description
   static String unpack(String resource, Path folder) throws IOException {
-    try (InputStream file = StoredDataFile.class.getResourceAsStream(resource);
-        ZipInputStream in = new ZipInputStream(Objects.requireNonNull(file, resource))) {
+    try (InputStream file = StoredDataFile.class.getResourceAsStream(resource)) {
+      unpack(Objects.requireNonNull(file, resource), folder);
+    }
+    Path description = folder.resolve(DESCRIPTION);
+    String text = Files.readString(description);
+    Files.delete(description);
+    return text;
+  }
+
+  static void unpack(InputStream zip, Path folder) throws IOException {
+    try (ZipInputStream in = new ZipInputStream(zip)) {
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         Path target = folder.resolve(entry.getName());
         Files.createDirectories(target.getParent());
         Files.copy(in, target);
       }
     }
-    Path description = folder.resolve(DESCRIPTION);
-    String text = Files.readString(description);
-    Files.delete(description);
-    return text;
   }
 
   static void pack(Path folder, String description, Path file) throws IOException {

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,14 @@ public final class Decoder<E extends Exception> {
   private Bytes bytes;
 
   private int position;
+
+  /// Null unless the input is read in parts.
+  private @Nullable IntFunction<Bytes> parts;
+
+  /// Of an input in parts: the position after [#bytes], and the number of bytes from there on.
+  private int partEnd;
+
+  private int unread;
 
   private Decoder(
       Bytes bytes,
@@ -67,6 +76,33 @@ public final class Decoder<E extends Exception> {
         Collections.emptyIterator(),
         length -> Bytes.wrap(in.readNBytes(length)),
         IOException::new);
+  }
+
+  /// Reads an input of which only a part at a time is in memory.
+  ///
+  /// @param parts returns at least one byte from a position on
+  @API(status = INTERNAL)
+  public static <E extends Exception> Decoder<E> ofParts(
+      int length, IntFunction<Bytes> parts, Function<String, E> error) {
+    Decoder<E> decoder = of(Bytes.EMPTY, error);
+    decoder.parts = parts;
+    decoder.unread = length;
+    return decoder;
+  }
+
+  /// The position in an input of [#ofParts].
+  @API(status = INTERNAL)
+  public int offset() {
+    return partEnd - (bytes.length() - position);
+  }
+
+  /// Moves past some bytes. Parts that have only such bytes are not read.
+  @API(status = INTERNAL)
+  public void skip(int length) throws E {
+    int buffered = Math.min(count(length, 1), bytes.length() - position);
+    position += buffered;
+    partEnd += length - buffered;
+    unread -= length - buffered;
   }
 
   /// The exception for malformed input at this place.
@@ -201,6 +237,7 @@ public final class Decoder<E extends Exception> {
 
   /// Reads all that is left.
   public Bytes rest() {
+    readParts(remaining());
     Bytes rest = bytes.slice(position, remaining());
     position = bytes.length();
     return rest;
@@ -217,7 +254,7 @@ public final class Decoder<E extends Exception> {
     if (source != null) {
       throw new IllegalStateException("the length of a stream is not known");
     }
-    return bytes.length() - position;
+    return bytes.length() - position + unread;
   }
 
   /// Moves past the next `length` bytes and returns where they begin. This may replace [#bytes].
@@ -236,8 +273,23 @@ public final class Decoder<E extends Exception> {
       bytes = source.read(length);
       position = 0;
     }
+    readParts(length);
     if (bytes.length() - position < length) {
       throw malformed("ends too early");
+    }
+  }
+
+  private void readParts(int length) {
+    while (parts != null && unread > 0 && bytes.length() - position < length) {
+      Bytes left = bytes.slice(position, bytes.length() - position);
+      Bytes next = parts.apply(partEnd);
+      partEnd += next.length();
+      unread -= next.length();
+      bytes =
+          left.isEmpty()
+              ? next
+              : Encoder.ofLength(left.length() + next.length()).raw(left).raw(next).toBytes();
+      position = 0;
     }
   }
 }

@@ -50,6 +50,9 @@ final class ChangedPages {
   private boolean isRetryScheduled;
   private boolean isPaused;
 
+  /// Whether the present command may work with huge keys.
+  private boolean hasTurn;
+
   /// Set on the node's thread, also while a command runs.
   private volatile boolean isClosed;
 
@@ -147,6 +150,25 @@ final class ChangedPages {
     }
   }
 
+  /// See [HugeKeyTurns]. A write that completes makes the node look at a paused command again.
+  void awaitTurn() {
+    if (!hasTurn) {
+      Runnable wakeUp = () -> files.write(() -> true, _ -> {});
+      files.pause(() -> isClosed || memory.turns().tryTake(this, wakeUp));
+      hasTurn = true;
+    }
+  }
+
+  void endTurn() {
+    if (hasTurn) {
+      hasTurn = false;
+      files.pause(() -> {
+        memory.turns().leave(this);
+        return true;
+      });
+    }
+  }
+
   /// Called on the node's thread during a pause. Returns whether the command can continue.
   private boolean writeUntil(long enough, KeyTree present) {
     maintain(present);
@@ -229,6 +251,7 @@ final class ChangedPages {
   void close() {
     isClosed = true;
     memory.setHolder(this, false);
+    memory.turns().leave(this);
     account.close();
     keys = null;
   }

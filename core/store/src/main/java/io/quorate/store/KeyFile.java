@@ -83,23 +83,23 @@ final class KeyFile implements NodeFile {
   }
 
   @Override
-  public Bytes read(long offset, int bytes) {
+  public Bytes read(long offset, int bytes, int position) {
     try {
       try {
-        return first.read(offset, bytes);
+        return first.readPart(offset, bytes, position);
       } catch (DamagedSnapshotException e) {
         owner.damaged(this, first, e);
-        return readSecond(offset, bytes, e);
+        return readSecond(offset, bytes, position, e);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read stored keys: " + e.getMessage(), e);
     }
   }
 
-  private Bytes readSecond(long offset, int bytes, DamagedSnapshotException ofFirst)
+  private Bytes readSecond(long offset, int bytes, int position, DamagedSnapshotException ofFirst)
       throws IOException {
     try {
-      return second.read(offset, bytes);
+      return second.readPart(offset, bytes, position);
     } catch (DamagedSnapshotException e) {
       e.addSuppressed(ofFirst);
       owner.unreadable(this, e, e.isUnreadable() && ofFirst.isUnreadable());

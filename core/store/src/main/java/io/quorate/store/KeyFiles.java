@@ -1,5 +1,7 @@
 package io.quorate.store;
 
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
 import io.quorate.bytes.InvariantViolation;
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyTree;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -258,6 +261,29 @@ final class KeyFiles {
 
     @Override
     public long append(ByteBuffer page) throws IOException {
+      return append(target(), page);
+    }
+
+    @Override
+    public long append(int length, IntFunction<Bytes> parts) throws IOException {
+      KeyFile target = target();
+      Decoder<IOException> page = Decoder.ofParts(length, parts, IOException::new);
+      long offset = -1;
+      for (int left = length; left > 0; left -= StateFile.PART_BYTES) {
+        long at = append(target, page.raw(Math.min(left, StateFile.PART_BYTES)).asBuffer());
+        offset = offset < 0 ? at : offset;
+      }
+      return offset;
+    }
+
+    private long append(KeyFile target, ByteBuffer bytes) throws IOException {
+      isSynced = false;
+      pace.await(bytes.remaining());
+      return target.append(bytes);
+    }
+
+    /// The file for the next page.
+    private KeyFile target() throws IOException {
       KeyFile target = file;
       if (target == null || target.length() >= fileBytes()) {
         sync();
@@ -266,9 +292,7 @@ final class KeyFiles {
         all = Stream.concat(all.stream(), Stream.of(target)).toList();
         file = target;
       }
-      isSynced = false;
-      pace.await(page.remaining());
-      return target.append(page);
+      return target;
     }
 
     @Override

@@ -54,6 +54,11 @@ final class MissingChanges implements StateFiles.MissingParts {
     private final Map<ChangeId, Missing> missing = new LinkedHashMap<>();
     private long bytes;
 
+    /// A search for a long key reads files, so it is repeated only after a compaction.
+    private boolean hasLongKeys;
+
+    private boolean mayBeObsolete = true;
+
     /// Whether all members do without these versions.
     private boolean isLost;
 
@@ -73,6 +78,7 @@ final class MissingChanges implements StateFiles.MissingParts {
     private void add(DamagedPage page, Version version) {
       missing.put(ChangeId.of(version), new Missing(page, version));
       bytes += version.length();
+      hasLongKeys |= version.hasLongKey();
       page.miss(version, isLost);
     }
 
@@ -154,6 +160,11 @@ final class MissingChanges implements StateFiles.MissingParts {
     batches.clear();
   }
 
+  /// A compaction has dropped versions.
+  void dropped() {
+    batches.forEach(batch -> batch.mayBeObsolete = true);
+  }
+
   /// Forgets some of the changes that the keys do not need any more.
   ///
   /// @return whether nothing is missing any more of some page
@@ -163,8 +174,11 @@ final class MissingChanges implements StateFiles.MissingParts {
     for (int left = batches.size(); left > 0 && checked < CHECKED_AT_A_TIME; left--) {
       nextChecked = nextChecked < batches.size() ? nextChecked : 0;
       Batch batch = batches.get(nextChecked++);
-      checked += batch.missing.size();
-      isAnyComplete |= removeObsolete(batch, keys);
+      if (!batch.hasLongKeys || batch.mayBeObsolete) {
+        batch.mayBeObsolete = false;
+        checked += batch.hasLongKeys ? CHECKED_AT_A_TIME : batch.missing.size();
+        isAnyComplete |= removeObsolete(batch, keys);
+      }
     }
     return isAnyComplete;
   }
@@ -224,7 +238,7 @@ final class MissingChanges implements StateFiles.MissingParts {
     return batches.stream()
         .filter(condition)
         .flatMap(batch -> batch.missing.values().stream())
-        .map(each -> each.version.key())
+        .map(each -> each.version.keyHead())
         .distinct()
         .limit(NAMED_KEYS_MAX)
         .toList();

@@ -41,6 +41,7 @@ public final class PageMemory {
   private final ValueCache values;
   private final Account changed;
   private final Account resident;
+  private final HugeKeyTurns turns = new HugeKeyTurns();
 
   /// The keyspaces that have changed pages.
   private final Set<ChangedPages> holders = new LinkedHashSet<>();
@@ -79,6 +80,10 @@ public final class PageMemory {
 
   ValueCache values() {
     return values;
+  }
+
+  HugeKeyTurns turns() {
+    return turns;
   }
 
   Account changed() {

@@ -208,6 +208,18 @@ final class StoredChangeLog implements ChangeLog {
     }
   }
 
+  @Override
+  public void awaitTurn() {
+    if (isBounded()) {
+      changedPages.awaitTurn();
+    }
+  }
+
+  @Override
+  public void endTurn() {
+    changedPages.endTurn();
+  }
+
   /// A store that no node hosts has nowhere to write its pages.
   private boolean isBounded() {
     return !(files instanceof NoFiles) && !writesKeysAtOnce;
@@ -230,6 +242,7 @@ final class StoredChangeLog implements ChangeLog {
   @Override
   public void dropped(long bytes, KeyTree keys) {
     cleaner.dropped(bytes);
+    damagedPages.missing().dropped();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
 import io.quorate.kv.mvcc.Checkpoint;
 import io.quorate.kv.mvcc.KeyPages;
 import io.quorate.kv.mvcc.KeyTree;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class DeltaPagesTest {
@@ -95,6 +97,11 @@ class DeltaPagesTest {
     }
 
     @Override
+    public long append(int length, IntFunction<Bytes> parts) {
+      return append(Decoder.ofParts(length, parts, IllegalStateException::new).rest().asBuffer());
+    }
+
+    @Override
     public List<NodeFile> files() {
       return List.of(this);
     }
@@ -105,8 +112,8 @@ class DeltaPagesTest {
     }
 
     @Override
-    public Bytes read(long offset, int length) {
-      return pages.get(Math.toIntExact(offset));
+    public Bytes read(long offset, int length, int position) {
+      return pages.get(Math.toIntExact(offset)).slice(position, length - position);
     }
 
     @Override

@@ -31,7 +31,8 @@ class ClassRulesTest {
   @ValueSource(strings = {"protocol", "kv"})
   void protocol_and_kv_use_no_clock_thread_file_socket_logger_or_randomness(String module) {
     assertThat(Rule.PURE.violations(Project.classFiles(module)))
-        .allMatch(each -> each.matches(".*/kv/mvcc/(NodeRef|KeyTree)\\.class names volatile"));
+        .allMatch(
+            each -> each.matches(".*/kv/mvcc/(NodeRef|KeyTree|KeyTail)\\.class names volatile"));
   }
 
   @ParameterizedTest

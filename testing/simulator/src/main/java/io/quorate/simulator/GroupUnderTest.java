@@ -75,6 +75,7 @@ final class GroupUnderTest {
       int requestsPerSecond) {
     this.group = group;
     group.setCacheBytes(workload.cacheBytes());
+    group.setLongKeyBytes(workload.longKeyBytes());
     this.checks = watch;
     this.workload = workload;
     watch.clock = () -> world.time().toNanos();

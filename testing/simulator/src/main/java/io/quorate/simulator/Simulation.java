@@ -191,7 +191,7 @@ public final class Simulation {
             .settings()
             .electionTimeout()
             .multipliedBy(RECOVERY_TIMEOUTS)
-            .plus(scenario.workload() == Workload.Kind.HUGE ? HUGE_BACKLOG : Duration.ZERO);
+            .plus(scenario.workload().pausesCommands() ? HUGE_BACKLOG : Duration.ZERO);
     Duration ending = soon.plusMillis(world.settings().times().requestMillis());
     world.await(
         "AllRequestsEnd",

@@ -56,7 +56,7 @@ class FaultsTest {
     SimulationResult run = Simulation.run(scenario(workload));
     assertThat(run.failure()).isEmpty();
     Set<String> expected =
-        workload == Workload.Kind.TREE || workload == Workload.Kind.HUGE
+        workload == Workload.Kind.TREE || workload.pausesCommands()
             ? Set.of("change: done", "compaction: done")
             : Set.of(
                 "read: done",

@@ -126,7 +126,7 @@ public final class SimulateCommand extends Subcommand {
       paramLabel = "NAME",
       description = {
         "Workload of the clients (default: by seed).",
-        "For groups: registers, keys, set, bank, sessions, revisions, tree or huge.",
+        "For groups: registers, keys, set, bank, sessions, revisions, tree, huge or long.",
         "For whole servers: transactions, watches, levels, locks, transfers, files, keyspaces,"
             + " wiped, restored, delays or placement."
       })

@@ -45,6 +45,7 @@ public final class KvWriter implements TxnPlan.Target {
     this.fingerprint = fingerprint;
     this.hasTree = keys.living(Tree.MARKER) != null;
     this.quotas = keys.count(Tree.QUOTAS, Tree.END_OF_QUOTAS);
+    keys.beforeHugeKey(this::awaitTurn);
   }
 
   /// Begins a command.
@@ -54,6 +55,18 @@ public final class KvWriter implements TxnPlan.Target {
     mayWait = isLong;
     reads = new TxnReads(true);
     isChanging = false;
+  }
+
+  /// The command has made its changes, or has failed.
+  public void end() {
+    mayWait = false;
+    log.endTurn();
+  }
+
+  private void awaitTurn() {
+    if (mayWait) {
+      log.awaitTurn();
+    }
   }
 
   private void makeRoom() {

@@ -16,6 +16,7 @@ import io.quorate.kv.tree.Tree;
 import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeRequest;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// The commands that take long: they access many keys, or have to wait for a disk because they need
 /// keys or old values from files, or because their changes may not fit into the account for changed
@@ -36,13 +37,16 @@ public final class LongCommands {
   private final NeededValues valuesInMemory;
   private final PreparedTransactions preparedTransactions;
   private final Leases leases;
+  private final BooleanSupplier hasTree;
 
   public LongCommands(
       KeyTree keys,
       ChangeLog log,
       NeededValues valuesInMemory,
       PreparedTransactions preparedTransactions,
-      Leases leases) {
+      Leases leases,
+      BooleanSupplier hasTree) {
+    this.hasTree = hasTree;
     this.keys = keys;
     this.log = log;
     this.visitedKeys = new VisitedKeys(keys);
@@ -103,7 +107,8 @@ public final class LongCommands {
   }
 
   private boolean isNodeInMemory(TreeChange change) {
-    return !keys.hasFiles() || Tree.allKeysMatch(change, keys::isInMemory);
+    return (keys.hasOnlyUsualKeysInMemory() && change.path().length() < PAGE_BYTES)
+        || Tree.allKeysMatch(change, keys::isInMemory, keys::isShortRangeInMemory);
   }
 
   private boolean isLong(KvOperation request) {
@@ -124,10 +129,16 @@ public final class LongCommands {
       return true;
     }
     Bytes key = index.next(lease, Bytes.EMPTY);
-    while (key != null && keys.isInMemory(key)) {
+    while (key != null && keys.isInMemory(key) && areKeysOfNodeInMemory(key)) {
       key = index.next(lease, key);
     }
     return key != null;
+  }
+
+  private boolean areKeysOfNodeInMemory(Bytes key) {
+    return !hasTree.getAsBoolean()
+        || !Tree.isNode(key)
+        || Tree.keysOfNodeMatch(key, keys::isShortRangeInMemory);
   }
 
   /// Whether no node of the keys has to be read. Both branches of a txn count.

@@ -1,8 +1,8 @@
 package io.quorate.kv.execute;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.kv.mvcc.ChangeLog;
 import io.quorate.kv.mvcc.ColdNodes;
+import io.quorate.kv.mvcc.KeyPosition;
 import io.quorate.kv.mvcc.KeyTree;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class ObsoleteVersions {
   private final ChangeLog log;
 
   /// Where the current pass continues; null if there is none.
-  private @Nullable Bytes next;
+  private @Nullable KeyPosition next;
 
   /// Whether there was another compaction since the current pass began.
   private boolean isPassRepeated;
@@ -44,7 +44,7 @@ public final class ObsoleteVersions {
     keptDeletions = 0;
     keptBefore = keys.keptDeletions();
     isPassRepeated = next != null;
-    next = next == null ? Bytes.EMPTY : next;
+    next = next == null ? KeyPosition.first() : next;
   }
 
   /// Drops what is obsolete of some keys.
@@ -68,7 +68,7 @@ public final class ObsoleteVersions {
     }
     if (next == null && isPassRepeated) {
       isPassRepeated = false;
-      next = Bytes.EMPTY;
+      next = KeyPosition.first();
       keptBefore = keys.keptDeletions();
     } else if (next == null && isPassing) {
       keptDeletions = keys.keptDeletions() - keptBefore;

@@ -2,6 +2,7 @@ package io.quorate.kv.mvcc;
 
 import io.quorate.bytes.Bytes;
 import java.util.Arrays;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The children in order, with the lower bound of each child but the first, the number of its
@@ -38,7 +39,7 @@ final class Branch extends Node {
   /// Returns a branch with one child.
   static Branch above(Node child, long epoch) {
     Branch branch = empty(epoch, new NodeRef());
-    branch.add(Bytes.EMPTY, child.ref, child.live(), child.valueBytes());
+    branch.add(NodeKey.EMPTY, child.ref, child.live(), child.valueBytes());
     return branch;
   }
 
@@ -59,14 +60,24 @@ final class Branch extends Node {
   }
 
   /// Appends a child. The bound of the first one does not matter.
-  void add(Bytes bound, NodeRef child, int live, long bytes) {
+  void add(NodeKey bound, NodeRef child, int live, long bytes) {
     if (size > 0) {
-      bounds.insert(size - 1, bound);
+      insertBound(size - 1, bound);
     }
     children[size] = child;
     counts[size] = live;
     valueBytes[size] = bytes;
     size++;
+  }
+
+  private void insertBound(int at, NodeKey bound) {
+    bounds.insert(at, bound.head());
+    tails = tails.insert(at, bound.tail());
+  }
+
+  private void removeBound(int at) {
+    bounds.remove(at);
+    tails = tails.remove(at);
   }
 
   @Override
@@ -91,28 +102,47 @@ final class Branch extends Node {
   }
 
   /// Returns the lower bound of a child other than the first.
-  Bytes bound(int at) {
-    return bounds.get(at - 1);
+  NodeKey bound(int at) {
+    return new NodeKey(bounds.get(at - 1), tails.get(at - 1));
   }
 
   /// Whether no key of a child is before the end of a range.
   boolean beginsAfter(int child, Bytes end) {
-    return child > 0 && !end.isEmpty() && bound(child).compareTo(end) >= 0;
+    if (child == 0 || end.isEmpty()) {
+      return false;
+    }
+    int order = bounds.get(child - 1).compareTo(NodeKey.headOf(end));
+    KeyTail tail = tails.get(child - 1);
+    return (order == 0 && tail != null ? tail.compare(KeyTail.of(end)) : order) >= 0;
   }
 
-  /// Returns the position of the child that may contain `key`.
+  /// Returns the position of the child that may contain `key`. For a long key, this may wait for a
+  /// disk.
   int slot(Bytes key) {
-    int found = bounds.find(key);
+    return NodeKey.isLong(key)
+        ? slot(NodeKey.headOf(key), tail -> tail.compare(KeyTail.of(key)))
+        : slot(bounds.find(key));
+  }
+
+  /// As [#slot(Bytes)], for a long key.
+  ///
+  /// @param order compares the tail of a bound with that of the key
+  int slot(Bytes head, ToIntFunction<KeyTail> order) {
+    int found = bounds.find(head);
+    return slot(found < 0 ? found : tails.find(found, at -> bounds.get(at).equals(head), order));
+  }
+
+  private static int slot(int found) {
     return found >= 0 ? found + 1 : -found - 1;
   }
 
   /// Inserts a child other than the first.
-  void insert(int at, Bytes bound, Node child) {
+  void insert(int at, NodeKey bound, Node child) {
     delta = null;
     System.arraycopy(children, at, children, at + 1, size - at);
     System.arraycopy(counts, at, counts, at + 1, size - at);
     System.arraycopy(valueBytes, at, valueBytes, at + 1, size - at);
-    bounds.insert(at - 1, bound);
+    insertBound(at - 1, bound);
     set(at, child);
     size++;
   }
@@ -123,7 +153,7 @@ final class Branch extends Node {
     System.arraycopy(counts, at + 1, counts, at, size - at - 1);
     System.arraycopy(valueBytes, at + 1, valueBytes, at, size - at - 1);
     if (size > 1) {
-      bounds.remove(Math.max(0, at - 1));
+      removeBound(Math.max(0, at - 1));
     }
     size--;
     children[size] = null;
@@ -188,6 +218,7 @@ final class Branch extends Node {
             counts.clone(),
             valueBytes.clone(),
             size);
+    copy.tails = tails;
     copy.delta = deltaOfCopy();
     return copy;
   }
@@ -207,18 +238,21 @@ final class Branch extends Node {
     bounds.remove(from - 1);
     Branch right =
         new Branch(epoch, new NodeRef(), movedBounds, moved, movedCounts, movedBytes, size - from);
+    right.tails = tails.from(from);
+    tails = tails.before(from - 1);
     size = from;
     return right;
   }
 
   @Override
-  void append(Bytes separator, Node right) {
+  void append(NodeKey separator, Node right) {
     delta = null;
     Branch other = (Branch) right;
     System.arraycopy(other.children, 0, children, size, other.size);
     System.arraycopy(other.counts, 0, counts, size, other.size);
     System.arraycopy(other.valueBytes, 0, valueBytes, size, other.size);
-    bounds.insert(size - 1, separator);
+    insertBound(size - 1, separator);
+    tails = tails.append(size, other.tails);
     bounds.append(other.bounds, 0);
     size += other.size;
   }
@@ -235,11 +269,11 @@ final class Branch extends Node {
 
   @Override
   long keyBytes() {
-    return bounds.totalLength();
+    return bounds.totalLength() + tails.length();
   }
 
   @Override
   long memory() {
-    return MEMORY + (long) size * NodeRef.MEMORY + keyBytes();
+    return MEMORY + (long) size * NodeRef.MEMORY + bounds.totalLength() + tails.memory();
   }
 }

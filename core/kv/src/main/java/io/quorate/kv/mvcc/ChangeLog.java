@@ -34,6 +34,13 @@ public interface ChangeLog {
   ///   written in any case, because the view would keep them in memory without being counted
   default void makeRoom(KeyTree keys, boolean isViewHeld) {}
 
+  /// Waits until no command of another store works with huge keys. Like [#makeRoom], only for a
+  /// command that does not run on the node's thread. The turn lasts until [#endTurn].
+  default void awaitTurn() {}
+
+  /// Ends the turn of the present command, if it has one.
+  default void endTurn() {}
+
   /// Compactions have dropped versions of about this total size since the last call. `keys` knows
   /// which are still needed.
   void dropped(long bytes, KeyTree keys);

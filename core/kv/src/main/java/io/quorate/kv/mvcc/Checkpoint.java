@@ -1,12 +1,15 @@
 package io.quorate.kv.mvcc;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.bytes.InvariantViolation;
+import io.quorate.kv.mvcc.PageEncoder.MovedTail;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the nodes of a [KeyTree] at one moment that are in no file yet: children before their
@@ -18,6 +21,11 @@ public final class Checkpoint {
   public interface Output<E extends Exception> {
     /// Returns the offset of the page in the last of [#files].
     long append(ByteBuffer page) throws E;
+
+    /// As [#append(ByteBuffer)], for a page that is not in memory as a whole.
+    ///
+    /// @param parts returns at least one byte from a position on
+    long append(int length, IntFunction<Bytes> parts) throws E;
 
     /// All files, up to the one with the last page. An immutable list.
     List<NodeFile> files();
@@ -54,10 +62,18 @@ public final class Checkpoint {
     }
   }
 
+  /// @param refersToFiles whether the page has children or tails
+  /// @param inMemory the page that was written; null if it was only read for that
   private record Written(
-      NodeRef ref, StoredNode at, @Nullable TreePage parent, Delta.@Nullable WholePage whole) {
+      NodeRef ref,
+      StoredNode at,
+      boolean refersToFiles,
+      @Nullable TreePage inMemory,
+      List<MovedTail> tails,
+      Delta.@Nullable WholePage whole) {
     void durable() {
-      ref.written(at, parent);
+      tails.forEach(each -> each.tail().movedTo(each.place()));
+      ref.written(at, refersToFiles, inMemory);
       if (whole != null) {
         whole.durable(at);
       }
@@ -72,7 +88,7 @@ public final class Checkpoint {
   private final boolean isLeaseIndexComplete;
   private final boolean writesDeltas;
   private final Runnable onDurable;
-  private final Encoder encoded = new Encoder();
+  private final PageEncoder encoded = new PageEncoder();
   private final List<Written> written = new ArrayList<>();
 
   Checkpoint(
@@ -125,10 +141,13 @@ public final class Checkpoint {
     } else {
       NodePages.encode(page, children, encoded);
     }
-    long offset = out.append(encoded.asBuffer());
+    long offset = encoded.appendTo(out);
     StoredNode at = summary(page, base, children, offset, out.files());
     Delta.WholePage whole = base == null && page instanceof Node node ? node.wholePage : null;
-    written.add(new Written(ref, at, children.isEmpty() ? null : page, whole));
+    List<MovedTail> tails = encoded.tailsAt(at);
+    boolean refersToFiles = !children.isEmpty() || !tails.isEmpty();
+    TreePage inMemory = refersToFiles && page.equals(ref.ifInMemory()) ? page : null;
+    written.add(new Written(ref, at, refersToFiles, inMemory, tails, whole));
     return at;
   }
 
@@ -136,7 +155,7 @@ public final class Checkpoint {
   private boolean isWorthWriting(Delta delta, Node node, long firstFile) {
     return writesDeltas
         && delta.base().oldestFile() >= firstFile
-        && delta.isSmallFor(node.entries());
+        && (delta.isSmallFor(node.entries()) || !node.tails.isEmpty());
   }
 
   /// What a parent knows of the page that was just appended.
@@ -154,7 +173,7 @@ public final class Checkpoint {
         oldest >= files.getFirst().number(),
         "a delta refers to file %d, which is released",
         oldest);
-    long bytes = encoded.size() + (base == null ? 0 : base.length());
+    long bytes = (long) encoded.length() + (base == null ? 0 : base.length());
     long obsoleteFrom = page instanceof Leaf leaf ? leaf.obsoleteFrom() : StoredNode.NEVER;
     boolean hasLeases = page instanceof Leaf leaf && leaf.hasLeases();
     for (StoredNode child : children) {
@@ -168,7 +187,7 @@ public final class Checkpoint {
             ? List.of(StoredNode.fileOf(oldest, files), files.getLast())
             : StoredNode.between(oldest, newest, files),
         offset,
-        Math.toIntExact(encoded.size()),
+        encoded.length(),
         bytes,
         obsoleteFrom,
         hasLeases,

@@ -1,6 +1,5 @@
 package io.quorate.kv.mvcc;
 
-import io.quorate.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,13 +15,14 @@ public final class ColdNodes {
   private record Read(NodeRef ref, TreePage page, StoredNode from) {}
 
   private final KeyTreeView keys;
-  private final Bytes from;
+  private final KeyPosition from;
   private final long revision;
   private final List<Read> read = new ArrayList<>();
+  private final List<KeyPosition.Comparison> comparisons = new ArrayList<>();
   private int visits;
   private long bytes;
 
-  public ColdNodes(KeyTreeView keys, Bytes from, long revision) {
+  public ColdNodes(KeyTreeView keys, KeyPosition from, long revision) {
     this.keys = keys;
     this.from = from;
     this.revision = revision;
@@ -30,11 +30,12 @@ public final class ColdNodes {
 
   /// May wait for a disk.
   public ColdNodes read() {
-    read(keys.rootRef());
+    read(keys.rootRef(), true);
     return this;
   }
 
-  private void read(NodeRef ref) {
+  /// @param hasPosition whether the page is on the path to `from`
+  private void read(NodeRef ref, boolean hasPosition) {
     if (!ref.mayHaveObsolete(revision)
         || read.size() >= NODES_MAX
         || bytes > BYTES_MAX
@@ -43,8 +44,9 @@ public final class ColdNodes {
     }
     switch ((Node) load(ref)) {
       case Branch branch -> {
-        for (int i = branch.slot(from); i < branch.size(); i++) {
-          read(branch.ref(i));
+        int first = hasPosition ? from.slot(branch, comparisons) : 0;
+        for (int i = first; i < branch.size(); i++) {
+          read(branch.ref(i), hasPosition && i == first);
         }
       }
       case Leaf leaf -> {
@@ -78,6 +80,7 @@ public final class ColdNodes {
   ///
   /// @return how many steps a compaction may take to pass them
   public int keep() {
+    from.learn(comparisons);
     read.forEach(each -> each.ref.keep(each.page, each.from));
     return Node.CAPACITY + 2 * read.size();
   }

@@ -23,6 +23,9 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
   /// Is called before a few keys at a time are visited. A view may end the visit with an exception.
   public void checkNotCancelled() {}
 
+  /// Is called before a key is read or changed, where that takes memory for all of it.
+  void beforeCopyOfKey(int length) {}
+
   /// Returns an immutable view of the current content.
   public abstract KeyTreeView view();
 
@@ -143,6 +146,7 @@ public abstract sealed class KeyMap permits KeyTree, KeyTreeView {
         from,
         end,
         version -> {
+          beforeCopyOfKey(version.keyLength());
           first[0] = version.key();
           return false;
         });

@@ -76,7 +76,7 @@ public final class KeyPages {
     };
   }
 
-  static void encodeKey(Encoder out, Bytes before, Bytes key) {
+  private static void encodeKey(Encoder out, Bytes before, Bytes key) {
     int shared = key.commonPrefixLength(before);
     out.varint(shared).bytes(key.slice(shared, key.length() - shared));
   }
@@ -120,7 +120,7 @@ public final class KeyPages {
     }
   }
 
-  static Bytes decodeKey(Decoder<MalformedSnapshotException> in, Bytes before)
+  private static Bytes decodeKey(Decoder<MalformedSnapshotException> in, Bytes before)
       throws MalformedSnapshotException {
     long sharedLength = in.varint();
     Bytes rest = in.bytes();
@@ -134,7 +134,7 @@ public final class KeyPages {
     return Bytes.wrap(key);
   }
 
-  static Entry decode(Decoder<MalformedSnapshotException> in, Bytes before)
+  private static Entry decode(Decoder<MalformedSnapshotException> in, Bytes before)
       throws MalformedSnapshotException {
     return decodeVersions(in, decodeKey(in, before));
   }

@@ -38,11 +38,16 @@ public final class KeyTree extends KeyMap {
 
   private static final int USUAL_NODE_MEMORY = 16 << 10;
 
+  /// Deleting keys of this average length changes more than `LongCommands` assumes.
+  private static final int WIDE_KEY_BYTES = 1 << 10;
+
   private NodeRef root;
   private long epoch;
   private long footprint;
   private long memory;
   private boolean hadLeases;
+  private boolean hadWideKeys;
+  private Runnable awaitTurn = () -> {};
   private long keptDeletions;
   private boolean usesNewestPages;
 
@@ -60,8 +65,11 @@ public final class KeyTree extends KeyMap {
 
   /// By how much the largest node that has changed since the last checkpoint exceeds a usual one.
   /// That is not counted: a node larger than the account would be written again after each change.
-  /// Only very long keys, and long lists of versions without [VersionRuns], make such nodes.
+  /// Only keys of some KiB, and long lists of versions without [VersionRuns], make such nodes.
   private long largestExcess;
+
+  /// The memory of all tails of bounds that were ever in the heap. [#memory] does not have it.
+  private long boundMemory;
 
   /// The most that a checkpoint under way can hold: the memory of the tree when it began.
   private long memoryAtCheckpoint;
@@ -77,6 +85,9 @@ public final class KeyTree extends KeyMap {
   private final @Nullable Branch[] path = new @Nullable Branch[DEPTH_MAX];
   private final int[] slots = new int[DEPTH_MAX];
   private int depth;
+
+  /// The positions that lead to the leaf that is being compacted.
+  private final int[] compactedSlots = new int[DEPTH_MAX];
 
   /// The end of the path if the last search has found its key, and the position of the key. A
   /// command is first checked and then executed, so it asks for the same key several times.
@@ -141,6 +152,22 @@ public final class KeyTree extends KeyMap {
     return epoch;
   }
 
+  /// The writer may have to wait before it works with a key that is longer than a usual node.
+  public void beforeHugeKey(Runnable wait) {
+    awaitTurn = wait;
+  }
+
+  void awaitTurn() {
+    awaitTurn.run();
+  }
+
+  @Override
+  void beforeCopyOfKey(int length) {
+    if (length > Node.KEY_BYTES_MAX) {
+      awaitTurn();
+    }
+  }
+
   // ---- files
 
   /// Begins to write the present nodes, and those of the lease index.
@@ -152,7 +179,7 @@ public final class KeyTree extends KeyMap {
     pathLeaf = null;
     Arrays.fill(path, null); // a branch that has left the tree would keep its files open
     if (changedAtDurable < 0) {
-      changed = memory;
+      changed = memory + boundMemory;
       changedAtDurable = 0;
     }
     checkpointed = epoch;
@@ -176,7 +203,8 @@ public final class KeyTree extends KeyMap {
   /// under way still holds.
   public long unwrittenMemory() {
     long written = changedAtDurable;
-    long own = written < 0 ? memory : Math.min(memory + memoryAtCheckpoint, changed - written);
+    long all = memory + boundMemory;
+    long own = written < 0 ? all : Math.min(all + memoryAtCheckpoint, changed - written);
     return leaseIndex == null ? own : own + leaseIndex.entries().unwrittenMemory();
   }
 
@@ -186,12 +214,15 @@ public final class KeyTree extends KeyMap {
     return leaseIndex == null ? own : own + leaseIndex.entries().measureUnwrittenMemory();
   }
 
-  private static long measureUnwritten(NodeRef ref) {
+  /// Tails in the heap also count in a page that is in a file, since no cache is charged for them.
+  private long measureUnwritten(NodeRef ref) {
     TreePage page = ref.ifInMemory();
-    if (ref.stored() != null || page == null) {
+    boolean isWritten = ref.stored() != null;
+    if (page == null || (isWritten && !hadWideKeys)) {
       return 0;
     }
-    long bytes = page.memory();
+    long bytes = isWritten ? 0 : page.memory();
+    bytes += page instanceof Node node ? node.tails.unwrittenMemory() : 0;
     if (page instanceof Branch branch) {
       for (int i = 0; i < branch.size(); i++) {
         bytes += measureUnwritten(branch.ref(i));
@@ -204,8 +235,11 @@ public final class KeyTree extends KeyMap {
     return bytes;
   }
 
-  /// Whether a key can be found and changed without a file.
+  /// Whether a key can be found and changed without a file. False for any long key.
   public boolean isInMemory(Bytes key) {
+    if (NodeKey.isLong(key)) {
+      return false;
+    }
     if (!hasFiles()) {
       return true;
     }
@@ -266,25 +300,38 @@ public final class KeyTree extends KeyMap {
   }
 
   private @Nullable Leaf leafInMemory(Bytes key) {
-    TreePage node = root.ifInMemory();
+    TreePage node = NodeKey.isLong(key) ? null : root.ifInMemory();
     while (node instanceof Branch branch) {
       node = branch.ref(branch.slot(key)).ifInMemory();
     }
     return (Leaf) node;
   }
 
-  /// As [#isInMemory(Bytes)], for a range. False also if it has more than so many nodes.
+  /// As [#isInMemory(Bytes)], for a range. False also if it has more than so many nodes, or keys
+  /// that are much longer than usual.
   public boolean isInMemory(Bytes from, Bytes end, int nodesMax) {
-    return !hasFiles()
+    return hasOnlyUsualKeysInMemory()
         || (leafInMemory(from) != null
             && leafInMemory(end) != null
             && nodesLeft(root, from, end, nodesMax) >= 0);
   }
 
+  /// As [#isInMemory(Bytes, Bytes, int)], with a single search. The range is visited, not counted.
+  public boolean isShortRangeInMemory(Bytes from, Bytes end) {
+    return !NodeKey.isLong(from)
+        && !NodeKey.isLong(end)
+        && nodesLeft(root, from, end, 2 * DEPTH_MAX) >= 0;
+  }
+
+  /// Whether no page is in a file, and no key is much longer than usual.
+  public boolean hasOnlyUsualKeysInMemory() {
+    return !hasFiles() && !hadWideKeys;
+  }
+
   /// Returns a negative number if a node of the range is not in memory.
   private static int nodesLeft(NodeRef ref, Bytes from, Bytes end, int nodesMax) {
     TreePage node = ref.ifInMemory();
-    int left = node == null ? -1 : nodesMax - 1;
+    int left = node == null || (node instanceof Leaf leaf && isWide(leaf)) ? -1 : nodesMax - 1;
     if (node instanceof Branch branch) {
       for (int i = branch.slot(from);
           left >= 0 && i < branch.size() && !branch.beginsAfter(i, end);
@@ -293,6 +340,10 @@ public final class KeyTree extends KeyMap {
       }
     }
     return left;
+  }
+
+  private static boolean isWide(Leaf leaf) {
+    return !leaf.tails.isEmpty() || leaf.keyBytes() > (long) leaf.size() * WIDE_KEY_BYTES;
   }
 
   // ---- leases
@@ -352,6 +403,7 @@ public final class KeyTree extends KeyMap {
   /// @param revision not less than that of any version of the key
   /// @param sub the position of this change among those of `revision`
   public Version put(Bytes key, int valueLength, long lease, long revision, int sub) {
+    beforeCopyOfKey(key.length());
     Leaf leaf = ownedLeafOnPath(key);
     int at = pathPosition;
     if (leaf == null) {
@@ -371,6 +423,7 @@ public final class KeyTree extends KeyMap {
 
   /// Adds a deletion to `key`, which must be in the tree.
   public Version delete(Bytes key, long revision, int sub) {
+    beforeCopyOfKey(key.length());
     Leaf leaf = descend(key);
     int at = leaf.find(key);
     long place = Leaf.place(sub, key.length(), true);
@@ -378,7 +431,8 @@ public final class KeyTree extends KeyMap {
   }
 
   /// Adds a deletion to the first living key from `from` to `end`, exclusive, and to those of the
-  /// range that follow in its leaf. Changed pages can be written between two calls.
+  /// range that follow in its leaf, unless they are long. Changed pages can be written between two
+  /// calls.
   ///
   /// @param sub the position of the first change among those of `revision`
   /// @param deleted receives the new versions in the order of their keys
@@ -392,9 +446,10 @@ public final class KeyTree extends KeyMap {
     Leaf leaf = descend(key);
     int last = end.isEmpty() ? leaf.size() : leaf.lowerBound(end);
     int next = sub;
-    for (int i = leaf.find(key); i < last; i++) {
+    int first = leaf.find(key);
+    for (int i = first; i < last && (i == first || leaf.tails.get(i) == null); i++) {
       if (leaf.isLiving(i)) {
-        key = leaf.key(i);
+        key = i == first ? key : leaf.key(i);
         long place = Leaf.place(next++, key.length(), true);
         deleted.accept(push(leaf, i, key, revision, place, 0, 0, leaf.lease(i)));
       }
@@ -406,6 +461,7 @@ public final class KeyTree extends KeyMap {
   ///
   /// @throws IllegalArgumentException if the key has a version that is not older
   public Version restore(KeyValue kv, int sub) {
+    beforeCopyOfKey(kv.key().length());
     Leaf leaf = descendForInsert(kv.key());
     int at = leaf.find(kv.key());
     if (at >= 0 && !isOlder(leaf, at, kv.modRevision(), sub)) {
@@ -439,7 +495,8 @@ public final class KeyTree extends KeyMap {
     int at = found;
     if (at < 0) {
       at = -found - 1;
-      leaf.insert(at, key);
+      leaf.insert(at, NodeKey.of(key));
+      hadWideKeys |= key.length() > WIDE_KEY_BYTES;
       grow(KEY_MEMORY + key.length());
     } else {
       grow(OLDER_VERSION_MEMORY);
@@ -506,9 +563,10 @@ public final class KeyTree extends KeyMap {
   /// Drops the versions that no reader at `revision` or later needs, of some neighbouring keys from
   /// `from` on, and keys of which none is left.
   ///
-  /// @return where to continue; null after the last key. The same key if it [#waitsForNodes]
-  public @Nullable Bytes compact(Bytes from, long revision) {
-    Bytes next = null;
+  /// @return where to continue; null after the last key. The same one if it [#waitsForNodes]
+  public @Nullable KeyPosition compact(KeyPosition from, long revision) {
+    KeyPosition next = null;
+    int level = 0;
     waitsForNodes = false;
     for (NodeRef ref = root; ref.mayHaveObsolete(revision); ) {
       switch (ref.ifInMemory()) {
@@ -517,8 +575,13 @@ public final class KeyTree extends KeyMap {
           return from;
         }
         case Branch branch -> {
-          int slot = branch.slot(from);
-          next = slot + 1 < branch.size() ? branch.bound(slot + 1) : next;
+          int slot = from.slotInMemory(branch);
+          if (slot < 0) {
+            waitsForNodes = true;
+            return from;
+          }
+          compactedSlots[level++] = slot;
+          next = slot + 1 < branch.size() ? new KeyPosition(branch.bound(slot + 1)) : next;
           ref = branch.ref(slot);
         }
         case VersionPage _ -> throw new InvariantViolation("a branch refers to a page of versions");
@@ -529,7 +592,7 @@ public final class KeyTree extends KeyMap {
         case Leaf leaf -> {
           countDeletionsAt(leaf, revision);
           if (hasObsolete(leaf, revision)) {
-            compact(descend(from), revision);
+            compact(descend(compactedSlots), revision);
           }
           return next;
         }
@@ -538,7 +601,7 @@ public final class KeyTree extends KeyMap {
     return next;
   }
 
-  /// Whether the last step of a compaction stopped at a node that is not in memory.
+  /// Whether the last step of a compaction stopped at a node or tail that is not in memory.
   public boolean waitsForNodes() {
     return waitsForNodes;
   }
@@ -556,15 +619,15 @@ public final class KeyTree extends KeyMap {
     shrink(leaf);
   }
 
-  /// As [#compact(Bytes, long)], for all keys of a tree without files.
+  /// As [#compact(KeyPosition, long)], for all keys of a tree without files.
   public void compactAll(long revision) {
-    for (Bytes next = Bytes.EMPTY; next != null; ) {
+    for (KeyPosition next = KeyPosition.first(); next != null; ) {
       next = compact(next, revision);
     }
   }
 
-  /// Grows by the memory of each key that [#compact(Bytes, long)] keeps only because it was deleted
-  /// at exactly that revision.
+  /// Grows by the memory of each key that [#compact(KeyPosition, long)] keeps only because it was
+  /// deleted at exactly that revision.
   public long keptDeletions() {
     return keptDeletions;
   }
@@ -623,8 +686,18 @@ public final class KeyTree extends KeyMap {
     return (Leaf) node;
   }
 
-  /// As [#descend], but also splits full nodes, so that the leaf has space for one more key and
-  /// each branch for one more child.
+  /// As [#descend(Bytes)], by the position in each branch.
+  private Leaf descend(int[] positions) {
+    beginPath();
+    Node node = ownedRoot();
+    while (node instanceof Branch branch) {
+      node = step(branch, positions[depth]);
+    }
+    return (Leaf) node;
+  }
+
+  /// As [#descend(Bytes)], but also splits full nodes, so that the leaf has space for one more key
+  /// and each branch for one more child.
   private Leaf descendForInsert(Bytes key) {
     beginPath();
     Node node = ownedRoot();
@@ -686,8 +759,9 @@ public final class KeyTree extends KeyMap {
   /// This node leaves the tree.
   private void count(Node node) {
     if (node.ref.replaced()) {
-      readers.replaced(node.epoch, node.memory());
-      copies.replaced(node.epoch, node.memory());
+      long bytes = node.memory() + node.tails.unwrittenMemory();
+      readers.replaced(node.epoch, bytes);
+      copies.replaced(node.epoch, bytes);
     }
   }
 
@@ -695,31 +769,36 @@ public final class KeyTree extends KeyMap {
   /// that keys inserted in order fill their nodes.
   private void splitChild(Branch branch, int slot, Bytes key) {
     Node left = owned(branch.child(slot));
-    boolean last = slot == branch.size() - 1 && key.compareTo(lastKey(left)) > 0;
+    boolean last = slot == branch.size() - 1 && key.compareTo(lastKey(left).head()) > 0;
     int from = last && left.size() == Node.CAPACITY ? left.size() - 1 : left.size() / 2;
-    Bytes bound = boundBefore(left, from);
+    NodeKey bound = boundBefore(left, from);
+    if (left instanceof Leaf && bound.tail() != null) {
+      long bytes = bound.head().length() + bound.tail().unwrittenMemory();
+      boundMemory += bytes;
+      changed += bytes;
+    }
     Node right = left.split(from, epoch);
     branch.set(slot, left);
     branch.insert(slot + 1, bound, right);
   }
 
   /// The shortest bound between a position and the one before it.
-  private static Bytes boundBefore(Node node, int at) {
-    Bytes first = firstKey(node, at);
+  private static NodeKey boundBefore(Node node, int at) {
+    NodeKey first = firstKey(node, at);
     return node instanceof Leaf leaf
-        ? Bytes.wrap(first.slice(0, first.commonPrefixLength(leaf.key(at - 1)) + 1).toArray())
+        ? first.prefix(first.commonPrefixLength(leaf.nodeKey(at - 1)) + 1)
         : first;
   }
 
-  private static Bytes firstKey(Node node, int at) {
+  private static NodeKey firstKey(Node node, int at) {
     return switch (node) {
-      case Leaf leaf -> leaf.key(at);
+      case Leaf leaf -> leaf.nodeKey(at);
       case Branch branch -> branch.bound(at);
     };
   }
 
   /// For a branch, a lower bound of the keys in its last child.
-  private static Bytes lastKey(Node node) {
+  private static NodeKey lastKey(Node node) {
     return firstKey(node, node.size() - 1);
   }
 

@@ -25,6 +25,7 @@ final class Leaf extends Node {
   /// The memory of a leaf without keys and older versions.
   static final int MEMORY = CAPACITY * (NUMBERS * Long.BYTES + Integer.BYTES) + 128 + Delta.MEMORY;
 
+  // Of long keys, only the heads.
   private PackedKeys keys;
 
   // A copy has no free places until it gets a key: most copies only get versions.
@@ -51,8 +52,11 @@ final class Leaf extends Node {
   }
 
   /// A leaf that was read from a file.
-  static Leaf of(List<KeyPages.Entry> entries, NodeRef ref) {
+  ///
+  /// @param entries with the heads of their keys
+  static Leaf of(List<KeyPages.Entry> entries, KeyTails tails, NodeRef ref) {
     Leaf leaf = new Leaf(STORED, ref, new PackedKeys(), new long[CAPACITY * NUMBERS]);
+    leaf.tails = tails;
     leaf.keys.replaceAll(entries.stream().map(KeyPages.Entry::key).toList());
     for (int i = 0; i < entries.size(); i++) {
       KeyPages.Entry key = entries.get(i);
@@ -94,20 +98,32 @@ final class Leaf extends Node {
 
   /// Whether `key` is at this position.
   boolean hasKeyAt(int at, Bytes key) {
-    return keys.isAt(at, key);
+    return tails.isEmpty() ? keys.isAt(at, key) : find(key) == at;
   }
 
+  /// For a long key, this may wait for a disk. So may a search for one.
   Bytes key(int at) {
-    return keys.get(at);
+    return tails.isEmpty() ? keys.get(at) : nodeKey(at).bytes();
+  }
+
+  NodeKey nodeKey(int at) {
+    return new NodeKey(keys.get(at), tails.get(at));
   }
 
   int keyLength(int at) {
-    return keys.length(at);
+    KeyTail tail = tails.get(at);
+    return keys.length(at) + (tail == null ? 0 : tail.length());
   }
 
   /// Returns the position of `key`, or `-(position where it would be inserted) - 1`.
   int find(Bytes key) {
-    return keys.find(key);
+    Bytes head = NodeKey.headOf(key);
+    int found = keys.find(head);
+    if (found < 0 || !NodeKey.isLong(key)) {
+      return found;
+    }
+    KeyTail wanted = KeyTail.of(key);
+    return tails.find(found, at -> keys.isAt(at, head), tail -> tail.compare(wanted));
   }
 
   /// Returns the first position whose key is not less than `key`.
@@ -197,7 +213,7 @@ final class Leaf extends Node {
 
   @Override
   long keyBytes() {
-    return keys.totalLength();
+    return keys.totalLength() + tails.length();
   }
 
   boolean isLiving(int at) {
@@ -217,7 +233,7 @@ final class Leaf extends Node {
     }
   }
 
-  void insert(int at, Bytes key) {
+  void insert(int at, NodeKey key) {
     makeRoomForKeys();
     int count = size() - at;
     System.arraycopy(numbers, at * NUMBERS, numbers, (at + 1) * NUMBERS, count * NUMBERS);
@@ -232,7 +248,8 @@ final class Leaf extends Node {
     if (delta != null) {
       delta.insertKey(at, size());
     }
-    keys.insert(at, key);
+    keys.insert(at, key.head());
+    tails = tails.insert(at, key.tail());
   }
 
   /// Makes a version the newest one of its key. The one before it becomes an older version.
@@ -294,6 +311,7 @@ final class Leaf extends Node {
       older.remove(at, size());
     }
     keys.remove(at);
+    tails = tails.remove(at);
   }
 
   /// Returns the number of living keys before the position `at`.
@@ -362,6 +380,7 @@ final class Leaf extends Node {
     copy.leases = leases == null ? null : leases.clone();
     copy.older = older == null ? null : older.copy();
     copy.delta = deltaOfCopy();
+    copy.tails = tails;
     copy.live = live;
     copy.valueBytes = valueBytes;
     return copy;
@@ -378,14 +397,17 @@ final class Leaf extends Node {
       older.removeFrom(from);
     }
     right.keys = keys.split(from);
+    right.tails = tails.from(from);
+    tails = tails.before(from);
     return right;
   }
 
   @Override
-  void append(Bytes separator, Node right) {
+  void append(NodeKey separator, Node right) {
     delta = null;
     Leaf other = (Leaf) right;
     append(other, 0);
+    tails = tails.append(size(), other.tails);
     keys.append(other.keys);
   }
 
@@ -418,6 +440,10 @@ final class Leaf extends Node {
   @Override
   long memory() {
     int perKey = (leases == null ? 0 : Long.BYTES) + (older == null ? 0 : Integer.BYTES);
-    return MEMORY + keys.bytes() + (long) CAPACITY * perKey + (older == null ? 0 : older.memory());
+    return MEMORY
+        + keys.bytes()
+        + tails.memory()
+        + (long) CAPACITY * perKey
+        + (older == null ? 0 : older.memory());
   }
 }

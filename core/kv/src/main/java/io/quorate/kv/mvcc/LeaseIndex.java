@@ -23,6 +23,7 @@ public final class LeaseIndex {
     this.keys = keys;
     this.entries = entries;
     this.isComplete = isComplete;
+    entries.beforeHugeKey(keys::awaitTurn);
   }
 
   KeyTree entries() {
@@ -42,6 +43,7 @@ public final class LeaseIndex {
           .visitLeased(
               Bytes.EMPTY,
               version -> {
+                keys.beforeCopyOfKey(version.keyLength());
                 entries.add(entry(version.lease(), version.key()));
                 afterEach.run();
                 return true;

@@ -1,6 +1,5 @@
 package io.quorate.kv.mvcc;
 
-import io.quorate.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a [KeyTree].
@@ -27,6 +26,9 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
   /// Null if the node can only be written as a whole.
   @Nullable Delta delta;
 
+  /// Of the keys or bounds.
+  KeyTails tails = KeyTails.NONE;
+
   final Delta.WholePage wholePage = new Delta.WholePage();
 
   /// @param ref a new one, unless the node was read from a file
@@ -49,7 +51,7 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
     return size() == CAPACITY || (keyBytes() > KEY_BYTES_MAX && size() >= SPLIT_SIZE_MIN);
   }
 
-  /// The total length of the keys or bounds.
+  /// The total length of the keys or bounds, with their tails.
   abstract long keyBytes();
 
   abstract Node copy(long epoch);
@@ -73,7 +75,7 @@ public abstract sealed class Node extends TreePage permits Leaf, Branch {
   /// Appends the content of `right`, a node of the same kind whose keys are all greater.
   ///
   /// @param separator the lower bound of the keys in `right`
-  abstract void append(Bytes separator, Node right);
+  abstract void append(NodeKey separator, Node right);
 
   /// The number of living keys.
   abstract int live();

@@ -8,8 +8,9 @@ public interface NodeFile {
   /// The next file has the next number.
   long number();
 
+  /// Reads the page with this offset and length from a position on; of a long page, only a part.
   /// May wait for a disk.
-  Bytes read(long offset, int length);
+  Bytes read(long offset, int length, int position);
 
   /// Whether a node that was read may stay in memory.
   ///

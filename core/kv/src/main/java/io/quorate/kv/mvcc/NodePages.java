@@ -56,16 +56,17 @@ final class NodePages {
   }
 
   /// @param children the places of the page's [#children]
-  static void encode(TreePage page, List<StoredNode> children, Encoder out) {
+  static void encode(TreePage page, List<StoredNode> children, PageEncoder keys) {
     switch (page) {
-      case Branch branch -> encodeBranch(branch, children, out);
-      case Leaf leaf -> encodeLeaf(leaf, children.iterator(), out);
-      case VersionPage versions -> encodeVersions(versions, children.iterator(), out);
+      case Branch branch -> encodeBranch(branch, children, keys);
+      case Leaf leaf -> encodeLeaf(leaf, children.iterator(), keys);
+      case VersionPage versions -> encodeVersions(versions, children.iterator(), keys.out());
     }
   }
 
   /// As [#encode], but only what differs from the base.
-  static void encodeDelta(Node node, Delta delta, List<StoredNode> children, Encoder out) {
+  static void encodeDelta(Node node, Delta delta, List<StoredNode> children, PageEncoder keys) {
+    Encoder out = keys.out();
     delta.base().encode(out.u8(DELTA));
     for (int i = 0; i < node.size(); i++) {
       if (delta.changes(i) == 0) {
@@ -78,7 +79,7 @@ final class NodePages {
           int first = leaf.age(i) + 1 - delta.changes(i);
           out.u8(first == 0 ? 1 : 0);
           if (first == 0) {
-            out.bytes(leaf.key(i));
+            keys.whole(leaf.nodeKey(i));
           }
           KeyPages.encodeVersions(out, leaf, i, first);
         }
@@ -86,18 +87,16 @@ final class NodePages {
     }
   }
 
-  private static void encodeLeaf(Leaf leaf, Iterator<StoredNode> children, Encoder out) {
+  private static void encodeLeaf(Leaf leaf, Iterator<StoredNode> children, PageEncoder keys) {
+    Encoder out = keys.out();
     boolean hasRuns = children.hasNext();
     out.u8(hasRuns ? LEAF_WITH_RUNS : LEAF);
-    Bytes last = Bytes.EMPTY;
     for (int i = 0; i < leaf.size(); i++) {
-      Bytes key = leaf.key(i);
-      KeyPages.encodeKey(out, last, key);
+      keys.next(leaf.nodeKey(i));
       KeyPages.encodeVersions(out, leaf, i, leaf.runs(i).count());
       if (hasRuns) {
         encodeRuns(leaf.runs(i), children, out);
       }
-      last = key;
     }
   }
 
@@ -117,11 +116,11 @@ final class NodePages {
     }
   }
 
-  private static void encodeBranch(Branch branch, List<StoredNode> children, Encoder out) {
-    out.u8(BRANCH);
+  private static void encodeBranch(Branch branch, List<StoredNode> children, PageEncoder keys) {
+    Encoder out = keys.out().u8(BRANCH);
     for (int i = 0; i < branch.size(); i++) {
       if (i > 0) {
-        KeyPages.encodeKey(out, i == 1 ? Bytes.EMPTY : branch.bound(i - 1), branch.bound(i));
+        keys.next(branch.bound(i));
       }
       encodeChild(branch, i, children.get(i), out);
     }
@@ -136,30 +135,31 @@ final class NodePages {
   /// @param ref stands for the node
   static TreePage read(StoredNode at, NodeRef ref) {
     try {
-      return decode(at.file().read(at.offset(), at.length()), at, ref);
+      return decode(new PageKeyReader(at.file(), at.offset(), at.length()), at, ref);
     } catch (MalformedSnapshotException e) {
       throw new IllegalStateException("%s at byte %d: %s".formatted(at.file(), at.offset(), e), e);
     }
   }
 
-  private static TreePage decode(Bytes page, StoredNode at, NodeRef ref)
+  private static TreePage decode(PageKeyReader keys, StoredNode at, NodeRef ref)
       throws MalformedSnapshotException {
-    Decoder<MalformedSnapshotException> in = Decoder.of(page, MalformedSnapshotException::new);
+    Decoder<MalformedSnapshotException> in = keys.in();
     int kind = in.u8();
     return switch (kind) {
-      case LEAF, LEAF_WITH_RUNS -> leaf(in, kind == LEAF_WITH_RUNS, at.files(), ref);
+      case LEAF, LEAF_WITH_RUNS -> leaf(keys, kind == LEAF_WITH_RUNS, at.files(), ref);
       case VERSIONS -> versions(in, at.files());
-      case BRANCH -> branch(in, at.files(), ref);
-      case DELTA -> delta(in, at, ref);
+      case BRANCH -> branch(keys, at.files(), ref);
+      case DELTA -> delta(keys, at, ref);
       default -> throw in.malformed("unknown kind of node %d".formatted(kind));
     };
   }
 
   /// Reads the base, and changes it as the writer of the tree did.
-  private static Node delta(Decoder<MalformedSnapshotException> in, StoredNode at, NodeRef ref)
+  private static Node delta(PageKeyReader keys, StoredNode at, NodeRef ref)
       throws MalformedSnapshotException {
+    Decoder<MalformedSnapshotException> in = keys.in();
     Delta.Base base = Delta.Base.decode(in);
-    if (!(decode(at.file(base.file()).read(base.offset(), base.length()), at, ref)
+    if (!(decode(new PageKeyReader(at.file(base.file()), base.offset(), base.length()), at, ref)
         instanceof Node node)) {
       throw in.malformed("the base of a delta is not a node");
     }
@@ -167,7 +167,7 @@ final class NodePages {
     while (!in.atEnd()) {
       int position = Math.toIntExact(in.varint());
       switch (node) {
-        case Leaf leaf -> addVersions(in, leaf, position);
+        case Leaf leaf -> addVersions(keys, leaf, position);
         case Branch branch -> {
           int live = Math.toIntExact(in.varint());
           long valueBytes = in.varint();
@@ -178,11 +178,12 @@ final class NodePages {
     return node;
   }
 
-  private static void addVersions(Decoder<MalformedSnapshotException> in, Leaf leaf, int at)
+  private static void addVersions(PageKeyReader keys, Leaf leaf, int at)
       throws MalformedSnapshotException {
+    Decoder<MalformedSnapshotException> in = keys.in();
     boolean isNew = in.u8() != 0;
     if (isNew) {
-      leaf.insert(at, in.bytes());
+      leaf.insert(at, keys.whole());
     }
     KeyPages.Entry added = KeyPages.decodeVersions(in, Bytes.EMPTY);
     if (!isNew
@@ -216,18 +217,21 @@ final class NodePages {
     return Leaf.isDeletion(versions.place());
   }
 
-  private static Leaf leaf(
-      Decoder<MalformedSnapshotException> in, boolean hasRuns, List<NodeFile> files, NodeRef ref)
+  private static Leaf leaf(PageKeyReader keys, boolean hasRuns, List<NodeFile> files, NodeRef ref)
       throws MalformedSnapshotException {
+    Decoder<MalformedSnapshotException> in = keys.in();
+    KeyTails tails = KeyTails.NONE;
     List<KeyPages.Entry> entries = new ArrayList<>(Node.CAPACITY);
     List<VersionRuns> runs = new ArrayList<>();
     while (!in.atEnd()) {
-      entries.add(KeyPages.decode(in, entries.isEmpty() ? Bytes.EMPTY : entries.getLast().key()));
+      NodeKey key = keys.next();
+      tails = tails.insert(entries.size(), key.tail());
+      entries.add(KeyPages.decodeVersions(in, key.head()));
       if (hasRuns) {
         runs.add(runs(in, files));
       }
     }
-    Leaf leaf = Leaf.of(entries, ref);
+    Leaf leaf = Leaf.of(entries, tails, ref);
     for (int i = 0; i < runs.size(); i++) {
       leaf.older().setRuns(i, runs.get(i));
     }
@@ -259,13 +263,12 @@ final class NodePages {
     return VersionRuns.of(runs);
   }
 
-  private static Branch branch(
-      Decoder<MalformedSnapshotException> in, List<NodeFile> files, NodeRef ref)
+  private static Branch branch(PageKeyReader keys, List<NodeFile> files, NodeRef ref)
       throws MalformedSnapshotException {
+    Decoder<MalformedSnapshotException> in = keys.in();
     Branch branch = Branch.stored(ref);
-    Bytes bound = Bytes.EMPTY;
     while (!in.atEnd()) {
-      bound = branch.size() == 0 ? bound : KeyPages.decodeKey(in, bound);
+      NodeKey bound = branch.size() == 0 ? NodeKey.EMPTY : keys.next();
       int live = Math.toIntExact(in.varint());
       long valueBytes = in.varint();
       branch.add(bound, new NodeRef(StoredNode.decode(in, files)), live, valueBytes);

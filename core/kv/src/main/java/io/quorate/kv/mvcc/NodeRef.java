@@ -91,13 +91,13 @@ public final class NodeRef implements Evictable {
 
   /// The node is durable at a new place.
   ///
-  /// @param parent the copy in memory whose children have learnt their places; null if the page has
-  ///   no children
-  void written(StoredNode at, @Nullable TreePage parent) {
+  /// @param refersToFiles whether the page has children or tails
+  /// @param updated the copy in memory in which these have learnt their places, if there is one
+  void written(StoredNode at, boolean refersToFiles, @Nullable TreePage updated) {
     boolean wasStored = stored() != null;
     stored = at;
     TreePage known = ifInMemory();
-    if (parent != null && known != parent) {
+    if (refersToFiles && (known == null || known != updated)) {
       markStale();
       setPage(null);
     } else if (!wasStored && known != null && !isReplaced) {
@@ -136,7 +136,7 @@ public final class NodeRef implements Evictable {
     Usage fresh = new Usage();
     fresh.isStale = isReplaced;
     usage = fresh;
-    at.file().cache(this, page.memory() + at.length());
+    at.file().cache(this, page.memory() + Math.min(at.length(), Node.KEY_BYTES_MAX));
   }
 
   private void markStale() {

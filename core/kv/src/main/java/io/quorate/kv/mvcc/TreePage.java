@@ -4,6 +4,7 @@ package io.quorate.kv.mvcc;
 public abstract sealed class TreePage permits Node, VersionPage {
   TreePage() {}
 
-  /// About how much memory the page takes, without the pages below it.
+  /// About how much memory the page takes, without the pages below it and without the bytes of
+  /// [KeyTail]s.
   abstract long memory();
 }

@@ -25,8 +25,23 @@ public final class Version {
     return new Version(leaf, at, leaf.age(at));
   }
 
+  /// For a long key, this may wait for a disk.
   public Bytes key() {
     return leaf.key(at);
+  }
+
+  /// The key, cut after about 4 KiB. Reads no file.
+  public Bytes keyHead() {
+    return leaf.nodeKey(at).head();
+  }
+
+  /// Whether [#key] may need a file.
+  public boolean hasLongKey() {
+    return keyLength() >= NodeKey.HEAD_BYTES;
+  }
+
+  public int keyLength() {
+    return leaf.keyLength(at);
   }
 
   /// Whether both versions keep the same leaf in memory.

@@ -41,7 +41,7 @@ public final class KeysOnly extends AbstractList<KeyValue> implements LazyKeyVal
   public long bytes() {
     long sum = 0;
     for (Version version : versions) {
-      sum += version.key().length();
+      sum += version.keyLength();
     }
     return sum;
   }

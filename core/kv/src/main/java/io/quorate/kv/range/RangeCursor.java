@@ -24,17 +24,19 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
   private final boolean isCut;
   private final long bytes;
   private final int longest;
+  private final int longestKey;
 
   /// @param scan has at least `size` versions, and its keys do not change
   /// @param isCut whether it has more
   /// @param bytes see [#bytes]
   /// @param longest see [#longest]
-  RangeCursor(RangeScan scan, int size, boolean isCut, long bytes, int longest) {
+  RangeCursor(RangeScan scan, int size, boolean isCut, long bytes, int longest, int longestKey) {
     this.scan = scan;
     this.size = size;
     this.isCut = isCut;
     this.bytes = bytes;
     this.longest = longest;
+    this.longestKey = longestKey;
   }
 
   @Override
@@ -53,9 +55,10 @@ public final class RangeCursor extends AbstractSequentialList<KeyValue> implemen
     return longest;
   }
 
-  /// The memory that an iteration keeps between two elements, besides pages that caches share.
+  /// The memory that an iteration keeps between two elements, besides pages that caches share. It
+  /// keeps the key from which it continues; a sort also has its last key, and one of two runs.
   public int memory() {
-    return scan.needsSorting() ? SortedScan.BATCH_BYTES : 0;
+    return scan.needsSorting() ? SortedScan.BATCH_BYTES + 4 * longestKey : longestKey;
   }
 
   /// See `ResponseSize.forEachLength`.

@@ -39,6 +39,7 @@ public final class RangeRead {
   private int size;
   private long bytes;
   private int longest;
+  private int longestKey;
 
   /// The keys in the range, and those of them that were found to pass the filters.
   private long count;
@@ -120,7 +121,7 @@ public final class RangeRead {
     RangeScan candidates = scan.needsSorting() ? sort(scan, leavesMax) : scan;
     List<KeyValue> kvs =
         small == null
-            ? new RangeCursor(candidates.immutable(), size, more, bytes, longest)
+            ? new RangeCursor(candidates.immutable(), size, more, bytes, longest, longestKey)
             : keyValues(small.versions());
     return new KvResponse.Range(current, kvs, more, count);
   }
@@ -146,13 +147,14 @@ public final class RangeRead {
 
   private void add(Version version, RangeScan scan) {
     int length = scan.length(version);
-    addLength(length);
+    addLength(length, version.keyLength());
     if (small != null && !small.tryAdd(version, length)) {
       small = null;
     }
   }
 
-  private void addLength(int length) {
+  private void addLength(int length, int keyLength) {
+    longestKey = Math.max(longestKey, keyLength);
     size++;
     bytes += length;
     longest = Math.max(longest, length);
@@ -177,7 +179,7 @@ public final class RangeRead {
     while (size < wanted) {
       SortEntry entry = sorted.next();
       if (small == null) {
-        addLength(scan.length(entry));
+        addLength(scan.length(entry), entry.head().key().length());
       } else {
         add(scan.find(entry.head().key()), scan);
       }

@@ -83,7 +83,7 @@ record RangeScan(
 
   /// The length of the key and the value that the result has of a version.
   int length(Version version) {
-    return request.keysOnly() ? version.key().length() : version.length();
+    return request.keysOnly() ? version.keyLength() : version.length();
   }
 
   /// As [#length(Version)].

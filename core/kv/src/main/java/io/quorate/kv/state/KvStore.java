@@ -122,7 +122,8 @@ public final class KvStore {
     this.valuesInMemory =
         new NeededValues(
             keys, log::view, version -> log.isInMemory(version.revision(), version.sub()));
-    this.longCommands = new LongCommands(keys, log, valuesInMemory, preparations, leases);
+    this.longCommands =
+        new LongCommands(keys, log, valuesInMemory, preparations, leases, writer::hasTree);
     if (writer.hasTree()) {
       leases.findPartlyEnded(
           id -> !tree.hasSession(id) && keys.leases().next(id, Bytes.EMPTY) != null);
@@ -299,7 +300,12 @@ public final class KvStore {
   public void prepare() {
     view = null; // it would keep what the command replaces
     log.makeRoom(keys, false);
-    keys.leases().complete(() -> log.makeRoom(keys, false));
+    writer.begin(true);
+    try {
+      keys.leases().complete(() -> log.makeRoom(keys, false));
+    } finally {
+      writer.end();
+    }
   }
 
   /// As [#execute], for a command that does not [take long][#takesLong]. It never waits.
@@ -328,6 +334,8 @@ public final class KvStore {
         throw new IllegalStateException("a value was damaged while a command used it", e);
       }
       throw e;
+    } finally {
+      writer.end();
     }
   }
 

@@ -19,6 +19,9 @@ final class Draft {
   private static final long TTL_MAX = (1L << 40) - 1;
   private static final int SEQUENCE_LENGTH = 10;
 
+  /// A short request can name many nodes with long ACLs. Beyond this length, these are not kept.
+  private static final int ATTRIBUTE_BYTES_MAX = 2 << 20;
+
   private final TreeStore store;
   private final Command.ChangeTree client;
   private final long zxid;
@@ -27,6 +30,7 @@ final class Draft {
   private final TreeMap<String, Optional<Node>> nodes = new TreeMap<>();
 
   private final List<Runnable> writes = new ArrayList<>();
+  private long attributeBytes;
 
   Draft(TreeStore store, Command.ChangeTree client) {
     this.store = store;
@@ -50,9 +54,18 @@ final class Draft {
   }
 
   private @Nullable Node find(String path) {
-    return nodes
-        .computeIfAbsent(path, _ -> Optional.ofNullable(Nodes.find(path, store)))
-        .orElse(null);
+    return nodes.computeIfAbsent(path, _ -> Optional.ofNullable(read(path))).orElse(null);
+  }
+
+  private @Nullable Node read(String path) {
+    Node node = Nodes.find(path, store);
+    if (node != null) {
+      attributeBytes += node.attributesLength();
+      if (attributeBytes > ATTRIBUTE_BYTES_MAX) {
+        node.forgetAttributes(store);
+      }
+    }
+    return node;
   }
 
   private static TreeResult failed(TreeError error) {

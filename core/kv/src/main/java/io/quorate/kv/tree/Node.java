@@ -4,6 +4,8 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.LostValueException;
 import io.quorate.kv.tree.TreeChange.Mode;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node without its data, as it is stored, and while a request changes it.
@@ -17,7 +19,10 @@ final class Node {
   /// The number of times that the data were written.
   private long puts;
 
-  private Attributes attributes = Attributes.NONE;
+  private Supplier<Attributes> attributes = () -> Attributes.NONE;
+
+  /// The length of the attributes in the store.
+  private int attributesLength;
 
   /// The data, if the present request has written or read them.
   private @Nullable NodeValue value;
@@ -54,7 +59,7 @@ final class Node {
   }
 
   Mode mode() {
-    return switch (attributes.kind()) {
+    return switch (attributes().kind()) {
       case NORMAL -> isEphemeral() ? Mode.EPHEMERAL : Mode.PERSISTENT;
       case CONTAINER -> Mode.CONTAINER;
       case WITH_TTL -> Mode.PERSISTENT_WITH_TTL;
@@ -62,11 +67,26 @@ final class Node {
   }
 
   Attributes attributes() {
-    return attributes;
+    return attributes.get();
   }
 
   void setAttributes(Attributes other) {
-    attributes = other;
+    attributes = () -> other;
+  }
+
+  void noteAttributes(Bytes stored) {
+    setAttributes(Attributes.decode(stored));
+    attributesLength = stored.length();
+  }
+
+  int attributesLength() {
+    return attributesLength;
+  }
+
+  /// Frees the memory of the attributes. They are read again for each use, so the store must not
+  /// change before the last one.
+  void forgetAttributes(TreeSource store) {
+    attributes = () -> Objects.requireNonNull(Nodes.find(path, store)).attributes();
   }
 
   int version() {
@@ -151,14 +171,15 @@ final class Node {
   }
 
   private NodeStat stat(NodeValue value, long childrenVersion) {
+    Attributes present = attributes();
     return new NodeStat(
         createdZxid,
         modifiedZxid,
-        attributes.createdTime(),
+        present.createdTime(),
         value.modifiedTime(),
         version(),
         (int) childrenVersion,
-        attributes.aclVersion(),
+        present.aclVersion(),
         owner,
         value.data().map(Bytes::length).orElse(0),
         (int) childCount(),

@@ -2,9 +2,10 @@ package io.quorate.kv.tree;
 
 import io.quorate.kv.Change;
 import io.quorate.kv.KeyValue;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A change of a node that watchers may learn of.
 ///
@@ -25,18 +26,28 @@ public record NodeEvent(Type type, String path, long zxid, List<Acl> acl) {
   ///
   /// @param changes of whole revisions ([io.quorate.kv.Changes#from])
   public static List<NodeEvent> of(Iterator<Change> changes) {
-    List<NodeEvent> events = new ArrayList<>();
+    return stream(changes).toList();
+  }
+
+  /// As [#of], but reads the changes for one event at a time.
+  public static Stream<NodeEvent> stream(Iterator<Change> changes) {
+    return Stream.generate(() -> next(changes))
+        .takeWhile(Optional::isPresent)
+        .map(Optional::orElseThrow);
+  }
+
+  /// The attributes of a node are deleted before its own key.
+  private static Optional<NodeEvent> next(Iterator<Change> changes) {
     Attributes attributes = Attributes.NONE;
     while (changes.hasNext()) {
       KeyValue kv = changes.next().kv();
       if (TreeKeys.isNode(kv.key())) {
         List<Acl> acl = kv.isDeletion() ? attributes.acl() : List.of();
-        events.add(new NodeEvent(type(kv), kv.key().toUtf8(), kv.modRevision(), acl));
-      } else {
-        attributes = TreeKeys.attributesIn(kv.key()).orElse(attributes);
+        return Optional.of(new NodeEvent(type(kv), kv.key().toUtf8(), kv.modRevision(), acl));
       }
+      attributes = TreeKeys.attributesIn(kv.key()).orElse(attributes);
     }
-    return events;
+    return Optional.empty();
   }
 
   private static Type type(KeyValue kv) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The ACLs that znodes had at each event of a command. A command can change an ACL, or delete a
 /// znode, after an event that the earlier ACL must decide about.
@@ -18,19 +19,29 @@ public final class PastAcls {
 
   /// @param changes those that [NodeEvent#of] has got
   public PastAcls(Iterator<Change> changes) {
+    this(changes, _ -> true);
+  }
+
+  /// Keeps only the ACLs of one path.
+  public static PastAcls ofPath(Iterator<Change> changes, String path) {
+    return new PastAcls(changes, path::equals);
+  }
+
+  private PastAcls(Iterator<Change> changes, Predicate<String> paths) {
     int events = 0;
     while (changes.hasNext()) {
       KeyValue kv = changes.next().kv();
       if (TreeKeys.isNode(kv.key())) {
         events++;
       } else if (kv.isDeletion()) {
-        noteReplaced(kv.key(), events);
+        noteReplaced(kv.key(), events, paths);
       }
     }
   }
 
-  private void noteReplaced(Bytes key, int events) {
+  private void noteReplaced(Bytes key, int events, Predicate<String> paths) {
     TreeKeys.attributesIn(key)
+        .filter(_ -> paths.test(TreeKeys.pathIn(key)))
         .ifPresent(old ->
             replaced
                 .computeIfAbsent(TreeKeys.pathIn(key), _ -> new TreeMap<>())

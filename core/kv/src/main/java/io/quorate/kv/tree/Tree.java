@@ -8,6 +8,7 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /// Executes the commands that concern a tree of nodes, with the rules of ZooKeeper. The nodes are
@@ -112,17 +113,23 @@ public final class Tree {
     return isAttached[0];
   }
 
-  /// Tests the keys near those that a change of a node reads: its own, those that belong to it, and
-  /// for a creation or deletion those of its parent. Each of these groups is mostly in one page.
-  public static boolean allKeysMatch(TreeChange change, Predicate<Bytes> condition) {
+  /// Tests the keys that a change of a node reads: its own, the range of those that belong to it,
+  /// and for a creation or deletion that range of its parent.
+  public static boolean allKeysMatch(
+      TreeChange change, Predicate<Bytes> key, BiPredicate<Bytes, Bytes> range) {
     String path = change.path();
     Bytes node = TreeKeys.node(path);
     boolean changesParent =
         (change instanceof TreeChange.Create || change instanceof TreeChange.Delete)
             && TreePath.hasParent(path);
-    return (!changesParent || condition.test(TreeKeys.first(TreeKeys.node(TreePath.parent(path)))))
-        && condition.test(TreeKeys.first(node))
-        && condition.test(node);
+    return (!changesParent || keysOfNodeMatch(TreeKeys.node(TreePath.parent(path)), range))
+        && keysOfNodeMatch(node, range)
+        && key.test(node);
+  }
+
+  /// Tests the range of the keys that belong to a node. One of them contains its ACL.
+  public static boolean keysOfNodeMatch(Bytes node, BiPredicate<Bytes, Bytes> range) {
+    return range.test(TreeKeys.first(node), TreeKeys.end(node));
   }
 
   /// Whether a session has its own key, which is the first one that its end deletes.

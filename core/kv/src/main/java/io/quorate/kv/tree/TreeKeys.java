@@ -98,8 +98,7 @@ final class TreeKeys {
     switch (key.at(at)) {
       case CHILD_CREATED -> node.noteChildrenCreated(kv.version(), kv.modRevision());
       case CHILD_DELETED -> node.noteChildrenDeleted(kv.version(), kv.modRevision());
-      case ATTRIBUTES ->
-          node.setAttributes(Attributes.decode(key.slice(at + 1, key.length() - at - 1)));
+      case ATTRIBUTES -> node.noteAttributes(key.slice(at + 1, key.length() - at - 1));
       default -> throw new IllegalStateException("unknown key of a node: " + key);
     }
   }

@@ -76,11 +76,18 @@ public final class TreeReader {
 
   /// Reads the names of a node's children.
   public TreeRead children(String path, List<Identity> identities) {
+    return children(path, identities, Long.MAX_VALUE);
+  }
+
+  /// As [#children(String, List)], but the list ends with the name that makes it too long.
+  ///
+  /// @param lengthMax for all names, and four more for each
+  public TreeRead children(String path, List<Identity> identities, long lengthMax) {
     return read(
         path,
         Acl.READ,
         identities,
-        node -> new TreeRead.Children(childrenOf(path), node.stat(value(node))));
+        node -> new TreeRead.Children(childrenOf(path, lengthMax), node.stat(value(node))));
   }
 
   /// Counts all nodes below a node.
@@ -239,7 +246,8 @@ public final class TreeReader {
 
   /// Goes through the keys of the children, and jumps over those below a child as soon as it meets
   /// the first one. Siblings may be between them: `/a/x`, `/a/x-1`, `/a/x/y`.
-  private List<String> childrenOf(String path) {
+  private List<String> childrenOf(String path, long lengthMax) {
+    long[] length = {0};
     List<String> names = new ArrayList<>();
     Bytes end = TreeKeys.endOfChildren(path);
     int start = path.equals(TreePath.ROOT) ? 1 : TreeKeys.node(path).length() + 1;
@@ -254,7 +262,9 @@ public final class TreeReader {
             String name = kv.key().slice(start, kv.key().length() - start).toUtf8();
             int slash = name.indexOf('/');
             if (slash < 0) {
-              return names.add(name);
+              names.add(name);
+              length[0] += Integer.BYTES + name.length();
+              return length[0] <= lengthMax;
             }
             passed[0] = name.substring(0, slash);
             return false;

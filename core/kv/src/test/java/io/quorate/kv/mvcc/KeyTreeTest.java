@@ -212,7 +212,7 @@ class KeyTreeTest {
   }
 
   private void compactAll(long revision) {
-    Bytes next = Bytes.EMPTY;
+    KeyPosition next = KeyPosition.first();
     while (next != null) {
       next = tree.compact(next, revision);
     }

@@ -32,6 +32,14 @@ class TreeTest {
     return ((TreeRead.Stat) reader.stat(path, SUPER)).stat();
   }
 
+  @Test
+  void a_list_of_children_ends_when_it_is_too_long() {
+    var _ = tree.run(create("/a"), create("/a/x"), create("/a/y"), create("/a/z"));
+
+    assertThat(((TreeRead.Children) reader.children("/a", SUPER, 9)).names())
+        .containsExactly("x", "y");
+  }
+
   private static List<Object> codes(List<TreeResult> results) {
     return results.stream()
         .map(result -> result instanceof TreeResult.Failed(var error) ? error : TreeError.OK)

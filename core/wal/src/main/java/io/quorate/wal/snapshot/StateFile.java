@@ -32,6 +32,10 @@ import org.apiguardian.api.API;
 public final class StateFile {
   static final String SUFFIX = ".state";
 
+  /// Consecutive pages of this length, and one more of any length, can be read as one page.
+  @API(status = INTERNAL)
+  public static final int PART_BYTES = Block.BODY_BYTES_MAX;
+
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.state");
 
   /// Small pages are written together, so many bytes at once.
@@ -356,6 +360,20 @@ public final class StateFile {
       at += Block.HEADER_BYTES + part.length();
     }
     return Bytes.wrap(page.array());
+  }
+
+  /// As [#read], but only the block with this position of the page.
+  ///
+  /// @return the bytes of that block from the position on
+  @API(status = INTERNAL)
+  public Bytes readPart(long offset, int length, int position) throws IOException {
+    int blocks = position / PART_BYTES;
+    Bytes part =
+        block(
+            offset + (long) blocks * Block.BYTES_MAX,
+            Math.min(PART_BYTES, length - blocks * PART_BYTES));
+    int at = position % PART_BYTES;
+    return part.slice(at, part.length() - at);
   }
 
   /// Where the next page begins.

@@ -2,18 +2,17 @@ package io.quorate.zookeeper.login;
 
 import io.quorate.kv.tree.Acl;
 import io.quorate.kv.tree.Identity;
-import io.quorate.kv.tree.NodeEvent;
 import io.quorate.kv.tree.TreeChange;
 import io.quorate.kv.tree.TreeResult;
 import io.quorate.server.audit.AuditLine;
 import io.quorate.server.audit.AuditLine.Result;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.flags.AuditOptions.Topic;
+import io.quorate.zookeeper.watch.CommandEvents;
 import io.quorate.zookeeper.wire.Received;
 import io.quorate.zookeeper.wire.Request;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,17 +60,17 @@ public final class TreeAudit {
   }
 
   /// Logs the znodes that the end of a session has deleted.
-  public void logDeletedWithSession(Supplier<List<NodeEvent>> deletions) {
-    List<NodeEvent> deleted = recordsAll ? deletions.get() : List.of();
-    if (!deleted.isEmpty()) {
+  public void logDeletedWithSession(CommandEvents deleted) {
+    if (recordsAll && deleted.hasNodes()) {
       log.write(
-          deleted.stream()
+          deleted
+              .nodes()
               .map(event ->
                   new AuditLine()
                       .with("znode", event.path())
                       .with("operation", "ephemeralZNodeDeletionOnSessionCloseOrExpire")
                       .with(Result.SUCCESS)),
-          deleted.stream().mapToLong(event -> event.path().length()).sum(),
+          deleted.memory(),
           () -> {});
     }
   }

@@ -10,6 +10,7 @@ import io.quorate.zookeeper.watch.CommandEvents;
 import io.quorate.zookeeper.watch.Watches;
 import io.quorate.zookeeper.wire.WatchEvent;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,10 +30,10 @@ final class EventReport {
   }
 
   void send() {
-    List<NodeEvent> events = command.nodes();
-    for (int i = 0; i < events.size(); i++) {
+    Iterator<NodeEvent> events = command.nodes().iterator();
+    for (int i = 0; events.hasNext(); i++) {
       int position = i;
-      NodeEvent event = events.get(i);
+      NodeEvent event = events.next();
       String path = event.path();
       switch (event.type()) {
         case CREATED ->
@@ -56,7 +57,7 @@ final class EventReport {
   }
 
   private List<Acl> aclAfter(int position, String path) {
-    return command.acls().after(position, path, store.nodes());
+    return command.aclAfter(position, path, store.nodes());
   }
 
   /// Encodes the event once, and wakes each event loop once.

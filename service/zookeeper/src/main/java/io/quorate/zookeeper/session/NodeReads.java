@@ -25,7 +25,7 @@ record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
     return switch (read) {
       case Request.Exists(var path, _) -> tree.stat(path, identities);
       case Request.GetData(var path, _) -> tree.data(path, identities);
-      case Request.GetChildren(var path, _, _) -> tree.children(path, identities);
+      case Request.GetChildren(var path, _, _) -> tree.children(path, identities, bytesMax);
       case Request.GetAcl(var path) -> tree.acl(path, identities);
       case Request.CountDescendants(var path) -> tree.countDescendants(path, identities);
     };

@@ -357,7 +357,7 @@ public final class TreeClients implements KeyspaceListener {
       }
       if (result instanceof KvResponse.RevokeLease && keyspace.status().engine().leads()) {
 
-        audit.logDeletedWithSession(events::nodes);
+        audit.logDeletedWithSession(events);
       }
     }
     revision = store.revision();

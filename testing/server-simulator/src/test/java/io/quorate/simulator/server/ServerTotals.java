@@ -163,7 +163,7 @@ final class ServerTotals {
           List.of("writes of nodes", "events of nodes", "zk-writes: answers", "zk-reads: answers");
       case VERIFY -> List.of(); // each run draws other library workloads
       case PLACEMENT -> List.of("resizes: OK", "replicas released");
-      case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE ->
+      case REGISTERS, KEYS, SET, BANK, SESSIONS, REVISIONS, TREE, HUGE, LONG ->
           throw new IllegalArgumentException(workload + " runs without servers");
     };
   }

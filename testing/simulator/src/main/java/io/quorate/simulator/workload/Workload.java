@@ -36,6 +36,11 @@ public interface Workload {
     return ReplicatedGroup.TINY_CACHE_BYTES;
   }
 
+  /// How much more memory than usual one change may take, because its key is long.
+  default long longKeyBytes() {
+    return 0;
+  }
+
   /// How many places each call and each answer has in the histories that [#check] judges.
   default int places() {
     return 1;
@@ -54,6 +59,8 @@ public interface Workload {
     TREE(TreeSessions::new),
     /// Commands that change more pages than a replica may hold.
     HUGE(HugeCommands::new),
+    /// Keys that are longer than a page.
+    LONG(LongKeys::new),
 
     /// Sessions and transactions in keyspaces that are dropped and created again.
     TRANSACTIONS,
@@ -97,6 +104,11 @@ public interface Workload {
     /// Whether whole servers run, and not only their groups.
     public boolean needsServers() {
       return maker.isEmpty();
+    }
+
+    /// Whether commands often wait for writes of pages.
+    public boolean pausesCommands() {
+      return this == HUGE || this == LONG;
     }
 
     /// Creates the workload for one group.

@@ -199,7 +199,7 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
             this,
             member,
             KvGroup.host(
-                ObservedKeys.of(member, settings.upgrade(), group.cacheBytes())
+                ObservedKeys.of(member, settings.upgrade(), group)
                     .withSessions(settings.sessionLimits()),
                 sessions ->
                     machine.whileStarting(

@@ -29,16 +29,22 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   private final MemoryAccounts accounts;
   private final Member member;
+  private final long changeBytes;
   private StoreStatus stored = new StoreStatus(0, 0, 0, 0);
 
-  private ObservedKeys(Member member, MemoryTable memory) {
+  private ObservedKeys(Member member, MemoryTable memory, long changeBytes) {
     this.accounts = new MemoryAccounts(memory);
     this.member = member;
+    this.changeBytes = changeBytes;
   }
 
-  static KvStateMachine of(Member member, Settings.Upgrade upgrade, long cacheBytes) {
+  static KvStateMachine of(Member member, Settings.Upgrade upgrade, ReplicatedGroup group) {
     MemoryTable memory = upgrade == Settings.Upgrade.AT_START ? TIGHT : ROOMY;
-    ObservedKeys observed = new ObservedKeys(member, memory.with(Share.CACHES, cacheBytes));
+    ObservedKeys observed =
+        new ObservedKeys(
+            member,
+            memory.with(Share.CACHES, group.cacheBytes()),
+            CHANGE_BYTES + group.longKeyBytes());
     return new KvStateMachine(OPTIONS, new PageMemory(observed.accounts), observed);
   }
 
@@ -49,7 +55,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {
-    requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
+    requireWithin(Share.PAGES, keys.measureChangedPages() - changeBytes);
     member.observers().onApply(member, index, command, result);
   }
 
@@ -63,9 +69,9 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
-    requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes() - CHANGE_BYTES);
+    requireWithin(Share.CACHES, accounts.of(Share.CACHES).bytes() - changeBytes);
     if (accounts.of(Share.PAGES).room() < 0) { // measuring at each step would be slow
-      requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
+      requireWithin(Share.PAGES, keys.measureChangedPages() - changeBytes);
     }
     StoreStatus before = stored;
     stored = keys.status();
@@ -76,7 +82,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onLoaded(KvStateMachine keys) {
-    requireWithin(Share.PAGES, keys.measureChangedPages() - CHANGE_BYTES);
+    requireWithin(Share.PAGES, keys.measureChangedPages() - changeBytes);
     stored = keys.status();
     member.observers().tell(each -> each.onLoaded(member, member.machine().isStarting(), stored));
   }

@@ -28,6 +28,7 @@ public final class ReplicatedGroup {
   public static final long TINY_CACHE_BYTES = 16 << 10;
 
   private long cacheBytes = TINY_CACHE_BYTES;
+  private long longKeyBytes;
 
   private final long number;
   private final EngineKind engine;
@@ -399,6 +400,15 @@ public final class ReplicatedGroup {
   /// Sets the size of the caches of the replicas that are hosted from now on.
   public void setCacheBytes(long bytes) {
     cacheBytes = bytes;
+  }
+
+  /// How much more memory than usual one change may take.
+  public void setLongKeyBytes(long bytes) {
+    longKeyBytes = bytes;
+  }
+
+  long longKeyBytes() {
+    return longKeyBytes;
   }
 
   long cacheBytes() {

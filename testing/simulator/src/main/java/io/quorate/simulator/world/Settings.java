@@ -98,7 +98,11 @@ public record Settings(
   /// Commands that one session may have open at a time.
   public static final int OPEN_COMMANDS_MAX = 10;
 
-  private static final int COMMAND_BYTES_MAX = 4096;
+  private static final int USUAL_COMMAND_BYTES_MAX = 4096;
+
+  /// Only the workload with long keys needs so much.
+  private static final int COMMAND_BYTES_MAX = 25 << 10;
+
   private static final long RESULT_BYTES_MAX = 1 << 20;
 
   /// Checks the values as nodes do.
@@ -202,7 +206,7 @@ public record Settings(
             sizes.logMemoryBytes == 0 ? Long.MAX_VALUE : sizes.logMemoryBytes),
         Duration.ofMillis(times.requestMillis),
         sizes.requestsMax,
-        (long) sizes.requestsMax * COMMAND_BYTES_MAX,
+        Math.max((long) sizes.requestsMax * USUAL_COMMAND_BYTES_MAX, COMMAND_BYTES_MAX),
         COMMAND_BYTES_MAX);
   }
 

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /// | `log-memory` | the bytes of the account for log entries; 0 for no limit | 0 |
 /// | `drops` | the number of busy groups that are dropped in the middle of the run | 0 |
 /// | `moving` | the number of busy groups with three founders that move all the time | 0 |
-/// | `huge`, `keys`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
+/// | `huge`, `keys`, `long`, `registers`, `revisions`, `set` | 1 for that workload | 0 |
 /// | `rate` | requests per second of all clients | 100 |
 /// | `append`, `window` | bytes in one message, and in flight to one follower | 600, 2000 |
 /// | `election`, `heartbeat` | milliseconds | 150, 30 |
@@ -56,6 +56,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("keys", 0),
           Map.entry("registers", 0),
           Map.entry("huge", 0),
+          Map.entry("long", 0),
           Map.entry("revisions", 0),
           Map.entry("set", 0),
           Map.entry("duel", 0),
