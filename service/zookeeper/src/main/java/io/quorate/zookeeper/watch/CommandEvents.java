@@ -126,8 +126,6 @@ public final class CommandEvents {
 
   /// The end of a session deletes no parents, and the event of a deletion has its own ACL.
   private Iterator<Change> changesOfAcls() {
-    return result instanceof KvResponse.RevokeLease
-        ? Collections.emptyIterator()
-        : ofCommand();
+    return result instanceof KvResponse.RevokeLease ? Collections.emptyIterator() : ofCommand();
   }
 }
