@@ -375,9 +375,10 @@ public final class ReplicatedGroup {
         .ifPresent(replica -> {
           long known = replica.status().engine().commitIndex();
           for (Configuration target : targets) {
-            CompletableFuture<?> change = replica.anyGroup().changeMembers(target, known, false);
+            CompletableFuture<?> change =
+                replica.anyGroup().changeMembers(target, known, false).copy();
             changesAtOnce.add(change);
-            replica.process().onExit(() -> changesAtOnce.remove(change));
+            replica.process().onExit(() -> change.cancel(false));
           }
         });
   }
