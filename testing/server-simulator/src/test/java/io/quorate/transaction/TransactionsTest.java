@@ -397,7 +397,7 @@ class TransactionsTest {
             new TransactionResult.Aborted(new AbortReason.Refused("south", KvError.TOO_MANY_OPS)));
     TransactionPart large = writing(put("a", "x".repeat(TransactionOptions.DEFAULT.bytesMax())));
     assertThat(commit(Map.of("north", one, "south", large)).toString())
-        .contains("in keyspace south; at most 4006 are allowed");
+        .contains("in keyspace south; at most 25510 are allowed");
     assertThat(cluster.prepared()).isEmpty();
     assertThat(cluster.value("north", "a")).isEmpty();
   }
