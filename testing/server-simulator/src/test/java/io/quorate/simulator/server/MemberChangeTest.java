@@ -113,6 +113,8 @@ class MemberChangeTest {
         cluster.createKeyspace("k" + i);
       }
       cluster.leadBy(1);
+      // Balancing moves leaders away from there. A transfer would add its own round trips.
+      cluster.world.advance(Duration.ofSeconds(30));
       for (long from = 1; from <= 3; from++) {
         for (long to = 1; to <= 3; to++) {
           if (from != to) {
