@@ -66,6 +66,7 @@ final class RecoveryChecks {
         client -> client.call(TransactionsGrpc.getListMethod(), ListRequest.getDefaultInstance()),
         left -> left.getTransactionsCount() == 0 && left.getSilentCount() == 0);
     catchUp();
+    dropInterruptedRestores();
     serve();
     catchUp();
     List<Long> members = askAll("AllServersServe", soon, MembershipOperator::memberIds).getLast();
@@ -129,6 +130,23 @@ final class RecoveryChecks {
             atMost,
             () -> sessions.stream().allMatch(LibraryWorkloads::isJudged));
     world.world().await("ReplicasConverge", soon, this::isEverywhereTheSame);
+  }
+
+  /// A keyspace whose restore was interrupted refuses clients, and its error advises this.
+  private void dropInterruptedRestores() {
+    for (KeyspaceEntry entry :
+        world.running().getFirst().core().clusterState().catalogue().entries()) {
+      if (entry.isRestoring()) {
+        askOne(
+            "KeyspacesCanBeDropped",
+            client -> {
+              if (client.keyspaces().stream().map(Keyspace::name).anyMatch(entry.name()::equals)) {
+                client.dropKeyspace(entry.name());
+              }
+              return true;
+            });
+      }
+    }
   }
 
   /// Writes to each keyspace through each server, and creates and drops a keyspace.
