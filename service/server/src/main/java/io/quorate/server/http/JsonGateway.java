@@ -21,6 +21,7 @@ import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
+import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.StreamMethod;
@@ -60,7 +61,7 @@ public final class JsonGateway {
   private static final int MEMBER_BYTES = 64;
 
   /// The limit for connections allows for so much in each request.
-  private static final int FREE_ELEMENT_BYTES = 4 << 10;
+  private static final int FREE_BYTES = 4 << 10;
 
   /// Memory for writing a short answer as JSON, as a multiple of the size of its message. A long
   /// value exists as a copy, as base64 and as a part of the text.
@@ -165,9 +166,7 @@ public final class JsonGateway {
 
   private <Q, A> void call(
       UnaryMethod<Q, A> method, Message prototype, Request request, Responder reply) {
-    long elementBytes = elementBytes(request.body()); // the connection is charged for the text
-    if (elementBytes > FREE_ELEMENT_BYTES && !reply.claim(elementBytes)) {
-      fail(Errors.of(Reason.OVERLOADED), reply);
+    if (!claim(elementBytes(request.body()), reply)) {
       return;
     }
     Message.Builder builder = prototype.newBuilderForType();
@@ -179,7 +178,18 @@ public final class JsonGateway {
     }
     @SuppressWarnings("unchecked") // the prototype has the type of the request
     Q message = (Q) builder.build();
-    context(request, reply).run(() -> method.handler().accept(message, replyTo(reply)));
+    if (claim(QueueKeys.bytesFor(message), reply)) {
+      context(request, reply).run(() -> method.handler().accept(message, replyTo(reply)));
+    }
+  }
+
+  /// Charges the connection for memory beside the text of its request, or refuses the request.
+  private static boolean claim(long bytes, Responder reply) {
+    boolean hasRoom = bytes <= FREE_BYTES || reply.claim(bytes);
+    if (!hasRoom) {
+      fail(Errors.of(Reason.OVERLOADED), reply);
+    }
+    return hasRoom;
   }
 
   private Context context(Request request, Responder reply) {

@@ -92,7 +92,7 @@ public final class RequestParser<Q> {
       CodedInputStream in = input(buffer, length);
       Message request = parser.parseFrom(in);
       in.checkLastTagWas(0);
-      charge(memory, parsedBytes);
+      charge(memory, parsedBytes + QueueKeys.bytesFor(request));
       return (Q) request;
     } catch (IOException e) {
       throw malformed(e);

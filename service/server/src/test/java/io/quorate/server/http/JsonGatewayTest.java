@@ -8,6 +8,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.Credentials;
@@ -40,7 +42,10 @@ class JsonGatewayTest {
           new JsonGateway(
                   List.of(
                       new UnaryMethod<>(
-                          KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply))),
+                          KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply)),
+                      new UnaryMethod<>(
+                          LockGrpc.getLockMethod(),
+                          (_, reply) -> reply.answer(LockResponse.getDefaultInstance()))),
                   WorkerThreads.of(later, account),
                   1,
                   () -> requiresUsers,
@@ -52,10 +57,14 @@ class JsonGatewayTest {
   }
 
   private void post(String body, Responder responder) {
+    post("/v3/kv/put", body, responder);
+  }
+
+  private void post(String path, String body, Responder responder) {
     pages.handle(
         new Request(
             HttpMethod.POST,
-            "/v3/kv/put",
+            path,
             Map.of(),
             "",
             "",
@@ -171,6 +180,26 @@ class JsonGatewayTest {
     assertThat(replies.getFirst().isAbandoned()).isFalse();
     closed[0] = true;
     assertThat(replies.getFirst().isAbandoned()).isTrue();
+  }
+
+  @Test
+  void a_lock_is_refused_without_room_for_the_keys_that_contain_its_name() {
+    post(
+        "/v3/lock/lock",
+        "{\"name\":\"%s\"}".formatted("A".repeat(2000)),
+        new Responder() {
+          @Override
+          public void accept(Response response) {
+            responses.add(response);
+          }
+
+          @Override
+          public boolean claim(long bytes) {
+            return false;
+          }
+        });
+    started.remove().run();
+    assertThat(responses).extracting(response -> response.status().code()).containsExactly(429);
   }
 
   @Test

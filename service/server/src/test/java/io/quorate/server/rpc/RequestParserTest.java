@@ -8,6 +8,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.sun.management.ThreadMXBean;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.election.CampaignRequest;
+import io.quorate.api.election.ElectionGrpc;
+import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.Compare;
@@ -19,12 +22,15 @@ import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockRequest;
 import io.quorate.grpc.RefusedRequestException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RequestParserTest {
@@ -133,6 +139,21 @@ class RequestParserTest {
         .isInstanceOf(RefusedRequestException.class)
         .hasMessageContaining("so many parts");
     assertThat(charges).isEmpty();
+  }
+
+  @Test
+  void the_name_of_a_lock_or_election_is_charged_for_each_key_that_contains_it() {
+    ByteString name = ByteString.copyFrom(new byte[1 << 20]);
+    Map.<MethodDescriptor<?, ?>, Message.Builder>of(
+            LockGrpc.getLockMethod(), LockRequest.newBuilder().setName(name),
+            ElectionGrpc.getCampaignMethod(), CampaignRequest.newBuilder().setName(name),
+            ElectionGrpc.getObserveMethod(), LeaderRequest.newBuilder().setName(name))
+        .forEach((method, request) -> {
+          var _ = parse(method, request.build());
+          assertThat(charges.getLast())
+              .as(method.getFullMethodName())
+              .isBetween(5L << 20, 6L << 20);
+        });
   }
 
   @Test

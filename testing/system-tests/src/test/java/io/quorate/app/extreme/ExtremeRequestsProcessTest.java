@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.quorate.api.activity.ActivityGrpc;
 import io.quorate.api.election.ElectionGrpc;
+import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.KVGrpc;
@@ -136,6 +137,7 @@ class ExtremeRequestsProcessTest {
         }
       }
       putLongKeys();
+      observeLongName();
       for (int i = 0; i < PAUSES; i++) {
         sendWhileMemberIsPaused();
       }
@@ -185,6 +187,22 @@ class ExtremeRequestsProcessTest {
       Map<String, String> headers = servers.headers(burst.server(), caller);
       send(burst, () -> GrpcSender.send(burst, false, headers));
     }
+  }
+
+  /// A waiting call holds several keys that contain the name of its election.
+  private void observeLongName() {
+    ByteString name = ByteString.copyFrom(Filling.LETTERS.of(1_500_000));
+    byte[] request = LeaderRequest.newBuilder().setName(name).build().toByteArray();
+    Burst burst =
+        new Burst(
+            "v3electionpb.Election/Observe",
+            new ExtremeRequest("a long name", request),
+            12,
+            Manner.TOGETHER,
+            Caller.ROOT,
+            servers.all().getFirst());
+    Map<String, String> headers = servers.headers(burst.server(), burst.caller());
+    send(burst, () -> GrpcSender.send(burst, false, headers));
   }
 
   /// Requests wait for the other member after their clients have left.
