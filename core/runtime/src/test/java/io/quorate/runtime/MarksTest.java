@@ -33,6 +33,19 @@ class MarksTest {
     assertThat(announced(node)).containsOnlyKeys(SELF);
   }
 
+  @Test
+  void an_ancestry_that_a_full_connection_has_dropped_is_sent_again_once() {
+    TestNode node = TestNode.of(1);
+    node.node().recordStart(1, 0);
+    node.node().startUpgrade();
+    node.pass(Duration.ZERO).backlog(TWO).node().connected(TWO);
+
+    node.connect(TWO).pass(Duration.ZERO);
+    assertThat(node.sentTo(TWO, PeerMessage.AncestryReport.class)).hasSize(1);
+    node.pass(Duration.ZERO);
+    assertThat(node.sentTo(TWO, PeerMessage.AncestryReport.class)).isEmpty();
+  }
+
   private static Map<NodeId, Mark> announced(TestNode node) {
     node.receive(TWO, new PeerMessage.Version(PeerMessage.Version.CURRENT, false));
     return node.sentTo(TWO, PeerMessage.Marks.class).getLast().byMember();

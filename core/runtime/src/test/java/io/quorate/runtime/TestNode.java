@@ -89,6 +89,7 @@ final class TestNode {
   private Optional<Interleaving> interleaving = Optional.empty();
   private final ArrayDeque<Write> writing = new ArrayDeque<>();
   private final Set<NodeId> unreachable = new HashSet<>();
+  private final Set<NodeId> backlogged = new HashSet<>();
   private final List<Sent> sent = new ArrayList<>();
   private final List<NodeEvent> observed = new ArrayList<>();
   private int frames;
@@ -345,7 +346,14 @@ final class TestNode {
     return this;
   }
 
+  /// The connection to a peer has no room for frames, until [#connect] is called.
+  TestNode backlog(NodeId peer) {
+    backlogged.add(peer);
+    return disconnect(peer);
+  }
+
   TestNode connect(NodeId peer) {
+    backlogged.remove(peer);
     unreachable.remove(peer);
     return this;
   }
@@ -609,6 +617,11 @@ final class TestNode {
       frames++;
       PeerCodec.decode(overTheWire(frame)).forEach(message -> sent.add(new Sent(to, message)));
       return true;
+    }
+
+    @Override
+    public boolean isBacklogged(NodeId to) {
+      return backlogged.contains(to);
     }
   }
 
