@@ -39,10 +39,6 @@ public sealed interface EngineKind {
 
   EngineName name();
 
-  /// An engine for a new group.
-  @API(status = INTERNAL)
-  Engine found(NodeId self, EngineOptions options, Configuration founders);
-
   /// An engine with an empty log, for a node that may have forgotten one.
   ///
   /// @param founders [Configuration#UNKNOWN] if the node joins the group
@@ -68,12 +64,6 @@ public sealed interface EngineKind {
     @Override
     public EngineName name() {
       return EngineName.RAFT;
-    }
-
-    @API(status = INTERNAL)
-    @Override
-    public Engine found(NodeId self, EngineOptions options, Configuration founders) {
-      return new io.quorate.protocol.raft.Raft(self, options, RaftState.initial(founders));
     }
 
     @API(status = INTERNAL)
@@ -119,12 +109,6 @@ public sealed interface EngineKind {
     @Override
     public EngineName name() {
       return EngineName.MULTI_PAXOS;
-    }
-
-    @API(status = INTERNAL)
-    @Override
-    public Engine found(NodeId self, EngineOptions options, Configuration founders) {
-      return engine(self, options, MultiPaxosState.initial(founders), ForgottenLog.NONE);
     }
 
     @API(status = INTERNAL)

@@ -9,6 +9,7 @@ import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.ForgottenLog;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.raft.RaftMessage;
 import io.quorate.runtime.Consistency;
@@ -162,7 +163,7 @@ class ReplicaTest {
   private void begin(EngineName name, NodeId... voters) {
     EngineKind kind = EngineKind.of(name);
     Configuration founders = Configuration.of(List.of(voters));
-    Engine engine = kind.found(SELF, OPTIONS.engineOptions(), founders);
+    Engine engine = kind.rejoin(SELF, OPTIONS.engineOptions(), founders, ForgottenLog.NONE);
     replica =
         new Replica<>(
             shared,
