@@ -76,6 +76,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /// The current request, from its first line until the client has received the response.
   private @Nullable HttpRequest head;
 
+  /// Whether [#head] begins a stream of requests. It is decided once, since a chunk can be a byte.
+  private boolean isStreamed;
+
   private boolean readRequested;
 
   /// Whether the client has closed the connection, or only its sending side.
@@ -211,6 +214,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     if (part instanceof HttpRequest request) {
       head = request;
+      isStreamed = takesStream(request);
       if (HttpUtil.is100ContinueExpected(request)) {
         var _ =
             context.writeAndFlush(
@@ -222,7 +226,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
     if (part instanceof LastHttpContent && head != null) {
       dispatch(context, head, body.takeAll());
-    } else if (head != null && takesStream(head) && body.hasObject()) {
+    } else if (head != null && isStreamed && body.hasObject()) {
       isOpen = true;
       closeAfterResponse = true; // the response may end before the request
       dispatch(context, head, body.takeObjects());

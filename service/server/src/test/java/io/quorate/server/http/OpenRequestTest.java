@@ -28,9 +28,11 @@ class OpenRequestTest implements RequestHandler {
   private final EmbeddedChannel client = new EmbeddedChannel();
   private final List<String> received = new ArrayList<>();
   private ResponseStream answers;
+  private int pathsDecoded;
 
   @Override
   public boolean takesStreams(String path) {
+    pathsDecoded++;
     return path.equals("/stream");
   }
 
@@ -68,6 +70,13 @@ class OpenRequestTest implements RequestHandler {
     client.writeInbound(
         new DefaultHttpContent(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
     client.runPendingTasks();
+  }
+
+  @Test
+  void the_path_is_not_decoded_again_for_each_chunk() {
+    write("{");
+    write(" ");
+    assertThat(pathsDecoded).isOne();
   }
 
   @Test

@@ -66,6 +66,10 @@ class ExtremeRequestsProcessTest {
   /// Limit for the length of a burst, before compression: about the heap of a server.
   private static final int BURST_BYTES_MAX = 100 << 20;
 
+  /// Limit for the chunks or frames of a burst. Each takes a server microseconds, and only a
+  /// request that hangs may reach [Burst#TIMEOUT].
+  private static final int BURST_PARTS_MAX = 2_000_000;
+
   private static final List<MethodDescriptor> METHODS =
       Stream.of(
               ActivityGrpc.getServiceDescriptor(),
@@ -249,7 +253,9 @@ class ExtremeRequestsProcessTest {
         text.bytes().length < 100_000 ? draws.oneOf(1, 100) : draws.oneOf(4096, 3 << 20);
     ExtremeRequest request =
         new ExtremeRequest("%s, %s/%d".formatted(text.shape(), framing, partBytes), text.bytes());
-    Burst burst = burst(paths.get(name(method)), request, copies(text, 200), caller(method));
+    int parts = framing == Framing.WHOLE ? 1 : 1 + text.bytes().length / partBytes;
+    int copies = copies(text, Math.min(200, BURST_PARTS_MAX / parts));
+    Burst burst = burst(paths.get(name(method)), request, copies, caller(method));
     Map<String, String> headers = servers.headers(burst.server(), burst.caller());
     send(
         burst,
