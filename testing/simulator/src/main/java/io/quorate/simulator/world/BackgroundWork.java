@@ -2,6 +2,7 @@ package io.quorate.simulator.world;
 
 import io.quorate.runtime.port.Ports;
 import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -76,6 +77,7 @@ final class BackgroundWork implements Ports.Background {
   private final ArrayDeque<Task> ofLog = new ArrayDeque<>();
   private @Nullable Task running;
   private @Nullable SimulatedProcess process;
+  private @Nullable SnapshotStore snapshots;
   private boolean begun;
   private boolean isEnding;
 
@@ -88,6 +90,13 @@ final class BackgroundWork implements Ports.Background {
   /// The disk as this process sees it.
   ProcessDisk disk() {
     return disk;
+  }
+
+  /// Opens the snapshots of this process. A task is not suspended while it holds their lock, since
+  /// another thread that waits for the lock would stop the simulation.
+  SnapshotStore openSnapshots() throws IOException {
+    snapshots = SnapshotStore.open(disk);
+    return snapshots;
   }
 
   int nodeTaskCount() {
@@ -107,7 +116,7 @@ final class BackgroundWork implements Ports.Background {
   }
 
   private void beforeOperation() {
-    if (running != null) {
+    if (running != null && (snapshots == null || !Thread.holdsLock(snapshots))) {
       running.beforeOperation();
     }
   }

@@ -433,7 +433,7 @@ public final class World {
     try {
       return switch (Storage.open(
           disk,
-          SnapshotStore.open(disk),
+          work.openSnapshots(),
           identity,
           settings.logOptions(work.ofLog()),
           record ->
@@ -483,7 +483,7 @@ public final class World {
 
   private RebuildProcess newRebuild(Machine machine, BackgroundWork work, Damage damage)
       throws IOException {
-    SnapshotStore snapshots = SnapshotStore.open(work.disk());
+    SnapshotStore snapshots = work.openSnapshots();
     snapshots.beginRebuild();
     return new RebuildProcess(
         machine,
