@@ -14,6 +14,9 @@ public final class Advice {
       List.of(
           Map.entry("user name is empty", "see --user"),
           Map.entry(
+              "Method not found: quorate.v1.Keyspaces/ForceRemoval",
+              "nothing was forced, because that needs Quorate 0.6: name an upgraded member with --endpoints"),
+          Map.entry(
               "Connection refused",
               "no server listens there: start 'quorate server', or name another one with --endpoints"),
           Map.entry("not signed by a trusted authority", "name its authority with --cacert"),

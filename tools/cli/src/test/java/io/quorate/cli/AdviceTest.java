@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.net.tls.TlsFailure;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,15 @@ class AdviceTest {
     assertThat(Advice.addTo("the certificate CN=a was not signed by a trusted authority"))
         .endsWith("(name its authority with --cacert)");
     assertThat(Advice.addTo("the certificate CN=a was revoked")).endsWith("was revoked");
+  }
+
+  @Test
+  void a_member_of_an_earlier_release_cannot_force_a_removal() {
+    assertThat(
+            Advice.addTo(
+                "UNIMPLEMENTED: Method not found: "
+                    + KeyspacesGrpc.getForceRemovalMethod().getFullMethodName()))
+        .contains("name an upgraded member with --endpoints");
   }
 
   @Test
