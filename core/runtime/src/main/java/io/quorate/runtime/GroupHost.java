@@ -59,6 +59,9 @@ public interface GroupHost {
   /// @param group empty for all groups
   void forceRemoval(NodeId member, OptionalLong group);
 
+  /// Whether some node has just [forced][#forceRemoval] a member out of a group.
+  boolean isRemovalForced(NodeId member, long group);
+
   /// See [io.quorate.runtime.peer.KnownPeers#addresses].
   Map<NodeId, List<HostPort>> addresses();
 

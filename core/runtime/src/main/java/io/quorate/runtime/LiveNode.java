@@ -512,6 +512,12 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     driver.executeUnlessStopped(() -> node.forceRemoval(member, group));
   }
 
+  @Override
+  @API(status = INTERNAL)
+  public boolean isRemovalForced(NodeId member, long group) {
+    return loop.call(() -> node.isRemovalForced(member, group));
+  }
+
   /// Sets the addresses of a node, in place of earlier ones, and stores them. If a member moves,
   /// call this on each of the others. A new member needs only [#addNode].
   @Override

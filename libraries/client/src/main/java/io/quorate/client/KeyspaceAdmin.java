@@ -10,6 +10,7 @@ import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.DropKeyspaceRequest;
 import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
+import io.quorate.api.keyspace.KeyspacePlacement;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
@@ -154,6 +155,20 @@ public final class KeyspaceAdmin {
                 response.hasPolicy()
                     ? Optional.of(ClusterPlacement.of(response))
                     : Optional.empty()));
+  }
+
+  /// The keyspaces whose moves wait, because the copies that would remain are damaged.
+  @API(status = API.Status.INTERNAL)
+  public List<String> heldKeyspaces() {
+    return calls.await(
+        calls.read(
+            KeyspacesGrpc.getPlacementMethod(),
+            PlacementRequest.getDefaultInstance(),
+            response ->
+                response.getKeyspacesList().stream()
+                    .filter(KeyspacePlacement::getHeld)
+                    .map(KeyspacePlacement::getName)
+                    .toList()));
   }
 
   /// Changes the cluster's rules for placing replicas, and returns all of them.

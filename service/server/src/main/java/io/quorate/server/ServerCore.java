@@ -229,7 +229,7 @@ public final class ServerCore {
             memberCalls,
             scheduler,
             new ReplicaReporter(keyspaces::all, this::acceptsReplicas));
-    this.moves = new MoveDriver(state, cluster, keyspaces::all);
+    this.moves = new MoveDriver(node, state, cluster, keyspaces::all);
     // Keyspaces with addresses stand for separate clusters, so they avoid the default one's leader.
     this.leaders =
         new LeaderBalancer(

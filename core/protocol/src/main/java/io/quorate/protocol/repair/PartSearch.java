@@ -56,6 +56,9 @@ public final class PartSearch {
   /// Whether all members have said once before that they lack the part.
   private boolean isSecondPoll;
 
+  /// Whether a member has not answered the last question that nobody could help with.
+  private boolean wasAnySilent;
+
   /// A member that has applied so much knows whether it has the missing parts.
   private long knownFrom;
 
@@ -260,6 +263,12 @@ public final class PartSearch {
       state = new State.CatchingUp(at.now() + FIRST_PAUSE_NANOS);
       return effects;
     }
+    if (wasAnySilent && poll.silent.isEmpty()) {
+      // Giving a part up takes several rounds, which must not inherit the pauses of a long wait.
+      backoff = FIRST_BACKOFF;
+      nextRoundAt = Math.min(nextRoundAt, at.now() + FIRST_PAUSE_NANOS);
+    }
+    wasAnySilent = !poll.silent.isEmpty();
     isSecondPoll &= poll.undecided.isEmpty();
     state = new State.Proceeding(at.now());
     effects.add(

@@ -601,6 +601,11 @@ public final class Node {
     peers.forcedRemovals().announce(new PeerMessage.ForcedRemoval(groups, member));
   }
 
+  /// See [io.quorate.runtime.GroupHost#isRemovalForced].
+  public boolean isRemovalForced(NodeId member, long group) {
+    return peers.forcedRemovals().isForced(group, member);
+  }
+
   public void useNames(EventNames names) {
     context.names().use(names);
   }

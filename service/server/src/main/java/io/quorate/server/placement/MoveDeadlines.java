@@ -10,9 +10,10 @@ import java.util.Map;
 /// Limits the time in which the target of a move must become a voter. A member that misses a
 /// deadline accepts no replicas for a while, so the [Planner] cancels its moves and chooses others.
 ///
-/// Time counts only while the target answers and the group has a leader. It begins anew whenever
-/// the target has more of a snapshot than ever before in this move. So a transfer may be slow, but
-/// may not start over forever. Each miss doubles the member's next limit and pause.
+/// Time counts only while the target answers, the group has a leader, and no damage holds the move.
+/// It begins anew whenever the target has more of a snapshot than ever before in this move. So a
+/// transfer may be slow, but may not start over forever. Each miss doubles the member's next limit
+/// and pause.
 final class MoveDeadlines {
   private static final Duration LIMIT_MIN = Duration.ofMinutes(2);
   private static final long BYTES_PER_SECOND = 4 << 20;
@@ -52,10 +53,11 @@ final class MoveDeadlines {
         Target target = new Target(group.number(), member.id());
         Wait before = earlier.get(target);
         long fetchedBytes = report.fetchedBytes(group.number(), member.id());
+        boolean couldProgress = member.isUp() && group.hasLeader() && !group.isHeld();
         Wait waited =
             before == null || fetchedBytes > before.fetchedBytesMax
                 ? new Wait(Duration.ZERO, fetchedBytes)
-                : before.plusNanos(member.isUp() && group.hasLeader() ? elapsedNanos : 0);
+                : before.plusNanos(couldProgress ? elapsedNanos : 0);
         waits.put(target, waited);
         Duration limit =
             LIMIT_MIN

@@ -5,6 +5,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
+import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.MemberDriver;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 /// Brings the keyspaces that this server leads to their placements, and ends their moves. A new
 /// leader continues from the catalogue and the group's configuration. Used on the node's thread.
 public final class MoveDriver {
+  private final GroupHost node;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final Supplier<List<Keyspace>> hosted;
@@ -32,9 +34,11 @@ public final class MoveDriver {
   private Catalogue seen = Catalogue.EMPTY;
 
   public MoveDriver(
+      GroupHost node,
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       Supplier<List<Keyspace>> hosted) {
+    this.node = node;
     this.state = state;
     this.cluster = cluster;
     this.hosted = hosted;
@@ -56,7 +60,7 @@ public final class MoveDriver {
         }
       }
     }
-    replicas.forEach((keyspace, replica) -> replica.advance(keyspace.entry().placement()));
+    replicas.forEach((keyspace, replica) -> replica.advance(keyspace));
   }
 
   /// Compares members, because a snapshot changes the index of a configuration. Between its moves,
@@ -83,7 +87,8 @@ public final class MoveDriver {
       this.driver = new MemberDriver(group);
     }
 
-    void advance(Placement placement) {
+    void advance(Keyspace keyspace) {
+      Placement placement = keyspace.entry().placement();
       Engine.Status status = group.status().engine();
 
       if (!status.leads() || isAtRest(placement, status.configuration()) || isSettling) {
@@ -93,7 +98,12 @@ public final class MoveDriver {
         return;
       }
       ListedMembers goal = new ListedMembers(cluster, state, group.number(), placement);
-      driver.advance(goal);
+      driver.advance(
+          AwaitedLeavers.of(keyspace).stream()
+              .filter(member -> node.isRemovalForced(member, group.number()))
+              .findFirst()
+              .map(member -> AwaitedLeavers.removingFirst(member, goal))
+              .orElse(goal));
       if (placement.isMoving() && hasReached(placement, goal)) {
         settle(placement, goal);
       }

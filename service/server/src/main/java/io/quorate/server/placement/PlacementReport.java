@@ -61,6 +61,11 @@ public final class PlacementReport {
     return answers.containsKey(member);
   }
 
+  /// Whether a replica cannot leave, because the copies that would remain are damaged.
+  public boolean isHeld(long group) {
+    return heldGroups.contains(group);
+  }
+
   /// By group, for the groups whose leader has answered.
   public SortedMap<Long, NodeId> leaders() {
     return Collections.unmodifiableSortedMap(leaders);
@@ -127,7 +132,7 @@ public final class PlacementReport {
                 entry.placement(),
                 leaders.containsKey(entry.group()) ? voters(entry.group()) : List.of(),
                 weights.getOrDefault(entry.group(), 1.0),
-                heldGroups.contains(entry.group())))
+                isHeld(entry.group())))
         .toList();
   }
 }

@@ -48,7 +48,8 @@ public final class ReplicaReporter {
       if (status.configuration().isVoter(status.self())) { // a learner replays old operations
         rates.put(group, rate);
       }
-      if (keyspace.keys().group().heldChange().filter(HeldChange::isDamaged).isPresent()) {
+      if (keyspace.keys().group().heldChange().filter(HeldChange::isDamaged).isPresent()
+          || (status.leads() && !AwaitedLeavers.of(keyspace).isEmpty())) {
         held.add(group);
       }
       replicas.add(

@@ -109,6 +109,7 @@ public final class PlacementService {
         .setUnderReplicated(
             votersUp < (placement.replicas() > 0 ? placement.replicas() : wanted.size()))
         .setRestoring(entry.isRestoring())
+        .setHeld(placement.isMoving() && report.isHeld(entry.group()))
         .setLostMajority(votersUp <= voters.size() / 2)
         .build();
   }

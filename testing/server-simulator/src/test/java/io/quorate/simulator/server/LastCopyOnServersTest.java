@@ -68,6 +68,31 @@ class LastCopyOnServersTest {
     await(() -> cluster.server(1).core().clusterState().members().size() == 2);
   }
 
+  /// The successor cannot fetch the damaged files, so the move never gets as far as the guard.
+  @Test
+  void a_drain_to_another_member_is_held_and_can_be_forced() {
+    cluster = new ServersWithFiles(EngineName.RAFT, 4);
+    create("orders");
+    assertThat(placement("orders").replicas()).containsExactly(1L, 2L, 3L);
+    damageAllButLostMember("orders");
+    for (int member = 1; member <= 2; member++) { // or the successor gets the value from the log
+      cluster.world.machine(member).kill();
+      cluster.world.machine(member).start();
+      cluster.world.advance(Duration.ofSeconds(15));
+    }
+    cluster.readValueAt(1, "orders");
+    cluster.readValueAt(2, "orders");
+    assertThatThrownBy(() -> remove(3)).hasMessageContaining("still holds keyspace orders");
+    cluster.world.advance(Duration.ofMinutes(3)); // longer than the deadline of a move
+    assertThat(placement("orders").joining()).containsExactly(4L);
+    assertThat(heldKeyspaces()).containsExactly("orders");
+
+    var _ = forceRemoval(3);
+
+    await(() -> cluster.server(1).core().clusterState().members().size() == 3);
+    assertThat(placement("orders").replicas()).containsExactly(1L, 2L, 4L);
+  }
+
   @Test
   void a_move_to_fewer_replicas_waits_without_holding_up_others_and_can_be_forced() {
     start("orders");
@@ -82,12 +107,14 @@ class LastCopyOnServersTest {
     assertThat(placement("orders").replicas()).hasSize(3);
     assertThat(damages())
         .anyMatch(text -> text.contains("'quorate keyspace update --force orders'"));
+    assertThat(heldKeyspaces()).containsExactly("orders");
 
     cluster.ask(client -> {
       client.keyspaceAdmin().forceMoves("orders");
       return true;
     });
     await(() -> placement("orders").replicas().size() == 2);
+    assertThat(heldKeyspaces()).isEmpty();
   }
 
   @Test
@@ -108,6 +135,10 @@ class LastCopyOnServersTest {
     if (!keyspace.equals("default")) {
       create(keyspace);
     }
+    damageAllButLostMember(keyspace);
+  }
+
+  private void damageAllButLostMember(String keyspace) {
     cluster.fill(keyspace);
     cluster.world.machine(3).kill();
     cluster.world.advance(Duration.ofSeconds(15));
@@ -142,6 +173,10 @@ class LastCopyOnServersTest {
 
   private ReplicaSet placement(String keyspace) {
     return cluster.ask(client -> client.keyspaceAdmin().placement(keyspace)).keyspaces().getFirst();
+  }
+
+  private List<String> heldKeyspaces() {
+    return cluster.ask(client -> client.keyspaceAdmin().heldKeyspaces());
   }
 
   /// What `quorate status` shows, from the running members.

@@ -303,6 +303,11 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   @Override
+  public boolean isRemovalForced(NodeId member, long group) {
+    return node.isRemovalForced(member, group);
+  }
+
+  @Override
   public Map<NodeId, List<HostPort>> addresses() {
     return node.addresses();
   }

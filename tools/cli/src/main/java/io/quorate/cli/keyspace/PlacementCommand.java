@@ -48,7 +48,10 @@ public final class PlacementCommand extends CommandGroup {
     @Override
     public Integer call() {
       return ask(
-          client -> PlacementGrid.of(client.keyspaceAdmin().placement(keyspace)),
+          client ->
+              PlacementGrid.of(
+                  client.keyspaceAdmin().placement(keyspace),
+                  client.keyspaceAdmin()::heldKeyspaces),
           (grid, out) -> {
             PlacementText.print(grid, Integer.MAX_VALUE, out);
             PlacementText.problems(grid).forEach((kind, text) -> out.println(kind + ": " + text));

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Members by keyspaces, for `quorate placement show`, `quorate status` and the console. IDs are
@@ -65,12 +66,16 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
   public enum State {
     NO_MAJORITY,
     RESTORING,
+    HELD,
     UNDER_REPLICATED,
     MOVING,
     OK
   }
 
-  public static PlacementGrid of(ClusterPlacement placement) {
+  /// @param askHeld the keyspaces whose moves wait for a repair; asked only if some keyspace moves
+  public static PlacementGrid of(ClusterPlacement placement, Supplier<List<String>> askHeld) {
+    List<String> held =
+        placement.keyspaces().stream().anyMatch(ReplicaSet::moving) ? askHeld.get() : List.of();
     return new PlacementGrid(
         Policy.of(placement.policy()),
         placement.members().stream()
@@ -78,7 +83,7 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
             .sorted(Comparator.comparing(Column::zone).thenComparing(Column::name))
             .toList(),
         placement.keyspaces().stream()
-            .map(PlacementGrid::row)
+            .map(keyspace -> row(keyspace, held.contains(keyspace.name())))
             .sorted(Comparator.comparing(Row::state))
             .toList());
   }
@@ -95,7 +100,7 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
         keyspaces.stream().filter(keyspace -> keyspace.leader() == member.id()).count());
   }
 
-  private static Row row(ReplicaSet keyspace) {
+  private static Row row(ReplicaSet keyspace, boolean isHeld) {
     Map<String, Replica> replicas = new TreeMap<>();
     keyspace.replicas().forEach(id -> replicas.put(Long.toHexString(id), Replica.STAYING));
     keyspace.joining().forEach(id -> replicas.put(Long.toHexString(id), Replica.JOINING));
@@ -106,15 +111,17 @@ public record PlacementGrid(Policy policy, List<Column> members, List<Row> keysp
         keyspace.wantedReplicas(),
         replicas,
         keyspace.leader() == 0 ? null : Long.toHexString(keyspace.leader()),
-        state(keyspace),
+        state(keyspace, isHeld),
         keyspace.moving());
   }
 
-  private static State state(ReplicaSet keyspace) {
+  private static State state(ReplicaSet keyspace, boolean isHeld) {
     if (keyspace.lostMajority()) {
       return State.NO_MAJORITY;
     } else if (keyspace.restoring()) {
       return State.RESTORING;
+    } else if (isHeld) {
+      return State.HELD;
     } else if (keyspace.underReplicated()) {
       return State.UNDER_REPLICATED;
     }

@@ -92,6 +92,7 @@ public final class PlacementText {
     return switch (state) {
       case NO_MAJORITY -> "NO MAJORITY";
       case RESTORING -> "RESTORING";
+      case HELD -> "HELD";
       case UNDER_REPLICATED -> "UNDER-REPLICATED";
       case MOVING -> "MOVING";
       case OK -> "OK";
@@ -101,7 +102,8 @@ public final class PlacementText {
   /// The keyspaces that lack replicas or data, with a remedy, by the kind of the problem.
   public static Map<String, String> problems(PlacementGrid grid) {
     Map<String, String> problems = new LinkedHashMap<>();
-    for (State state : List.of(State.NO_MAJORITY, State.RESTORING, State.UNDER_REPLICATED)) {
+    for (State state :
+        List.of(State.NO_MAJORITY, State.RESTORING, State.HELD, State.UNDER_REPLICATED)) {
       List<Row> rows = grid.keyspaces().stream().filter(row -> row.state() == state).toList();
       if (!rows.isEmpty()) {
         problems.put(word(state), names(rows) + "; " + remedy(state, rows, grid));
@@ -138,6 +140,11 @@ public final class PlacementText {
       remedies.add(
           "see 'quorate %s --help' if the members are lost"
               .formatted(isClusterLost ? "recover-quorum" : "keyspace restore"));
+    } else if (state == State.HELD) {
+      remedies.add("wait for the repair of the damaged copies that would remain");
+      remedies.add(
+          "accept the loss of values with 'quorate keyspace update --force %s'"
+              .formatted(rows.size() == 1 ? rows.getFirst().name() : "NAME"));
     } else if (!down.isEmpty() && rows.stream().allMatch(row -> row.wantedReplicas() == 0)) {
       remedies.add("use 'quorate member remove'");
     } else if (rows.stream().anyMatch(row -> row.wantedReplicas() > usable)) {

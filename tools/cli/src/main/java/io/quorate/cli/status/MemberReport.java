@@ -177,7 +177,11 @@ record MemberReport(
 
   private static @Nullable PlacementGrid askPlacement(EtcdClient client) {
     try {
-      return client.keyspaceAdmin().placementIfUsed().map(PlacementGrid::of).orElse(null);
+      return client
+          .keyspaceAdmin()
+          .placementIfUsed()
+          .map(placement -> PlacementGrid.of(placement, client.keyspaceAdmin()::heldKeyspaces))
+          .orElse(null);
     } catch (EtcdException e) {
       if (NO_ANSWER.contains(e.failure().code())) {
         throw e;

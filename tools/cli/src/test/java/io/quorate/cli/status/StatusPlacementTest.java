@@ -63,6 +63,20 @@ class StatusPlacementTest {
   }
 
   @Test
+  void a_move_that_waits_for_a_repair_is_a_problem_with_a_way_out() {
+    ReplicaSet moving =
+        new ReplicaSet(
+            "orders", 7, 1, List.of(2L, 4L), 2, true, NONE, List.of(4L), false, false, false);
+
+    assertThat(ClusterProblems.of(List.of(report(4, List.of(moving)))).lines()).isEmpty();
+    assertThat(text(report(3, List.of(moving), "orders")))
+        .containsSubsequence(
+            "orders 1 . L . -x held",
+            "HELD: keyspace orders; start n4, or wait for the repair",
+            "'quorate keyspace update --force orders'");
+  }
+
+  @Test
   void the_view_of_a_member_that_is_cut_off_is_not_shown() {
     MemberReport cutOff = report(1, List.of(settled("a", List.of(2L, 3L, 4L), true)));
     MemberReport connected = report(3, List.of(settled("a", List.of(2L, 3L, 4L), false)));
@@ -75,7 +89,7 @@ class StatusPlacementTest {
   }
 
   /// The cluster has four members, of which the first ones are up.
-  private static MemberReport report(int membersUp, List<ReplicaSet> keyspaces) {
+  private static MemberReport report(int membersUp, List<ReplicaSet> keyspaces, String... held) {
     List<ClusterPlacement.Member> members =
         IntStream.rangeClosed(1, 4)
             .mapToObj(id ->
@@ -84,7 +98,9 @@ class StatusPlacementTest {
     ClusterPlacement.Policy policy =
         new ClusterPlacement.Policy(3, false, Duration.ofMinutes(10), 2);
     return new MemberReport("n:1", null, null)
-        .withPlacement(PlacementGrid.of(new ClusterPlacement(policy, members, keyspaces)));
+        .withPlacement(
+            PlacementGrid.of(
+                new ClusterPlacement(policy, members, keyspaces), () -> List.of(held)));
   }
 
   private static String text(MemberReport report) {

@@ -4,7 +4,7 @@ import { html } from "preact";
 import { Badge } from "quorate/parts";
 import { count, t } from "quorate/words";
 
-const TONES = { NO_MAJORITY: "bad", RESTORING: "bad", UNDER_REPLICATED: "warn", MOVING: "calm" };
+const TONES = { NO_MAJORITY: "bad", RESTORING: "bad", HELD: "bad", UNDER_REPLICATED: "warn", MOVING: "calm" };
 /** Shapes differ as well as colours. */
 const SYMBOLS = { leader: "●", follower: "○", down: "×", JOINING: "+", LEAVING: "−" };
 
