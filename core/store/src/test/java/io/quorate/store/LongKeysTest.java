@@ -317,6 +317,8 @@ class LongKeysTest {
     restart();
     assertThat(keysIn(ALL, ALL)).containsExactlyElementsOf(living);
     assertThat(state.store().view().hash(0)).isEqualTo(model.view().hash(0));
+    // The cleaner of the state files refers to the disk, and its plan to these files.
+    disk.plan(FaultPlan.NONE);
   }
 
   /// An entry of the lease index is eight bytes longer than its key.
