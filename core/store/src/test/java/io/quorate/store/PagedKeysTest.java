@@ -139,6 +139,7 @@ class PagedKeysTest {
           ofSeed.fill(1500);
           ofSeed.files.version = seed % 4 == 0 ? ClusterVersion.INITIAL : ClusterVersion.LATEST;
           ofSeed.runRandomly(new SplittableRandom(seed));
+          ofSeed.disk.plan(FaultPlan.NONE); // it keeps the state files reachable from their cleaner
         });
   }
 
