@@ -20,7 +20,7 @@ public sealed interface TreeRead {
   /// @param names without the path of the node, in order
   record Children(List<String> names, NodeStat stat) implements TreeRead {
     public Children {
-      names = List.copyOf(names);
+      names = names instanceof NameList ? names : List.copyOf(names);
     }
   }
 

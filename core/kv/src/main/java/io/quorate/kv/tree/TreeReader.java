@@ -81,7 +81,7 @@ public final class TreeReader {
 
   /// As [#children(String, List)], but the list ends with the name that makes it too long.
   ///
-  /// @param lengthMax for all names, and four more for each
+  /// @param lengthMax for all names in UTF-8, and four more bytes for each
   public TreeRead children(String path, List<Identity> identities, long lengthMax) {
     return read(
         path,
@@ -247,8 +247,7 @@ public final class TreeReader {
   /// Goes through the keys of the children, and jumps over those below a child as soon as it meets
   /// the first one. Siblings may be between them: `/a/x`, `/a/x-1`, `/a/x/y`.
   private List<String> childrenOf(String path, long lengthMax) {
-    long[] length = {0};
-    List<String> names = new ArrayList<>();
+    NameList names = new NameList();
     Bytes end = TreeKeys.endOfChildren(path);
     int start = path.equals(TreePath.ROOT) ? 1 : TreeKeys.node(path).length() + 1;
     Bytes next = TreeKeys.firstChild(path);
@@ -259,12 +258,12 @@ public final class TreeReader {
           next,
           end,
           kv -> {
-            String name = kv.key().slice(start, kv.key().length() - start).toUtf8();
+            Bytes encoded = kv.key().slice(start, kv.key().length() - start);
+            String name = encoded.toUtf8();
             int slash = name.indexOf('/');
             if (slash < 0) {
-              names.add(name);
-              length[0] += Integer.BYTES + name.length();
-              return length[0] <= lengthMax;
+              names.append(encoded);
+              return names.encodedLength() <= lengthMax;
             }
             passed[0] = name.substring(0, slash);
             return false;

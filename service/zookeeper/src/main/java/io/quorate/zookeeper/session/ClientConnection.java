@@ -67,6 +67,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// The part of the memory for the request that is being read.
   private final Account parsing;
 
+  /// The part for the answers that are prepared, until they are encoded.
+  private final Account prepared;
+
   private final Outbox outbox;
   private final RequestQueue waiting = new RequestQueue();
   private final InetAddress host;
@@ -111,6 +114,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.heard = port.scheduler().nanoTime();
     this.memory = memory;
     this.parsing = memory.part();
+    this.prepared = memory.part();
     this.abandoned = new AbandonedRequest(memory);
     this.address =
         channel.remoteAddress() instanceof InetSocketAddress socket
@@ -171,6 +175,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
   /// Notes that the server needs more or less memory for the client.
   public void addMemory(long bytes) {
     memory.add(bytes);
+  }
+
+  /// Charges an answer of the requests that are being executed, unless there is no room.
+  boolean tryPrepare(long bytes) {
+    return prepared.tryAdd(bytes);
   }
 
   /// Runs the action when the connection is closed, or now if it is. The action must be quick.
@@ -500,6 +509,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void answer(List<Received> batch, List<Answer> answers, RecordedBatch recorded) {
     abandoned.release();
+    prepared.set(0);
     if (!channel.isOpen()) {
       return;
     }

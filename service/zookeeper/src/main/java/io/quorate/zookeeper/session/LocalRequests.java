@@ -6,6 +6,7 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.TreeError;
 import io.quorate.kv.tree.TreeReader;
+import io.quorate.memory.Account;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.keyspace.LongRead;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 ///
 /// The node's thread sets the watches between two commands, and so knows the state to which they
 /// belong. It also reads single nodes whose data are in memory. Other threads read the rest from a
-/// view of the same state.
+/// view of the same state, each when the account for responses has room.
 final class LocalRequests {
   /// Answers that are longer together are prepared one after the other.
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -64,8 +65,7 @@ final class LocalRequests {
               switch (outcome) {
                 case Outcome.Done(var begun, _) when begun.read.isEmpty() ->
                     then.accept(begun.answers.stream().map(Optional::orElseThrow).toList());
-                case Outcome.Done(var begun, _) ->
-                    new Reading().answerBy(port.readers(), () -> finish(batch, begun, then));
+                case Outcome.Done(var begun, _) -> readWithin(BATCH_BYTES_MAX, batch, begun, then);
                 case Outcome.Refused<?> _, Outcome.Unknown<?> _ ->
                     connection.fail(TreeCommands.failure(outcome));
               }
@@ -95,9 +95,10 @@ final class LocalRequests {
     return new Begun(answers, zxid, read);
   }
 
-  /// A list of many children, or a `multi`, may be of any length. It ends its batch.
+  /// A list of children, an ACL or a `multi` may be of any length. It ends its batch.
   private static long expectedBytes(Received longRead) {
     return longRead.request() instanceof Request.GetChildren
+            || longRead.request() instanceof Request.GetAcl
             || longRead.request() instanceof Request.MultiRead
         ? BATCH_BYTES_MAX
         : LONG_READ_BYTES;
@@ -153,11 +154,18 @@ final class LocalRequests {
         && (read instanceof Request.Exists || tree.zxids(read.path()).isPresent())) {
       clients.watches().add(kindOf(read), read.path(), connection);
     }
-    return tree.takesLong(read.path(), read instanceof Request.GetChildren)
-        ? Optional.empty()
-        : Optional.of(
-            new NodeReads(tree, received.identities(), port.answerBytesMax())
-                .answer(received.xid(), zxid, read));
+    boolean isList = read instanceof Request.GetChildren;
+    if (tree.takesLong(read.path(), isList)) {
+      return Optional.empty();
+    }
+    // Data are shared with the store, but names are copied.
+    long bytesMax =
+        isList ? Math.min(LONG_READ_BYTES, port.answerBytesMax()) : port.answerBytesMax();
+    Answer answer =
+        new NodeReads(tree, received.identities(), bytesMax).answer(received.xid(), zxid, read);
+    return !isList || (answer.size() <= bytesMax && connection.tryPrepare(answer.size()))
+        ? Optional.of(answer)
+        : Optional.empty();
   }
 
   private static WatchKind kindOf(Request.NodeRead read) {
@@ -185,8 +193,15 @@ final class LocalRequests {
 
   /// The client, as the threads for reads see it. They let clients take turns.
   private final class Reading implements OpenCall {
+    private final Account reservation;
+
+    Reading(Account reservation) {
+      this.reservation = reservation;
+    }
+
     @Override
     public void fail(Status status) {
+      reservation.close();
       connection.fail("a request was not executed: " + status);
     }
 
@@ -197,6 +212,7 @@ final class LocalRequests {
 
     @Override
     public void drop() {
+      reservation.close();
       connection.dropRequests();
     }
 
@@ -206,21 +222,51 @@ final class LocalRequests {
     }
   }
 
-  private void finish(List<Received> batch, Begun begun, Consumer<List<Answer>> then) {
-    LongRead read = begun.read.orElseThrow();
-    TreeReader tree = read.view().nodes();
-    List<Answer> answers = new ArrayList<>();
-    for (int i = 0; i < begun.answers.size(); i++) {
-      Received request = batch.get(i);
-      answers.add(begun.answers.get(i).orElseGet(() -> answer(request, begun.zxid, tree)));
-    }
-    read.end();
-    then.accept(answers);
+  /// Reads when the account for responses has room for so many bytes. The length of an answer is
+  /// known only afterwards, so longer answers are read again, with the whole account.
+  private void readWithin(
+      long bytes, List<Received> batch, Begun begun, Consumer<List<Answer>> then) {
+    Consumer<Account> read =
+        reservation -> {
+          Optional<List<Answer>> answers = answers(batch, begun, bytes);
+          if (answers.isEmpty()) {
+            reservation.close();
+            readWithin(port.answerBytesMax(), batch, begun, then);
+            return;
+          }
+          begun.read.orElseThrow().end();
+          then.accept(answers.get());
+          connection.eventLoop().execute(reservation::close); // the connection is charged by then
+        };
+    clients
+        .keyspace()
+        .responses()
+        .reserve(
+            bytes,
+            granted -> new Reading(granted).answerBy(port.readers(), () -> read.accept(granted)));
   }
 
-  private Answer answer(Received received, long zxid, TreeReader tree) {
+  /// Empty if the answers need more than the reserved bytes, and more can be reserved.
+  private Optional<List<Answer>> answers(List<Received> batch, Begun begun, long reservedBytes) {
+    TreeReader tree = begun.read.orElseThrow().view().nodes();
+    boolean isLastTry = reservedBytes >= port.answerBytesMax();
+    long restBytes = reservedBytes;
+    List<Answer> answers = new ArrayList<>();
+    for (Optional<Answer> known : begun.answers) {
+      Received request = batch.get(answers.size());
+      long bytesMax = isLastTry ? port.answerBytesMax() : restBytes;
+      answers.add(known.orElseGet(() -> answer(request, begun.zxid, tree, bytesMax)));
+      restBytes -= known.isPresent() ? 0 : answers.getLast().size();
+      if (restBytes < 0 && !isLastTry) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(answers);
+  }
+
+  private Answer answer(Received received, long zxid, TreeReader tree, long bytesMax) {
     int xid = received.xid();
-    NodeReads reads = new NodeReads(tree, received.identities(), port.answerBytesMax());
+    NodeReads reads = new NodeReads(tree, received.identities(), bytesMax);
     try {
       return switch ((Request.Local) received.request()) {
         case Request.NodeRead read -> reads.answer(xid, zxid, read);

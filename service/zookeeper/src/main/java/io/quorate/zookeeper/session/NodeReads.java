@@ -1,5 +1,6 @@
 package io.quorate.zookeeper.session;
 
+import io.netty.buffer.ByteBufUtil;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.tree.Identity;
 import io.quorate.kv.tree.NodeStat;
@@ -16,23 +17,23 @@ import java.util.List;
 
 /// Reads nodes for a client.
 ///
-/// @param bytesMax a read whose answer would be longer fails
+/// @param bytesMax a read whose answer would be longer fails. Its error has a greater size
 record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
   /// About the length of a result without its data and names.
   private static final int RESULT_BYTES = 80;
 
-  TreeRead read(Request.NodeRead read) {
+  private TreeRead read(Request.NodeRead read, long restBytes) {
     return switch (read) {
       case Request.Exists(var path, _) -> tree.stat(path, identities);
       case Request.GetData(var path, _) -> tree.data(path, identities);
-      case Request.GetChildren(var path, _, _) -> tree.children(path, identities, bytesMax);
+      case Request.GetChildren(var path, _, _) -> tree.children(path, identities, restBytes);
       case Request.GetAcl(var path) -> tree.acl(path, identities);
       case Request.CountDescendants(var path) -> tree.countDescendants(path, identities);
     };
   }
 
   Answer answer(int xid, long zxid, Request.NodeRead read) {
-    TreeRead found = read(read);
+    TreeRead found = read(read, bytesMax);
     return found instanceof TreeRead.Failed(var error)
         ? new Answer(xid, zxid, error)
         : answer(xid, zxid, sizeOf(found), out -> write(read, found, out));
@@ -40,7 +41,7 @@ record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
 
   private Answer answer(int xid, long zxid, long size, Answer.Body body) {
     return size > bytesMax
-        ? new Answer(xid, zxid, TreeError.BAD_ARGUMENTS)
+        ? new Answer(xid, zxid, TreeError.BAD_ARGUMENTS, Answer.Body.EMPTY, size, List.of())
         : new Answer(xid, zxid, TreeError.OK, body, size, List.of());
   }
 
@@ -49,8 +50,13 @@ record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
         + switch (found) {
           case TreeRead.Data(var data, _) -> data.map(Bytes::length).orElse(0);
           case TreeRead.Children(var names, _) ->
-              names.stream().mapToLong(name -> Integer.BYTES + name.length()).sum();
-          case TreeRead.Stat _, TreeRead.Permissions _, TreeRead.Count _, TreeRead.Failed _ -> 0;
+              names.stream().mapToLong(name -> Integer.BYTES + ByteBufUtil.utf8Bytes(name)).sum();
+          case TreeRead.Permissions(var acl, _) ->
+              acl.stream()
+                  .mapToLong(
+                      each -> 3 * Integer.BYTES + each.scheme().length() + each.id().length())
+                  .sum();
+          case TreeRead.Stat _, TreeRead.Count _, TreeRead.Failed _ -> 0;
         };
   }
 
@@ -58,7 +64,7 @@ record NodeReads(TreeReader tree, List<Identity> identities, long bytesMax) {
     List<TreeRead> found = new ArrayList<>();
     long size = 0;
     while (found.size() < multi.reads().size() && size <= bytesMax) {
-      found.add(read(multi.reads().get(found.size())));
+      found.add(read(multi.reads().get(found.size()), bytesMax - size));
       size += sizeOf(found.getLast());
     }
     return answer(

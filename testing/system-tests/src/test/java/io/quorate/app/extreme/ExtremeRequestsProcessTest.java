@@ -31,6 +31,7 @@ import io.quorate.app.extreme.Draws.Filling;
 import io.quorate.app.extreme.Servers.Caller;
 import io.quorate.app.extreme.SocketSender.Framing;
 import io.quorate.server.http.ApiPaths;
+import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.Seeds;
@@ -130,6 +131,7 @@ class ExtremeRequestsProcessTest {
     try (Servers started = new Servers(Files.createDirectory(folder.resolve("seed-" + seed)))) {
       servers = started;
       servers.start();
+      listManyChildren();
       for (MethodDescriptor method : METHODS) {
         sendUnknownFields(method);
       }
@@ -194,19 +196,28 @@ class ExtremeRequestsProcessTest {
   }
 
   /// A waiting call holds several keys that contain the name of its election.
-  private void observeLongName() {
+  private void observeLongName() throws IOException {
     ByteString name = ByteString.copyFrom(Filling.LETTERS.of(1_500_000));
     byte[] request = LeaderRequest.newBuilder().setName(name).build().toByteArray();
     Burst burst =
         new Burst(
             "v3electionpb.Election/Observe",
-            new ExtremeRequest("a long name", request),
-            12,
-            Manner.TOGETHER,
+            new ExtremeRequest("a long name, compressed", GrpcSender.gzip(request)),
+            64,
+            Manner.WAITING,
             Caller.ROOT,
             servers.all().getFirst());
     Map<String, String> headers = servers.headers(burst.server(), burst.caller());
-    send(burst, () -> GrpcSender.send(burst, false, headers));
+    send(burst, () -> GrpcSender.send(burst, true, headers));
+  }
+
+  /// Short requests with long responses.
+  private void listManyChildren() {
+    ServerProcess server = servers.all().getLast();
+    ExtremeRequest create = new ZooKeeperShapes(draws).manyChildren(3000);
+    sendToZooKeeper(new Burst("ZooKeeper", create, 1, Manner.WAITING, Caller.NOBODY, server));
+    ExtremeRequest list = ZooKeeperShapes.repeatedList(300);
+    sendToZooKeeper(new Burst("ZooKeeper", list, 12, Manner.TOGETHER, Caller.NOBODY, server));
   }
 
   /// Requests wait for the other member after their clients have left.
@@ -270,8 +281,11 @@ class ExtremeRequestsProcessTest {
 
   private void sendToZooKeeper() {
     ExtremeRequest request = new ZooKeeperShapes(draws).any();
-    Burst burst =
-        burst("ZooKeeper", request, copies(request, 50), draws.oneOf(Caller.NOBODY, Caller.ROOT));
+    sendToZooKeeper(
+        burst("ZooKeeper", request, copies(request, 50), draws.oneOf(Caller.NOBODY, Caller.ROOT)));
+  }
+
+  private void sendToZooKeeper(Burst burst) {
     send(burst, () -> SocketSender.zooKeeper(burst, servers.zooKeeperPort(burst.server())));
   }
 

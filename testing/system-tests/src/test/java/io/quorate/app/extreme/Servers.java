@@ -27,6 +27,7 @@ import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.MemoryAccount;
 import io.quorate.api.replica.ReplicaGrpc;
+import io.quorate.testkit.CheckFailedException;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.Checkout;
@@ -35,6 +36,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -208,13 +210,7 @@ final class Servers implements AutoCloseable {
   /// a kill.
   void checkRestart() {
     for (ServerProcess server : all()) {
-      var _ =
-          LocalCluster.await(
-              server.name() + " to release the memory of its clients",
-              Burst.TIMEOUT,
-              () ->
-                  Optional.of(eventually(server, Caller.ROOT, Servers::clientAccount))
-                      .filter(account -> account.getBytes() < 256 << 10));
+      awaitRelease(server);
     }
     ByteString value = ByteString.copyFromUtf8("before the kill");
     PutRequest put = PutRequest.newBuilder().setKey(CHECKED_KEY).setValue(value).build();
@@ -229,6 +225,24 @@ final class Servers implements AutoCloseable {
       assertThat(read.getKvs(0).getValue()).isEqualTo(value);
     }
     checkRunning();
+  }
+
+  private void awaitRelease(ServerProcess server) {
+    List<Long> held = new ArrayList<>();
+    try {
+      var _ =
+          LocalCluster.await(
+              server.name() + " to release the memory of its clients",
+              Burst.TIMEOUT,
+              () -> {
+                held.add(eventually(server, Caller.ROOT, Servers::clientAccount).getBytes());
+                return Optional.of(held.getLast()).filter(bytes -> bytes < 256 << 10);
+              });
+    } catch (CheckFailedException e) {
+      throw new AssertionError(
+          "%s; it has held %s bytes".formatted(e.getMessage(), held.stream().distinct().toList()),
+          e);
+    }
   }
 
   private static KVGrpc.KVBlockingStub kv(Channel channel) {

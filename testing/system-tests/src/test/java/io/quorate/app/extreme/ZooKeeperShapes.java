@@ -84,6 +84,26 @@ record ZooKeeperShapes(Draws draws) {
         frame(operation, record.toByteArray()));
   }
 
+  /// Creates `/many`, and children with short names.
+  ExtremeRequest manyChildren(int count) {
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    for (int i = -1; i < count; i++) {
+      byte[] path = buffer(text(i < 0 ? "/many" : "/many/" + Integer.toString(i, 36)));
+      frames.writeBytes(
+          frame(
+              Operation.CREATE, joined(path, buffer(new byte[0]), ordinary(Field.ACL), int32(0))));
+    }
+    return new ExtremeRequest(count + " children", frames.toByteArray());
+  }
+
+  /// A `multi` that lists the [children][#manyChildren] again and again.
+  static ExtremeRequest repeatedList(int count) {
+    byte[] header = joined(int32(Operation.GET_CHILDREN.code()), new byte[] {0}, int32(-1));
+    byte[] part = joined(header, buffer(text("/many")), new byte[] {0});
+    return new ExtremeRequest(
+        count + " lists", frame(Operation.MULTI_READ, joined(repeated(part, count), END_OF_PARTS)));
+  }
+
   private byte[] extreme(Field field, int length) {
     byte[] content = draws.oneOf(Filling.values()).of(length);
     return switch (field) {
