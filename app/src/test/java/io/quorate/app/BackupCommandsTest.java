@@ -26,6 +26,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -64,6 +65,10 @@ class BackupCommandsTest {
     try (EtcdServer _ = LoneServer.start(folder.resolve("old"), port);
         EtcdClient client = EtcdClient.of(endpoint, Duration.ofSeconds(20))) {
       var _ = client.put(KEY, Bytes.utf8("green"));
+      var _ =
+          LocalCluster.await(
+              "the first timeline, which a backup names",
+              () -> Optional.of(client.versions().timeline()).filter(id -> id != 0));
       assertThat(run("snapshot", "save", file, "--endpoints", endpoint))
           .as(err.toString())
           .isZero();
