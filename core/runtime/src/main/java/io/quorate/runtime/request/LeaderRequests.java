@@ -153,7 +153,7 @@ public final class LeaderRequests {
 
   // ---- changes
 
-  /// Every change of the members passes here, from an operator or from the planner.
+  /// Every change of the members passes here, so none can avoid the guard.
   private void beginChange(Change request, Input.ChangeMembers change) {
     if (copyGuard.guards(change.target())) {
       checkWithCopies(change, Depth.READ_NOW, objection -> propose(request, change, objection));
