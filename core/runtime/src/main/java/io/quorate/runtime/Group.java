@@ -313,6 +313,14 @@ public final class Group<S extends StateMachine<R>, R> {
     replica.onNotice(listener);
   }
 
+  /// Sets the listener that gets the present and the next [#status], on the node's thread, before
+  /// the next one is published. It must be quick, and must not use the group. To be called before
+  /// the node runs, or on its thread.
+  @API(status = INTERNAL)
+  public void onStatus(BiConsumer<ReplicaStatus, ReplicaStatus> listener) {
+    replica.onStatus(listener);
+  }
+
   /// The replica's status after its last step.
   public ReplicaStatus status() {
     return replica.status();

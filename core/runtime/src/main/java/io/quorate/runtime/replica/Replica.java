@@ -433,6 +433,10 @@ public final class Replica<S extends StateMachine<R>, R> {
     notices.listen(listener);
   }
 
+  public void onStatus(BiConsumer<ReplicaStatus, ReplicaStatus> listener) {
+    monitor.listen(listener);
+  }
+
   /// Requests a snapshot and returns true, unless the newest one covers all applied entries.
   public boolean requestSnapshot() {
     boolean isNeeded = snapshots.index() < appliedIndex();

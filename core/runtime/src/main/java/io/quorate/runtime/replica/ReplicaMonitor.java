@@ -10,6 +10,7 @@ import io.quorate.runtime.group.Quiescence;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.snapshot.Snapshots;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ final class ReplicaMonitor {
   private final ApplyProgress progress;
   private final long hostedAt;
   private volatile ReplicaStatus status;
+  private BiConsumer<ReplicaStatus, ReplicaStatus> listener = (_, _) -> {};
 
   ReplicaMonitor(
       NodeContext context,
@@ -60,6 +62,10 @@ final class ReplicaMonitor {
     return status;
   }
 
+  void listen(BiConsumer<ReplicaStatus, ReplicaStatus> other) {
+    listener = other;
+  }
+
   /// To be called before the replica handles what has arrived since the last step.
   void stepBegins(long now) {
     progress.note(applyQueue.appliedIndex(), engine.announcedCommitIndex(), leader.heardAt(now));
@@ -70,7 +76,9 @@ final class ReplicaMonitor {
     if (broadcasts.areTooLong()) {
       warnOfSlowQuorum(Duration.ofNanos(broadcasts.longestNanos()), now);
     }
-    status = measure(stepped, now);
+    ReplicaStatus next = measure(stepped, now);
+    listener.accept(status, next);
+    status = next;
   }
 
   private void warnOfSlowQuorum(Duration longest, long now) {
