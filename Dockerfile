@@ -31,7 +31,7 @@ FROM files
 RUN useradd --uid 10001 --home-dir /var/lib/quorate --no-create-home --shell /usr/sbin/nologin quorate && \
     install --directory --owner=quorate --group=quorate --mode=700 /var/lib/quorate
 
-# The heap may take half of the container's memory, because nothing else needs it.
+# The heap may take half of the container's memory. QUORATE_MEMORY with the container's limit gives it more.
 ENV QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50 \
     ETCD_DATA_DIR=/var/lib/quorate/data \
     ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \

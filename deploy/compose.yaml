@@ -7,12 +7,13 @@ x-server: &server
   image: quorate
   build: ..
   restart: unless-stopped
-  mem_limit: 1g
+  mem_limit: &memory 1g
   # Time to transfer the leadership and to finish writing.
   stop_grace_period: 60s
 
 x-cluster: &cluster
   ETCD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
+  QUORATE_MEMORY: *memory
 
 services:
   n1:

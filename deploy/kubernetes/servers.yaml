@@ -45,6 +45,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # The heap and the caches follow the container's limit.
+            - name: QUORATE_MEMORY
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
             - name: ETCD_INITIAL_CLUSTER
               value: quorate-0=http://quorate-0.quorate-members:2380,quorate-1=http://quorate-1.quorate-members:2380,quorate-2=http://quorate-2.quorate-members:2380
             # After the first start of the cluster: existing
@@ -83,7 +88,7 @@ spec:
               port: metrics
             timeoutSeconds: 5
             periodSeconds: 5
-          # The heap may take half of the memory.
+          # Keep the memory limit: without it, QUORATE_MEMORY is all memory of the node.
           resources:
             requests:
               cpu: 500m

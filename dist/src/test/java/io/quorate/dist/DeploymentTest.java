@@ -99,6 +99,17 @@ class DeploymentTest {
   }
 
   @Test
+  void servers_get_the_memory_limit_of_their_container() {
+    assertThat(pods)
+        .containsPattern(
+            "- name: QUORATE_MEMORY\\s+valueFrom:\\s+resourceFieldRef:\\s+resource: limits.memory\n")
+        .containsPattern("limits:\\s+memory: ");
+    String compose = read("deploy/compose.yaml");
+    assertThat(compose)
+        .contains("QUORATE_MEMORY: *" + first("mem_limit: &(\\w+) ", compose) + "\n");
+  }
+
+  @Test
   void a_job_saves_the_whole_cluster_to_its_volume() {
     String job = read("deploy/kubernetes/backup.yaml");
     assertThat(read("deploy/kubernetes/kustomization.yaml")).contains("- backup.yaml");

@@ -54,18 +54,19 @@ public record ServerLimits(
     return Math.max(MEMORY_BYTES_MIN, (heapBytes + OFF_HEAP_BYTES) * 16 / 15);
   }
 
-  /// The limits for the current process. Its caches grow only into a budget that was given: they
-  /// would fill any account, and the heap may be a quarter of the machine.
+  /// The limits for the current process. Its caches grow only if the launcher reports that the
+  /// operator has chosen the size of the heap: they would fill any account, and by default the heap
+  /// may be a quarter of the machine.
   public static ServerLimits ofProcess() {
     long files =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
             ? system.getMaxFileDescriptorCount()
             : Long.MAX_VALUE;
     ServerLimits limits = of(Runtime.getRuntime().maxMemory(), files);
-    return System.getenv().getOrDefault("QUORATE_MEMORY", "").isEmpty()
-        ? limits.with(
-            Share.CACHES, Math.min(PageMemory.SERVER_CACHE_BYTES, limits.bytes(Share.CACHES)))
-        : limits;
+    return Boolean.getBoolean("quorate.heapIsChosen")
+        ? limits
+        : limits.with(
+            Share.CACHES, Math.min(PageMemory.SERVER_CACHE_BYTES, limits.bytes(Share.CACHES)));
   }
 
   /// Computes the limits. Commands get less memory than connections, so that an overloaded server
