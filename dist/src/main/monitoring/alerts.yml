@@ -132,6 +132,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps sending heartbeats late."
           description: "Followers may start elections. Look for CPU throttling and long garbage collections."
+      - alert: QuorateNodeThreadBusy
+        expr: rate(quorate_node_thread_busy_seconds_total[5m]) > 0.8
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The thread of all groups on {{ $labels.instance }} is busy {{ $value | humanizePercentage }} of the time."
+          description: "Latency rises in all its keyspaces. Look for CPU throttling, find the load with 'quorate top', or place keyspaces on more members."
+      - alert: QuorateOpenFilesAlmostUsedUp
+        expr: process_open_fds{job=~".*(etcd|quorate).*"} / process_max_fds > 0.7
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit of open files."
+          description: Connections are refused first, and then writes stop. Raise the limit (ulimit -n, LimitNOFILE), and restart the member.
       - alert: QuorateReadsTimeOut
         expr: increase(etcd_server_read_indexes_failed_total[5m]) > 0
         for: 10m

@@ -31,6 +31,7 @@ public final class NodeLoop implements Executor, AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
 
   private final Transport transport;
+  private final BusyTime busy = new BusyTime(System::nanoTime);
   private final EventLoopGroup group;
   private final EventLoop loop;
 
@@ -38,7 +39,8 @@ public final class NodeLoop implements Executor, AutoCloseable {
     this.transport = transport;
     // Netty's buffer pools are at their best on threads of its own kind.
     ThreadFactory threads = task -> new FastThreadLocalThread(task, threadName);
-    this.group = new MultiThreadIoEventLoopGroup(1, threads, transport.ioHandlers());
+    this.group =
+        new MultiThreadIoEventLoopGroup(1, threads, busy.measuring(transport.ioHandlers()));
     this.loop = group.next();
   }
 
@@ -93,6 +95,12 @@ public final class NodeLoop implements Executor, AutoCloseable {
   /// Whether the caller runs on the loop.
   public boolean inLoop() {
     return loop.inEventLoop();
+  }
+
+  /// How long the thread has worked instead of waiting, until the end of its last pass. May be
+  /// called by any thread.
+  public Duration busyTime() {
+    return Duration.ofNanos(busy.nanos());
   }
 
   /// The loop as a Netty group with one member, for further sockets on it.

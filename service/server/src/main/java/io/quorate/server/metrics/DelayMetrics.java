@@ -1,18 +1,26 @@
 package io.quorate.server.metrics;
 
+import io.quorate.net.NodeLoop;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.port.Delays;
 
-/// etcd's metrics of late heartbeats and read indexes, over all groups of the node.
+/// etcd's metrics of late heartbeats and read indexes, over all groups of the node, and the load of
+/// the node's thread, which causes both when it is high.
 public final class DelayMetrics implements MetricSource {
   private final Delays delays;
+  private final NodeLoop loop;
 
   public DelayMetrics(NodeHandle node) {
     this.delays = node.delays();
+    this.loop = node.loop();
   }
 
   @Override
   public void writeTo(MetricsText text) {
+    text.counter(
+        "quorate_node_thread_busy_seconds_total",
+        loop.busyTime().toNanos() / 1e9,
+        "Time in which the thread of all groups worked instead of waiting. At a rate near 1, it limits this member.");
     text.counter(
         "etcd_server_heartbeat_send_failures_total",
         delays.lateHeartbeats().sum(),
