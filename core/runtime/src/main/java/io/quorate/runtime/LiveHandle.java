@@ -71,6 +71,11 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   }
 
   @Override
+  public int openFiles() {
+    return driver.openFiles();
+  }
+
+  @Override
   public boolean logIsFull() {
     return driver.diskIsFull();
   }

@@ -180,6 +180,10 @@ final class NodeDirectory implements AutoCloseable {
     return content;
   }
 
+  int openFiles() {
+    return disk.descriptors();
+  }
+
   WriteFilter writeFilter() {
     return writeFilter;
   }

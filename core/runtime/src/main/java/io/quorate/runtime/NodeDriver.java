@@ -162,6 +162,10 @@ final class NodeDriver {
     return node.areFilesFull() || logIsFull();
   }
 
+  int openFiles() {
+    return directory.openFiles();
+  }
+
   private boolean logIsFull() {
     return log.full() || margin.isReached();
   }

@@ -67,6 +67,10 @@ public interface NodeHandle {
   /// The snapshots that were written until now.
   WriteStatistics snapshotWrites();
 
+  /// The file descriptors of the log, snapshots, state files and scratch files. May be called by
+  /// any thread.
+  int openFiles();
+
   /// Whether the disk is nearly full, so that the node takes only commands that free space. May be
   /// called by any thread.
   boolean logIsFull();

@@ -59,6 +59,11 @@ public interface Disk extends AutoCloseable {
     return 0;
   }
 
+  /// The number of the deleted files that are still open.
+  default int unfreedFiles() {
+    return 0;
+  }
+
   /// The path of a file, for messages.
   String path(String name);
 

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,10 +72,17 @@ public final class FileDisk implements Disk {
 
     /// The size with which it was deleted.
     private long unfreed;
+
+    private boolean isDeleted;
   }
 
   /// See [#unfreed]. Guarded by [#open].
   private long unfreed;
+
+  /// See [#unfreedFiles]. Guarded by [#open].
+  private int unfreedFiles;
+
+  private final AtomicInteger descriptors = new AtomicInteger();
 
   private final int tag = ThreadLocalRandom.current().nextInt();
 
@@ -216,6 +224,7 @@ public final class FileDisk implements Disk {
   }
 
   private Content use(Path path) {
+    descriptors.incrementAndGet();
     synchronized (open) {
       Content content = open.computeIfAbsent(path, _ -> new Content());
       content.users++;
@@ -226,11 +235,13 @@ public final class FileDisk implements Disk {
   /// Returns whether the file is deleted and nobody else has it open. A file that was deleted while
   /// empty does not count: it is temporary, and freeing it in steps would sync it.
   private boolean endUse(Content content) {
+    descriptors.decrementAndGet();
     synchronized (open) {
       content.users--;
       if (content.users == 0) {
         open.values().remove(content);
         unfreed -= content.unfreed;
+        unfreedFiles -= content.isDeleted ? 1 : 0;
       }
       return content.users == 0 && content.unfreed > 0;
     }
@@ -282,7 +293,9 @@ public final class FileDisk implements Disk {
       Content content = open.remove(path);
       if (content != null) {
         content.unfreed = size;
+        content.isDeleted = true;
         unfreed += size;
+        unfreedFiles++;
       }
     }
   }
@@ -297,6 +310,18 @@ public final class FileDisk implements Disk {
     synchronized (open) {
       return unfreed;
     }
+  }
+
+  @Override
+  public int unfreedFiles() {
+    synchronized (open) {
+      return unfreedFiles;
+    }
+  }
+
+  /// The number of file descriptors that the open files take, deleted ones included. Never blocks.
+  public int descriptors() {
+    return descriptors.get();
   }
 
   private static void freeInSteps(FileChannel file) throws IOException {
@@ -401,7 +426,9 @@ public final class FileDisk implements Disk {
   private IOException fullOr(IOException failure, long needed) {
     if (meansTooManyFiles(failure)) {
       return new DiskFullException(
-          "this process cannot open another file: " + failure.getMessage(), failure);
+          "this process cannot open another file: %s; raise its limit of open files (ulimit -n, LimitNOFILE)"
+              .formatted(failure.getMessage()),
+          failure);
     }
     return meansFull(failure, needed)
         ? new DiskFullException(

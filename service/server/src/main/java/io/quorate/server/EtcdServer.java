@@ -43,6 +43,7 @@ import io.quorate.server.metrics.PeerMetrics;
 import io.quorate.server.metrics.ProcessMetrics;
 import io.quorate.server.metrics.StorageMetrics;
 import io.quorate.server.port.ClientPort;
+import io.quorate.server.port.FileBudget;
 import io.quorate.server.port.PortCheck;
 import io.quorate.server.port.ServerPorts;
 import io.quorate.server.port.ServerTls;
@@ -84,6 +85,15 @@ public final class EtcdServer implements AutoCloseable {
 
   private static final Duration RECONCILE_INTERVAL_MAX = Duration.ofMillis(100);
 
+  /// The store opens few files in this time, so the reserve is enough for them.
+  private static final Duration FILE_COUNT_INTERVAL = Duration.ofMillis(250);
+
+  /// A selector, its wake-up and its timer.
+  private static final int FILES_PER_LOOP = 3;
+
+  /// One connection in each direction.
+  private static final int FILES_PER_PEER = 2;
+
   private final ServerOptions options;
   private final MemoryAccounts accounts;
   private final ServerNode node;
@@ -94,6 +104,7 @@ public final class EtcdServer implements AutoCloseable {
   private final ClientServices services;
   private final EventLoopGroup clientLoops;
   private final ServerPorts ports;
+  private final FileBudget files;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -122,6 +133,7 @@ public final class EtcdServer implements AutoCloseable {
     this.options = options;
     this.accounts = accounts;
     this.node = node;
+    this.files = new FileBudget(bounds.filesMax());
     LiveNode live = node.live();
     NodeHandle handle = node.handle();
     long clusterId = node.localMember().cluster();
@@ -156,12 +168,11 @@ public final class EtcdServer implements AutoCloseable {
     var _ = live.failure().thenAccept(failure::complete);
     var _ = live.removal().thenRun(() -> removal.complete(null));
     int cores = Runtime.getRuntime().availableProcessors();
+    int loops = Math.max(1, cores / 2);
     // On threads that are not of its own kind, Netty recycles nothing.
     this.clientLoops =
         new MultiThreadIoEventLoopGroup(
-            Math.max(1, cores / 2),
-            new DefaultThreadFactory("clients"),
-            handle.loop().transport().ioHandlers());
+            loops, new DefaultThreadFactory("clients"), handle.loop().transport().ioHandlers());
     this.workers = WorkerThreads.start(cores, accounts.of(Share.RESPONSES), clientLoops);
     live.start();
     reconcilePeriodically();
@@ -190,6 +201,7 @@ public final class EtcdServer implements AutoCloseable {
             workers);
     try {
       awaitReplay();
+      handle.loop().call(() -> runOrFail(() -> divideFiles(loops)));
       openPorts(bounds);
     } catch (IOException | RuntimeException e) {
       ports.close();
@@ -199,12 +211,21 @@ public final class EtcdServer implements AutoCloseable {
     // Loops that have ended before are noticed, too. A failed start ends them itself.
     stopIfLoopEnds(clientLoops);
     stopIfLoopEnds(handle.loop().eventLoopGroup());
+    repeat(FILE_COUNT_INTERVAL, () -> divideFiles(loops));
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(logWriters));
     // As in etcd, streams whose clients require a leader end after a while without one.
     repeat(
         options.timing().electionTimeout(),
         () -> services.streams().loseLeader(core::hasBeenWithoutLeader));
+  }
+
+  private void divideFiles(int loops) {
+    int peers = core.membership().knownMembers().size();
+    files.divide(
+        node.handle().openFiles() + FILES_PER_LOOP * loops + FILES_PER_PEER * peers,
+        core.keyspaces().count(),
+        ports.limit());
   }
 
   /// Stops the server if an event loop ends, which happens when it runs out of memory. Otherwise
@@ -494,6 +515,8 @@ public final class EtcdServer implements AutoCloseable {
   private List<String> shortages() {
     List<String> shortages = new ArrayList<>();
     if (node.handle().logIsFull()) {
+      // A store that cannot open a file acts as on a full disk.
+      files.shortage().ifPresent(shortages::add);
       shortages.add(
           "the disk with %s is full; delete keys and compact, or free other space on it"
               .formatted(options.walFolder().orElse(options.dataFolder())));

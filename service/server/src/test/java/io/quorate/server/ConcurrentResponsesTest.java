@@ -45,6 +45,7 @@ class ConcurrentResponsesTest {
           1000,
           600,
           600,
+          Long.MAX_VALUE,
           MemoryTable.ofHeap(1L << 30)
               .with(Share.CLIENTS, 12 << 20)
               .with(Share.RESPONSES, 1 << 20));

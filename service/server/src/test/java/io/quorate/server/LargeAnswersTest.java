@@ -31,6 +31,7 @@ class LargeAnswersTest {
           1000,
           600,
           600,
+          Long.MAX_VALUE,
           MemoryTable.ofHeap(8L << 30)
               .with(Share.CLIENTS, 32 << 20)
               .with(Share.COMMANDS, 16 << 20)

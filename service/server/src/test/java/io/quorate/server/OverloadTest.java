@@ -43,6 +43,7 @@ class OverloadTest {
             REQUESTS_MAX,
             CONNECTIONS_MAX,
             CONNECTIONS_MAX,
+            Long.MAX_VALUE,
             usual.memory().with(Share.COMMANDS, 16 << 20));
     server = TestServer.withoutQuorum(folder, few);
   }

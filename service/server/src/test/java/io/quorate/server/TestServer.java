@@ -55,6 +55,7 @@ public final class TestServer implements AutoCloseable {
         1000,
         800,
         800,
+        Long.MAX_VALUE,
         MemoryTable.ofHeap(8L << 30)
             .with(Share.CLIENTS, 24 << 20)
             .with(Share.COMMANDS, 16 << 20)

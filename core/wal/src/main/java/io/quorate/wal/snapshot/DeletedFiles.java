@@ -9,12 +9,16 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// A [StateFile] is closed when the garbage collector finds that nobody refers to it, so that
 /// readers need no lock. On a server with little to do that may take hours. So this asks for a
-/// collection when the deleted files take much space, or much of the free space.
+/// collection when the deleted files take much space, much of the free space, or many file
+/// descriptors.
 ///
 /// The launcher has such collections run beside the program (`-XX:+ExplicitGCInvokesConcurrent`).
 final class DeletedFiles {
   /// Less than this may wait for a collection that comes anyway, unless the disk is nearly full.
   private static final long BYTES_MAX = 64 << 20;
+
+  /// Each takes a file descriptor, however small it is.
+  static final int FILES_MAX = 256;
 
   /// The present readers may need some time, and more files may be deleted soon.
   private static final long FIRST_WAIT_MILLIS = 1_000;
@@ -57,7 +61,8 @@ final class DeletedFiles {
 
   private boolean takeMuch() {
     long unfreed = disk.unfreed() + scratchBytes.get();
-    return unfreed > 0 && unfreed >= Math.min(BYTES_MAX, disk.usable() / 4);
+    return disk.unfreedFiles() >= FILES_MAX
+        || (unfreed > 0 && unfreed >= Math.min(BYTES_MAX, disk.usable() / 4));
   }
 
   private void collect() {

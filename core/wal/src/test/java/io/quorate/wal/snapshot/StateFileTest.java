@@ -325,6 +325,33 @@ class StateFileTest {
   }
 
   @Test
+  void many_deleted_files_ask_for_a_collection_however_small_they_are(@TempDir Path folder)
+      throws Exception {
+    try (FileDisk real = FileDisk.openWithoutSyncs(folder)) {
+      AtomicInteger collections = new AtomicInteger();
+      DeletedFiles deleted =
+          new DeletedFiles(
+              real, _ -> new Thread(() -> {}, "collection-" + collections.incrementAndGet()));
+      List<DiskFile> files = new ArrayList<>();
+      for (int i = 0; i < DeletedFiles.FILES_MAX; i++) {
+        deleted.free();
+        files.add(real.create("file"));
+        real.delete("file");
+      }
+      assertThat(collections).hasValue(0);
+      deleted.free();
+      assertThat(collections).hasValue(1);
+      assertThat(real.descriptors()).isEqualTo(DeletedFiles.FILES_MAX);
+
+      for (DiskFile file : files) {
+        file.close();
+      }
+      assertThat(real.unfreedFiles()).isZero();
+      assertThat(real.descriptors()).isZero();
+    }
+  }
+
+  @Test
   void the_space_is_freed_later_if_no_thread_can_be_started(@TempDir Path folder) throws Exception {
     try (FileDisk real = FileDisk.openWithoutSyncs(folder)) {
       real.delete(createWith(SnapshotStore.open(real), 65 << 20));

@@ -15,10 +15,16 @@ import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +34,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A single host can use at most three quarters of the connections. A client that leaks connections
 /// therefore does not block clients on other hosts.
+///
+/// The [FileBudget] lowers the limit as the files of the data grow.
 ///
 /// Each accepted connection gets a [part][#accountOf] of the clients' account until it is closed.
 ///
@@ -46,15 +54,23 @@ public final class ConnectionLimit implements MetricSource {
   private final Account clients;
   private final ConnectionLog failures = new ConnectionLog(LOG, System::nanoTime);
   private final int connectionsMax;
-  private final Map<InetAddress, Long> byHost = new HashMap<>();
+  private final Map<InetAddress, Host> byHost = new HashMap<>();
   private final Set<Channel> connections = new HashSet<>();
   private long taken;
+  private int filesMax = Integer.MAX_VALUE;
   private boolean isCut;
   private long refused;
 
   /// Set when a connection is refused, and reset when half of the whole is free. Avoids repeated
   /// warnings.
   private boolean isReached;
+
+  private static final class Host {
+    /// The oldest first, without those that are being closed to free their files.
+    private final SequencedSet<Channel> connections = new LinkedHashSet<>();
+
+    private long taken;
+  }
 
   /// @param connectionsMax how many connections of most ports there can be
   /// @param clients the account of all clients
@@ -78,6 +94,40 @@ public final class ConnectionLimit implements MetricSource {
     connection
         .eventLoop()
         .execute(() -> connection.unsafe().close(connection.unsafe().voidPromise()));
+  }
+
+  /// Sets how many file descriptors connections may take. Beyond `kept`, this closes the newest
+  /// connections of the hosts that have the most.
+  ///
+  /// @param accepted up to this number, further connections are accepted
+  void limitByFiles(int accepted, int kept) {
+    List<Channel> excess = takeExcess(accepted, kept);
+    if (!excess.isEmpty()) {
+      failures.warn(
+          "clients",
+          "files",
+          "closing %d client connections, because the data need their file descriptors; raise the limit of open files (ulimit -n, LimitNOFILE)"
+              .formatted(excess.size()));
+      excess.forEach(ConnectionLimit::abort);
+    }
+  }
+
+  private synchronized List<Channel> takeExcess(int accepted, int kept) {
+    filesMax = accepted;
+    if (connections.size() <= kept) {
+      return List.of();
+    }
+    Queue<Host> hosts =
+        new PriorityQueue<>(Comparator.comparingInt(host -> -host.connections.size()));
+    hosts.addAll(byHost.values());
+    int open = hosts.stream().mapToInt(host -> host.connections.size()).sum();
+    List<Channel> excess = new ArrayList<>();
+    for (; open > kept; open--) {
+      Host largest = hosts.remove();
+      excess.add(largest.connections.removeLast());
+      hosts.add(largest);
+    }
+    return excess;
   }
 
   /// Returns what accepts the connections of a port.
@@ -137,43 +187,50 @@ public final class ConnectionLimit implements MetricSource {
     return connections();
   }
 
-  private synchronized boolean enter(InetAddress host, Channel connection, long share) {
+  private synchronized boolean enter(InetAddress address, Channel connection, long share) {
     if (isCut) {
       return false;
     }
-    long ofHost = byHost.getOrDefault(host, 0L);
-    if (taken >= WHOLE || ofHost >= HOST_MAX) {
+    Host host = byHost.getOrDefault(address, new Host());
+    boolean lacksFiles =
+        connections.size() >= filesMax || host.connections.size() >= filesMax - filesMax / 4;
+    if (lacksFiles || taken >= WHOLE || host.taken >= HOST_MAX) {
       refused++;
       if (!isReached) {
         isReached = true;
         LOG.warn(
-            "refusing client connections: {} are open, and take {} % of the files that this process"
-                + " may open, or of its memory; those of {} take {} %, and may take {} %",
+            "refusing client connections: {} are open, {} of them from {}, and one host may take"
+                + " 75 % of the limit; close unused connections. {}",
             connections.size(),
-            percent(taken),
-            host.getHostAddress(),
-            percent(ofHost),
-            percent(HOST_MAX));
+            host.connections.size(),
+            address.getHostAddress(),
+            lacksFiles
+                ? "A higher limit of open files (ulimit -n, LimitNOFILE) allows more"
+                : "At client ports, a higher QUORATE_MEMORY allows more");
       }
       return false;
     }
     connection.attr(ACCOUNT).set(clients.part());
     connections.add(connection);
     taken += share;
-    byHost.put(host, ofHost + share);
+    host.connections.add(connection);
+    host.taken += share;
+    byHost.put(address, host);
     return true;
   }
 
-  private static long percent(long part) {
-    return part / (WHOLE / 100);
-  }
-
-  private synchronized void leave(InetAddress host, Channel connection, long share) {
+  private synchronized void leave(InetAddress address, Channel connection, long share) {
     accountOf(connection).close();
     connections.remove(connection);
     taken -= share;
-    byHost.computeIfPresent(host, (_, part) -> part == share ? null : part - share);
-    isReached &= taken > WHOLE / 2;
+    byHost.computeIfPresent(
+        address,
+        (_, host) -> {
+          host.connections.remove(connection);
+          host.taken -= share;
+          return host.taken == 0 ? null : host;
+        });
+    isReached &= taken > WHOLE / 2 || connections.size() > filesMax / 2;
   }
 
   @Override
@@ -181,7 +238,9 @@ public final class ConnectionLimit implements MetricSource {
     text.gauge("quorate_client_connections", connections.size(), "Open client connections.");
     text.gauge(
         "quorate_client_connections_max",
-        connections.size() + Math.ceilDiv(Math.max(0, WHOLE - taken), share(connectionsMax)),
+        Math.min(
+            filesMax,
+            connections.size() + Math.ceilDiv(Math.max(0, WHOLE - taken), share(connectionsMax))),
         "Maximum number of client connections.");
     text.counter(
         "quorate_client_connections_refused_total",

@@ -19,6 +19,8 @@ import java.time.Duration;
 /// @param connectionsMax number of client connections
 /// @param smallConnectionsMax the same for connections of ZooKeeper's clients without TLS, which
 ///   need less memory
+/// @param filesMax number of file descriptors that the process may open. The files of the data
+///   lower the number of connections further while the server runs
 /// @param memory the division of the heap
 public record ServerLimits(
     Duration handshakeTimeout,
@@ -26,12 +28,13 @@ public record ServerLimits(
     int requestsMax,
     int connectionsMax,
     int smallConnectionsMax,
+    long filesMax,
     MemoryTable memory) {
   public static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
-  /// File descriptors that are not available for clients: libraries, the log, snapshots, and
-  /// connections of peers and monitoring.
-  private static final long RESERVED_FILES = 256;
+  /// File descriptors that are neither for clients nor counted: libraries, logs, temporary files of
+  /// backups and reports, handshakes of peers, and connections of monitoring.
+  public static final long RESERVED_FILES = 256;
 
   /// What a server without clients has open. If few descriptors are left, clients get half of them.
   private static final long OWN_FILES = 100;
@@ -74,14 +77,20 @@ public record ServerLimits(
   ///
   /// @param filesMax number of file descriptors that the process may open
   public static ServerLimits of(long heapBytes, long filesMax) {
-    long connectionFiles = Math.max((filesMax - OWN_FILES) / 2, filesMax - RESERVED_FILES);
+    long connectionFiles = connectionFiles(filesMax);
     return new ServerLimits(
         Duration.ofSeconds(10),
         STALL_TIMEOUT,
         (int) Math.min(NodeOptions.DEFAULT.requestsMax(), heapBytes / REQUEST_BYTES),
         connections(connectionFiles, heapBytes / 4 / CONNECTION_BYTES),
         connections(connectionFiles, heapBytes / 4 / SMALL_CONNECTION_BYTES),
+        filesMax,
         MemoryTable.ofHeap(heapBytes));
+  }
+
+  /// How many of so many file descriptors client connections may take.
+  public static long connectionFiles(long files) {
+    return Math.max(0, Math.max((files - OWN_FILES) / 2, files - RESERVED_FILES));
   }
 
   private static int connections(long files, long inMemory) {
@@ -100,6 +109,7 @@ public record ServerLimits(
         requestsMax,
         connectionsMax,
         smallConnectionsMax,
+        filesMax,
         memory.with(share, bytes));
   }
 }

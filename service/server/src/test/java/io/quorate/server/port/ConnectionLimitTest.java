@@ -8,6 +8,8 @@ import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.process.ServerLimits;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitTest {
@@ -67,6 +69,40 @@ class ConnectionLimitTest {
     }
     assertThat(isAccepted(connection(4))).isFalse();
     assertThat(isAccepted(connection(4), small)).isFalse();
+  }
+
+  /// A connection from each of these hosts, which must be accepted.
+  private List<EmbeddedChannel> connect(int... hosts) {
+    List<EmbeddedChannel> connections =
+        Arrays.stream(hosts).mapToObj(ConnectionLimitTest::connection).toList();
+    assertThat(connections).allMatch(this::isAccepted);
+    return connections;
+  }
+
+  @Test
+  void the_files_that_are_left_limit_all_connections_and_those_of_a_host() {
+    limit.limitByFiles(4, 4);
+    connect(1, 1, 1);
+    assertThat(isAccepted(connection(1))).isFalse();
+    connect(2);
+    assertThat(isAccepted(connection(3))).isFalse();
+    limit.limitByFiles(5, 5);
+    connect(3);
+  }
+
+  @Test
+  void files_are_taken_from_the_newest_connections_of_the_host_with_the_most() {
+    List<EmbeddedChannel> connections = connect(1, 1, 1, 1, 1, 2, 3);
+    limit.limitByFiles(2, 7);
+    connections.forEach(EmbeddedChannel::runPendingTasks);
+    assertThat(connections).allMatch(EmbeddedChannel::isOpen);
+
+    limit.limitByFiles(2, 5);
+    limit.limitByFiles(2, 4); // before the first two have closed
+    connections.forEach(EmbeddedChannel::runPendingTasks);
+    assertThat(connections)
+        .map(EmbeddedChannel::isOpen)
+        .containsExactly(true, true, false, false, false, true, true);
   }
 
   @Test

@@ -134,6 +134,11 @@ public final class HostedKeyspaces implements Keyspaces {
     return List.copyOf(hosted.values());
   }
 
+  /// The number of hosted keyspaces.
+  public int count() {
+    return hosted.size();
+  }
+
   /// Creates and drops keyspaces.
   public KeyspaceChanges changes() {
     return new KeyspaceChanges(this, node, state, cluster, scheduler);

@@ -1,0 +1,117 @@
+package io.quorate.app;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.cli.process.Quorate;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.Outcome;
+import io.quorate.testkit.LocalCluster;
+import io.quorate.testkit.ServerProcess;
+import io.quorate.testsupport.SystemTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Connections cannot take the file descriptors that the store needs.
+@SystemTest
+@EnabledOnOs(OS.LINUX)
+class OpenFilesProcessTest {
+  private static final int FILES_MAX = 400;
+
+  /// More than the first connections leave.
+  private static final int STATE_FILES = 200;
+
+  private final List<Socket> sockets = new ArrayList<>();
+
+  @TempDir private Path folder;
+
+  @AfterEach
+  void closeSockets() throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+  }
+
+  @Test
+  void a_growing_store_takes_descriptors_from_connections() throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", "ulimit -n " + FILES_MAX + " && exec \"$0\" \"$@\""));
+    command.addAll(Quorate.java(Main.class.getName(), "-Dquorate.store.smallFiles=true"));
+    command.add(ServerCommand.NAME);
+    try (LocalCluster cluster = new LocalCluster(folder, 1, command, List.of())) {
+      cluster.start();
+      ServerProcess server = cluster.nodes().getFirst();
+      try (EtcdClient client = EtcdClient.of(List.of(server.endpoint()), Duration.ofSeconds(60))) {
+        put(client, 0);
+        // The writer's host has the fewest connections, so it keeps them.
+        int opened =
+            connectUntilRefused(server, "127.0.0.2") + connectUntilRefused(server, "127.0.0.3");
+        assertThat(opened).isBetween(120, 150);
+        for (int i = 1; stateFiles(server) < STATE_FILES; i++) {
+          put(client, i);
+        }
+      }
+      LocalCluster.await(
+          "a warning", () -> Optional.of(log(server)).filter(text -> text.contains("closing ")));
+      assertThat(log(server))
+          .contains("refusing client connections", "the data need their file descriptors")
+          .containsPattern("of the 400 files that it may open.* with a limit of \\d+ or more")
+          .doesNotContain("Too many open files");
+    }
+  }
+
+  private static void put(EtcdClient client, int number) {
+    byte[] value = new byte[1 << 20];
+    new Random(number).nextBytes(value);
+    assertThat(client.put(Bytes.utf8("key" + number), Bytes.wrap(value)))
+        .isInstanceOf(Outcome.Done.class);
+  }
+
+  private int connectUntilRefused(ServerProcess server, String source) throws IOException {
+    for (int opened = 0; ; opened++) {
+      Socket socket =
+          new Socket(
+              server.endpoint().host(), server.endpoint().port(), InetAddress.getByName(source), 0);
+      sockets.add(socket);
+      try {
+        socket
+            .getOutputStream()
+            .write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+        if (socket.getInputStream().read() < 0) {
+          return opened;
+        }
+      } catch (SocketException _) {
+        return opened;
+      }
+    }
+  }
+
+  private static long stateFiles(ServerProcess server) {
+    String[] names = server.dataFolder().resolve("wal").toFile().list();
+    return Stream.of(names).filter(name -> name.endsWith(".state")).count();
+  }
+
+  private static String log(ServerProcess server) {
+    try {
+      return Files.readString(server.log());
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
