@@ -12,7 +12,7 @@ enum Stage {
   PROCESSES("real servers under faults"),
   PROGRAMS("Kubernetes, Kafka, Dubbo, Patroni, databases, and the example projects"),
   UPGRADE("upgrades, the step back, and the stored data of all releases"),
-  SPEED("CPU, bytes written and memory next to the previous release");
+  SPEED("CPU, bytes written and memory next to the previous release; 300 tenants next to one");
 
   private final String description;
 

@@ -73,8 +73,12 @@ class BenchProcessTest {
             Metric.requestsPerSecond,
             Metric.p99Millis,
             Metric.leaderCpuMicrosPerRequest,
+            Metric.nodeThreadsCpuMicrosPerRequest,
+            Metric.leaderThreadCpuMicrosPerRequest,
             Metric.writtenBytesPerRequest);
-    assertThat(result.theirs()).containsKey(Metric.syncsPerRequest);
+    assertThat(result.theirs())
+        .containsKey(Metric.syncsPerRequest)
+        .doesNotContainKey(Metric.nodeThreadsCpuMicrosPerRequest);
     assertThat(result.ratios().get(Metric.requestsPerSecond)).isPositive();
     assertThat(comparison.startUp().theirs().median()).isPositive();
     assertThatFolderIsEmpty();
@@ -181,15 +185,63 @@ class BenchProcessTest {
   void bench_tenants_measures_both_servers() throws Exception {
     requireEtcd();
 
-    TenantsCommand.TenantsReport report =
+    IdleTenants.TenantsReport report =
         Json.read(
             run("bench tenants --json --tenants 2 --seconds 1 --dir " + folder),
-            TenantsCommand.TenantsReport.class);
+            IdleTenants.TenantsReport.class);
 
     assertThat(report.ours().tenants()).isEqualTo(2);
     assertThat(report.ours().memory().get(Metric.residentMegabytes)).isPositive();
     assertThat(report.theirs().tenants()).isOne();
     assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @CampaignTest
+  void bench_tenants_forwards_calls_of_bound_users_in_the_reference_deployment() throws Exception {
+    requireEtcd();
+
+    TenantComparison report = tenants("--workload reference --tenants 3 --seconds 2 --warm-up 0");
+
+    assertThat(report.sides()).extracting(TenantComparison.Side::tenants).containsExactly(1, 3, 3);
+    for (TenantComparison.Side side : report.sides()) {
+      assertThat(median(side, Metric.eventsPerUpdate)).isPositive();
+    }
+    assertThat(median(report.sides().get(1), Metric.forwardedPerUpdate)).isPositive();
+    assertThat(report.toRivals().getFirst().ratios()).containsKey(Metric.overallCpuMicros);
+    assertThatFolderIsEmpty();
+  }
+
+  @Test
+  @CampaignTest
+  void bench_tenants_measures_a_busy_tenant_beside_others() throws Exception {
+    TenantComparison report =
+        tenants("--workload busy --alone --tenants 3 --seconds 1 --warm-up 0");
+
+    assertThat(report.toFewest().getFirst().ratios())
+        .containsKeys(
+            Metric.busyUpdatesPerSecond, Metric.p99Millis, Metric.nodeThreadsCpuMicrosPerRequest);
+    assertThat(report.sides().getLast().figures()).containsKey(Metric.snapshots);
+  }
+
+  @Test
+  @CampaignTest
+  void bench_tenants_measures_starts_next_to_an_empty_cluster() throws Exception {
+    TenantComparison report = tenants("--workload starts --tenants 6");
+
+    assertThat(report.sides()).extracting(TenantComparison.Side::tenants).containsExactly(0, 6);
+    assertThat(report.toFewest().getFirst().ratios()).containsOnlyKeys(Metric.OF_TENANT_STARTS);
+    assertThat(median(report.sides().getLast(), Metric.interruptedGroups)).isBetween(2.0, 6.0);
+  }
+
+  private TenantComparison tenants(String options) throws IOException, InterruptedException {
+    return Json.read(
+        run("bench tenants --json --rounds 1 %s --dir %s".formatted(options, folder)),
+        TenantComparison.class);
+  }
+
+  private static double median(TenantComparison.Side side, Metric metric) {
+    return side.figures().get(metric).median();
   }
 
   /// Clients must be able to write within the deadline, or the load never begins.

@@ -18,12 +18,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Compares this build with the previous release, or with the one that `-Dquorate.previous=0.3`
-/// names. It needs an idle machine.
+/// names, and many tenants with one. It needs an idle machine.
 @CampaignTest
 @Isolated
 class SpeedProcessTest {
@@ -31,6 +32,12 @@ class SpeedProcessTest {
   /// puts has about one snapshot, and is short enough that both sides meet the same state of the
   /// machine.
   private static final String SIZES = "--starts=1 --warm-up=300000 --rounds=5 --requests=70000";
+
+  /// Each cluster writes about 70 MB in its rounds, so the rounds include a new segment of the log
+  /// and the snapshots that it causes.
+  private static final String TENANTS =
+      "bench tenants --workload=active --alone --tenants=300 --rounds=4 --seconds=15"
+          + " --warm-up=24000 --cpu-limit=1.25";
 
   /// Variables that change the settings of a server or its JVM. The build sets one of them for
   /// other tests.
@@ -53,6 +60,25 @@ class SpeedProcessTest {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
+  /// The launcher creates the AOT caches if they are missing or outdated.
+  @BeforeAll
+  static void createAotCaches() throws Exception {
+    assertThat(run("record", List.of("version")).exitCode()).isZero();
+    requireAotCache(Checkout.ROOT);
+  }
+
+  @Test
+  void three_hundred_active_tenants_cost_little_more_than_one(@TempDir Path folder)
+      throws Exception {
+    List<String> tenants = new ArrayList<>(List.of(TENANTS.split(" ", -1)));
+    tenants.add("--dir=" + folder);
+
+    Ended ended = run("no", tenants);
+
+    assertThat(ended.exitCode()).withFailMessage(ended::lastTable).isZero();
+    assertThat(ended.lines().getLast()).startsWith("Passed");
+  }
+
   @Test
   void this_build_is_not_clearly_worse_than_the_previous_release(@TempDir Path folder)
       throws Exception {
@@ -60,9 +86,6 @@ class SpeedProcessTest {
     String number = given.isEmpty() ? ListedRelease.previous().number() : given;
     System.out.println("The baseline is release " + number + ".");
     Path baseline = ReleaseBuild.of(number).launcher();
-    // The launcher creates the AOT caches if they are missing or outdated.
-    assertThat(run("record", List.of("version")).exitCode()).isZero();
-    requireAotCache(Checkout.ROOT);
     requireAotCache(baseline.getParent());
 
     List<String> compare = new ArrayList<>(List.of("bench", "compare", "--fail-on-regression"));

@@ -1,7 +1,6 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.load.LoadProcess;
-import io.quorate.bench.load.LoadProcess.Measurement;
 import io.quorate.bench.load.ProgressDisplay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -238,7 +237,8 @@ public final class CompareCommand extends ComparisonCommand {
             }
             case Workload.KUBERNETES -> {
               say("%s: warming up the load generator", workload.name());
-              KubernetesWorkload.warmUpGenerator(theirs);
+              KubernetesWorkload.warmUpGenerator(
+                  theirs, KubernetesWorkload.GENERATOR_WARM_UP_UPDATES);
               theirs.stop();
               yield compareNew(workload, ours, theirs, KubernetesWorkload::measure);
             }
@@ -277,10 +277,11 @@ public final class CompareCommand extends ComparisonCommand {
         LoadProcess theirLoad = warmLoad(workload, theirs, theirWarmUp())) {
       int last = rounds;
       for (int round = 1; round <= last; round++) {
-        inTurns(
+        Rounds.inTurns(
             round,
-            () -> ourRounds.add(ours.measure(ourLoad)),
-            () -> theirRounds.add(theirs.measure(theirLoad)));
+            List.of(
+                () -> ourRounds.add(ours.measure(ourLoad)),
+                () -> theirRounds.add(theirs.measure(theirLoad))));
         say(
             "%s: round %d of %d: %s, %s %s",
             workload.name(),
@@ -317,28 +318,16 @@ public final class CompareCommand extends ComparisonCommand {
     List<Map<Metric, Double>> theirRounds = new ArrayList<>();
     for (int round = 1; round <= storeRounds; round++) {
       say("%s: round %d of %d", workload.name(), round, storeRounds);
-      inTurns(
+      Rounds.inTurns(
           round,
-          () -> ourRounds.add(each.measure(ours)),
-          () -> theirRounds.add(each.measure(theirs)));
+          List.of(
+              () -> ourRounds.add(each.measure(ours)),
+              () -> theirRounds.add(each.measure(theirs))));
     }
     // The other workloads expect clusters without data.
     ours.startAfresh();
     theirs.startAfresh();
     return Comparison.Result.of(workload, ourRounds, theirRounds);
-  }
-
-  /// Measures both once. The order changes from round to round, so that neither cluster always runs
-  /// after the other.
-  private static void inTurns(int round, Measurement<?> ours, Measurement<?> theirs)
-      throws InterruptedException {
-    if (round % 2 == 1) {
-      ours.measure();
-      theirs.measure();
-    } else {
-      theirs.measure();
-      ours.measure();
-    }
   }
 
   private static String summary(Map<Metric, Double> round) {

@@ -3,14 +3,11 @@ package io.quorate.bench.compare;
 import io.quorate.bench.load.Quantiles;
 import io.quorate.cli.Table;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.DoubleFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// The result of a comparison: for each workload and metric the quantiles over all rounds, and the
 /// ratio of the medians, ours to theirs.
@@ -59,15 +56,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
         Workload workload,
         List<Map<Metric, Double>> ourRounds,
         List<Map<Metric, Double>> theirRounds) {
-      Map<Metric, Quantiles> ours = spreads(ourRounds);
-      Map<Metric, Quantiles> theirs = spreads(theirRounds);
-      Map<Metric, Double> ratios = new TreeMap<>();
-      ours.forEach((metric, spread) -> {
-        Quantiles other = theirs.get(metric);
-        if (other != null && other.median() > 0) {
-          ratios.put(metric, spread.median() / other.median());
-        }
-      });
+      Map<Metric, Quantiles> ours = Rounds.spreads(ourRounds);
+      Map<Metric, Quantiles> theirs = Rounds.spreads(theirRounds);
       return new Result(
           workload.name(),
           workload.clients(),
@@ -75,8 +65,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
           ourRounds.size(),
           ours,
           theirs,
-          ratios,
-          spreads(
+          Rounds.ratios(ours, theirs),
+          Rounds.spreads(
               IntStream.range(0, ourRounds.size())
                   .mapToObj(i -> divide(ourRounds.get(i), theirRounds.get(i)))
                   .toList()));
@@ -93,24 +83,6 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
         }
       });
       return ratios;
-    }
-
-    /// Leaves out metrics that are missing in a round.
-    private static Map<Metric, Quantiles> spreads(List<Map<Metric, Double>> rounds) {
-      Map<Metric, Quantiles> spreads = new TreeMap<>();
-      for (Metric metric : Metric.values()) {
-        List<Double> values = new ArrayList<>();
-        rounds.forEach(round -> {
-          Double value = round.get(metric);
-          if (value != null) {
-            values.add(value);
-          }
-        });
-        if (!values.isEmpty() && values.size() == rounds.size()) {
-          spreads.put(metric, Quantiles.of(values));
-        }
-      }
-      return spreads;
     }
   }
 
@@ -141,8 +113,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
     Table start = ComparedServer.table("three nodes until ready", setting.ours(), setting.theirs());
     start.row(
         "seconds",
-        text(startUp.ours(), "%.2f"::formatted),
-        text(startUp.theirs(), "%.2f"::formatted),
+        Rounds.text(startUp.ours(), "%.2f"::formatted),
+        Rounds.text(startUp.theirs(), "%.2f"::formatted),
         Metric.ratio(startUp.ratio()));
     start.print(out);
     results.forEach(result -> print(result, out));
@@ -187,8 +159,8 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
       Double ratio = result.ratios().get(metric);
       table.row(
           metric.label(),
-          text(result.ours().get(metric), metric),
-          text(result.theirs().get(metric), metric),
+          Rounds.text(result.ours().get(metric), metric),
+          Rounds.text(result.theirs().get(metric), metric),
           ratio == null ? "-" : Metric.ratio(ratio));
     }
     table.print(out);
@@ -208,16 +180,5 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
     return "store, %,d puts of %d bytes to %,d keys, rounds: %d"
         .formatted(
             setting.storePuts(), setting.valueSize(), setting.storeKeys(), setting.storeRounds());
-  }
-
-  private static String text(@Nullable Quantiles spread, Metric metric) {
-    return spread == null ? "-" : text(spread, metric::format);
-  }
-
-  private static String text(Quantiles spread, DoubleFunction<String> format) {
-    String median = format.apply(spread.median());
-    return spread.min() == spread.max()
-        ? median
-        : "%s (%s to %s)".formatted(median, format.apply(spread.min()), format.apply(spread.max()));
   }
 }

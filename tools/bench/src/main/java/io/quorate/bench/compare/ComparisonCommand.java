@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
 /// with Raft. It deletes all data and stops all processes at the end, also after an interrupt.
 abstract sealed class ComparisonCommand extends Subcommand
     permits CompareCommand, FailoverCommand, TenantsCommand {
-  /// The options that choose the other side.
-  private static final List<String> RIVALS = List.of("--baseline", "--engines", "--etcd");
+  private static final int NODES = 3;
 
   @Option(
       names = "--baseline",
@@ -53,6 +52,11 @@ abstract sealed class ComparisonCommand extends Subcommand
   /// Checks the options before anything starts.
   abstract void check();
 
+  /// The options that choose the other side. At most one of them may be given.
+  List<String> exclusiveOptions() {
+    return List.of("--baseline", "--engines", "--etcd");
+  }
+
   /// Flags of all nodes of both clusters.
   abstract List<String> flags();
 
@@ -71,7 +75,7 @@ abstract sealed class ComparisonCommand extends Subcommand
   @Override
   public final Integer call() throws IOException, InterruptedException {
     check();
-    List<String> rivals = RIVALS.stream().filter(optionsGiven()::contains).toList();
+    List<String> rivals = exclusiveOptions().stream().filter(optionsGiven()::contains).toList();
     if (rivals.size() > 1) {
       throw usageError(String.join(" and ", rivals) + " cannot be combined");
     }
@@ -86,48 +90,41 @@ abstract sealed class ComparisonCommand extends Subcommand
 
   /// @param folder for the data of all servers
   Report compareIn(Path folder) throws IOException, InterruptedException {
-    if (baseline != null) {
-      return compare(
-          ours(folder), theirs(folder, parseOption("--baseline", baseline, Baseline::of)));
+    List<Contender> quorates = quorates();
+    Contender theirs = bothAreOurs() ? quorates.getLast() : etcd();
+    return compare(
+        quorates.getFirst().cluster(folder.resolve("ours"), NODES),
+        theirs.cluster(folder.resolve("theirs"), NODES));
+  }
+
+  /// This build, followed by the other build or engine if one was chosen.
+  final List<Contender> quorates() {
+    if (engines) {
+      return List.of(engine("Multi-Paxos", "multi-paxos"), engine("Raft", "raft"));
     }
-    return engines
-        ? compare(engine("Multi-Paxos", folder, "multi-paxos"), engine("Raft", folder, "raft"))
-        : compare(ours(folder), theirs(folder, etcd()));
+    Contender ours = ours(new ComparedServer("Quorate", Quorate.version()), flags());
+    if (baseline == null) {
+      return List.of(ours);
+    }
+    Baseline build = parseOption("--baseline", baseline, Baseline::of);
+    ComparedServer side = new ComparedServer("baseline", build.version());
+    return List.of(ours, new Contender(side, true, build.serverCommand(), flags()));
   }
 
-  private EtcdBinary etcd() {
-    return EtcdBinary.find(etcd).orElseThrow(() -> usageError(missingEtcd()));
+  final Contender etcd() {
+    EtcdBinary binary = EtcdBinary.find(etcd).orElseThrow(() -> usageError(missingEtcd()));
+    ComparedServer side = new ComparedServer("etcd", binary.version());
+    return new Contender(side, false, binary.command(), binary.flags(flags()));
   }
 
-  private MeasuredCluster ours(Path folder) {
-    return ours(
-        new ComparedServer("Quorate", Quorate.version()), folder.resolve("quorate"), flags());
-  }
-
-  private MeasuredCluster engine(String name, Path folder, String word) {
+  private Contender engine(String name, String word) {
     List<String> flags = new ArrayList<>(flags());
     flags.add("--engine=" + word);
-    return ours(new ComparedServer(name, ""), folder.resolve(word), flags);
+    return ours(new ComparedServer(name, ""), flags);
   }
 
-  private static MeasuredCluster ours(ComparedServer side, Path folder, List<String> flags) {
-    return new MeasuredCluster(side, folder, Quorate.command(List.of("server")), flags);
-  }
-
-  private MeasuredCluster theirs(Path folder, EtcdBinary binary) {
-    return new MeasuredCluster(
-        new ComparedServer("etcd", binary.version()),
-        folder.resolve("etcd"),
-        binary.command(),
-        binary.flags(flags()));
-  }
-
-  private MeasuredCluster theirs(Path folder, Baseline build) {
-    return new MeasuredCluster(
-        new ComparedServer("baseline", build.version()),
-        folder.resolve("baseline"),
-        build.serverCommand(),
-        flags());
+  private static Contender ours(ComparedServer side, List<String> flags) {
+    return new Contender(side, true, Quorate.command(List.of("server")), flags);
   }
 
   final boolean hasBaseline() {

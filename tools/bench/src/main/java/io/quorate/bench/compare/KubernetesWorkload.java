@@ -15,18 +15,19 @@ import java.util.Map;
 final class KubernetesWorkload {
   static final int RATE = 200;
   private static final Duration WINDOW = Duration.ofSeconds(30);
-  private static final long INTERVAL_NANOS = 1_000_000_000L / RATE;
+  private static final int WINDOW_UPDATES = RATE * (int) WINDOW.toSeconds();
+  static final long INTERVAL_NANOS = 1_000_000_000L / RATE;
   private static final int WARM_UP_UPDATES = 60_000;
-  private static final int GENERATOR_WARM_UP_UPDATES = 20_000;
+  static final int GENERATOR_WARM_UP_UPDATES = 20_000;
 
   private KubernetesWorkload() {}
 
   /// Lets the JIT compilers of this process compile the load generator, first at full speed and
   /// then at the measured rate.
-  static void warmUpGenerator(MeasuredCluster cluster) throws InterruptedException {
+  static void warmUpGenerator(MeasuredCluster cluster, int updates) throws InterruptedException {
     try (KubernetesLoad load = new KubernetesLoad(cluster.startAfreshWithTls())) {
-      load.warmUp(GENERATOR_WARM_UP_UPDATES);
-      var _ = load.update(5 * RATE, INTERVAL_NANOS);
+      load.warmUp(updates);
+      var _ = load.update(Math.min(updates, 5 * RATE), INTERVAL_NANOS);
     }
   }
 
@@ -38,7 +39,11 @@ final class KubernetesWorkload {
       cluster.peakMegabytes().ifPresent(peak -> sample.put(Metric.coldPeakMegabytes, peak));
       load.warmUp(WARM_UP_UPDATES);
       cluster.awaitIdleDisks();
+      List<ServerProcess> nodes = cluster.cluster().nodes();
+      ThreadTime before = ThreadTime.of(ThreadTime.Kind.NODE, nodes);
       failed += measure(cluster, load, sample, Metric.warmCpuMicros, Metric.warmP99Millis);
+      ThreadTime.of(ThreadTime.Kind.NODE, nodes)
+          .putCostSince(before, WINDOW_UPDATES, Metric.warmNodeThreadsCpuMicros, sample);
       sample.putAll(cluster.memory());
       failed += measureRestart(cluster, load, endpoints, sample);
       sample.put(Metric.failedRequests, (double) failed);
@@ -90,10 +95,9 @@ final class KubernetesWorkload {
       Metric cpu,
       Metric p99)
       throws InterruptedException {
-    int updates = RATE * (int) WINDOW.toSeconds();
     Duration before = cluster.processorTime();
-    LoadLoop.Tally result = load.update(updates, INTERVAL_NANOS);
-    sample.put(cpu, cluster.processorTime().minus(before).toNanos() / 1e3 / updates);
+    LoadLoop.Tally result = load.update(WINDOW_UPDATES, INTERVAL_NANOS);
+    sample.put(cpu, cluster.processorTime().minus(before).toNanos() / 1e3 / WINDOW_UPDATES);
     sample.put(p99, result.latencies().millis(0.99));
     return result.failed();
   }

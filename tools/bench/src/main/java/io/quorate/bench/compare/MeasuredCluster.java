@@ -26,12 +26,16 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// One of the two clusters of a comparison, with measurements from outside of its processes.
+/// One of the clusters of a comparison, with measurements from outside of its processes.
 final class MeasuredCluster {
   /// The default of 2 GiB is too small for long comparisons.
   private static final String QUOTA = "--quota-backend-bytes=" + (8L << 30);
+
+  static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds_count";
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
@@ -46,17 +50,21 @@ final class MeasuredCluster {
 
   private final ComparedServer side;
   private final Path folder;
+  private final int size;
   private final List<String> command;
   private final List<String> flags;
   private final Set<String> warmedUp = new HashSet<>();
   private LocalCluster cluster;
   private int incarnations;
 
-  /// @param folder an empty directory for this cluster
+  /// @param folder an empty directory for this cluster. Clusters with the same parent directory
+  ///   share a certificate
   /// @param command the command that starts a server
-  MeasuredCluster(ComparedServer side, Path folder, List<String> command, List<String> flags) {
+  MeasuredCluster(
+      ComparedServer side, Path folder, int size, List<String> command, List<String> flags) {
     this.side = side;
     this.folder = folder;
+    this.size = size;
     this.command = List.copyOf(command);
     this.flags = Stream.concat(flags.stream(), Stream.of(QUOTA)).toList();
     this.cluster = next();
@@ -74,12 +82,12 @@ final class MeasuredCluster {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new LocalCluster(data, 3, command, flags);
+    return new LocalCluster(data, size, command, flags);
   }
 
   /// Replaces the cluster by a new one with empty directories.
   ///
-  /// @return the time from the start of the three processes until each of them knows its leader
+  /// @return the time from the start of the processes until each of them knows its leader
   Duration startAfresh() {
     replace();
     long start = System.nanoTime();
@@ -100,9 +108,15 @@ final class MeasuredCluster {
 
   /// As [#startAfresh]; see [KubernetesLoad#secure].
   List<Endpoint> startAfreshWithTls() {
+    return startAfreshWithTls(_ -> List.of());
+  }
+
+  /// @param ownFlags of each node, by its index
+  List<Endpoint> startAfreshWithTls(IntFunction<List<String>> ownFlags) {
     replace();
     try {
-      List<Endpoint> endpoints = KubernetesLoad.secure(cluster, folder.resolve("tls"));
+      List<Endpoint> endpoints =
+          KubernetesLoad.secure(cluster, folder.resolveSibling("tls"), ownFlags);
       cluster.start();
       return endpoints;
     } catch (IOException e) {
@@ -112,7 +126,7 @@ final class MeasuredCluster {
 
   /// Stops all nodes, as a service manager does, and starts them again.
   ///
-  /// @return the time from the start of the three processes until each of them has answered a
+  /// @return the time from the start of the processes until each of them has answered a
   ///   linearizable read
   Duration restart() {
     cluster.nodes().forEach(node -> node.signal("TERM"));
@@ -155,14 +169,18 @@ final class MeasuredCluster {
   /// Measures one round of load, with the [BackgroundWork] that it causes.
   Map<Metric, Double> measure(LoadProcess load) throws InterruptedException {
     ServerProcess leader = cluster.leader();
-    OptionalDouble syncsBefore = syncs();
+    Double syncsBefore = syncs();
     List<ProcessNumbers> ioBefore = io();
+    ThreadTime threadsBefore = ThreadTime.of(ThreadTime.Kind.NODE, cluster.nodes());
+    ThreadTime leaderThreadBefore = ThreadTime.of(ThreadTime.Kind.NODE, List.of(leader));
     List<Duration> before = processorTimes();
     LoadReport report = load.measure();
     awaitBackgroundWork();
     List<Duration> after = processorTimes();
+    ThreadTime threads = ThreadTime.of(ThreadTime.Kind.NODE, cluster.nodes());
+    ThreadTime leaderThread = ThreadTime.of(ThreadTime.Kind.NODE, List.of(leader));
     OptionalLong written = writtenSince(ioBefore);
-    OptionalDouble syncsAfter = syncs();
+    Double syncsAfter = syncs();
 
     long requests = Math.max(1, report.succeeded() + report.failed());
     double all = 0;
@@ -178,15 +196,16 @@ final class MeasuredCluster {
     sample.put(Metric.p99Millis, report.latencyMicros().p99() / 1e3);
     sample.put(Metric.nodesCpuMicrosPerRequest, all);
     sample.put(Metric.leaderCpuMicrosPerRequest, ofLeader);
+    threads.putCostSince(threadsBefore, requests, Metric.nodeThreadsCpuMicrosPerRequest, sample);
+    leaderThread.putCostSince(
+        leaderThreadBefore, requests, Metric.leaderThreadCpuMicrosPerRequest, sample);
     sample.put(Metric.clientCpuMicrosPerRequest, report.clientCpuMicrosPerRequest());
     sample.put(Metric.failedRequests, (double) report.failed());
     sample.putAll(memory());
     written.ifPresent(
         bytes -> sample.put(Metric.writtenBytesPerRequest, (double) bytes / requests));
-    if (syncsBefore.isPresent() && syncsAfter.isPresent()) {
-      sample.put(
-          Metric.syncsPerRequest,
-          (syncsAfter.getAsDouble() - syncsBefore.getAsDouble()) / requests);
+    if (syncsBefore != null && syncsAfter != null) {
+      sample.put(Metric.syncsPerRequest, (syncsAfter - syncsBefore) / requests);
     }
     return sample;
   }
@@ -263,25 +282,30 @@ final class MeasuredCluster {
         : OptionalLong.empty();
   }
 
-  /// The number of log syncs of all nodes, from their metrics; empty if a node does not have the
-  /// metric.
-  private OptionalDouble syncs() {
-    double sum = 0;
-    for (ServerProcess node : cluster.nodes()) {
-      OptionalDouble count = syncs(node);
-      if (count.isEmpty()) {
-        return count;
-      }
-      sum += count.getAsDouble();
-    }
-    return OptionalDouble.of(sum);
+  private @Nullable Double syncs() {
+    return counters(Map.of(Metric.syncsPerRequest, SYNCS)).get(Metric.syncsPerRequest);
   }
 
-  private static OptionalDouble syncs(ServerProcess node) {
+  /// Sums up counters of the nodes' metrics. Leaves out those that a node does not report.
+  ///
+  /// @param names of the counters, by the keys of the result
+  Map<Metric, Double> counters(Map<Metric, String> names) {
+    List<MetricsPage> pages = cluster.nodes().stream().map(MeasuredCluster::metrics).toList();
+    Map<Metric, Double> sums = new EnumMap<>(Metric.class);
+    names.forEach((key, name) -> {
+      List<OptionalDouble> counts = pages.stream().map(page -> page.find(name)).toList();
+      if (counts.stream().allMatch(OptionalDouble::isPresent)) {
+        sums.put(key, counts.stream().mapToDouble(OptionalDouble::getAsDouble).sum());
+      }
+    });
+    return sums;
+  }
+
+  private static MetricsPage metrics(ServerProcess node) {
     try {
-      return MetricsPage.of(node.endpoint()).find("etcd_disk_wal_fsync_duration_seconds_count");
-    } catch (IOException e) {
-      return OptionalDouble.empty();
+      return MetricsPage.of(node.endpoint());
+    } catch (IOException _) {
+      return new MetricsPage("");
     }
   }
 }

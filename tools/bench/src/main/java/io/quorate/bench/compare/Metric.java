@@ -2,6 +2,7 @@ package io.quorate.bench.compare;
 
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /// The measurements of a round. The names of the constants are used in JSON.
@@ -10,7 +11,9 @@ enum Metric {
   p50Millis("latency p50, ms", "%,.2f"),
   p99Millis("latency p99, ms", "%,.2f"),
   nodesCpuMicrosPerRequest("CPU of all nodes, us/request", "%,.1f"),
+  nodeThreadsCpuMicrosPerRequest("  of the threads that own the replicas", "%,.1f"),
   leaderCpuMicrosPerRequest("CPU of the leader, us/request", "%,.1f"),
+  leaderThreadCpuMicrosPerRequest("  of the thread that owns its replicas", "%,.1f"),
   clientCpuMicrosPerRequest("CPU of the load generator, us/request", "%,.1f"),
   residentMegabytes("memory of all nodes, MB", "%,.0f"),
   ownMegabytes("  without pages of mapped files, MB", "%,.0f"),
@@ -30,6 +33,7 @@ enum Metric {
   coldP99Millis("  latency p99, ms", "%,.1f"),
   coldPeakMegabytes("  peak memory of all nodes, MB", "%,.0f"),
   warmCpuMicros("after a warm-up: CPU of all nodes, us/update", "%,.0f"),
+  warmNodeThreadsCpuMicros("  of the threads that own the replicas", "%,.0f"),
   warmP99Millis("  latency p99, ms", "%,.1f"),
   memberRestartSeconds("a follower restarts under load: ready after, s", "%,.2f"),
   memberRestartCpuMicros("  until 30 s later: CPU of all nodes, us/update", "%,.0f"),
@@ -38,7 +42,26 @@ enum Metric {
   promptUpdatesPerSecond(
       "p99 below " + NodeLeaseWorkload.P99_MILLIS_MAX + " ms with a compaction, updates/s",
       "%,.0f"),
-  promptP99Millis("  p99 at 1,000 updates/s, ms", "%,.1f");
+  promptP99Millis("  p99 at 1,000 updates/s, ms", "%,.1f"),
+  updateCpuMicros("CPU of all nodes, us/update", "%,.0f"),
+  compilersCpuMicros("  of the JIT compilers", "%,.0f"),
+  busyUpdatesPerSecond("the busy tenant, updates/s", "%,.0f"),
+  snapshots("snapshots of all nodes, per round", "%,.0f"),
+  forwardedPerUpdate("forwarded calls, per update", "%,.2f"),
+  eventsPerUpdate("watch events, per update", "%,.2f"),
+  overallCpuMicros("all rounds together: CPU, us/update", "%,.0f"),
+  overallP50Millis("  latency p50, ms", "%,.2f"),
+  overallP99Millis("  latency p99, ms", "%,.2f"),
+  firstCpuMicros("before the warm-up: CPU, us/update", "%,.0f"),
+  firstP50Millis("  latency p50, ms", "%,.2f"),
+  firstP99Millis("  latency p99, ms", "%,.2f"),
+  putMillis("a put, ms", "%,.2f"),
+  creationMillis("creating a keyspace and its first put, ms", "%,.1f"),
+  creationInPuts("  divided by a put", "%,.1f"),
+  interruptedGroups("a node crashes: active keyspaces that it led", "%,.0f"),
+  medianInterruptionMillis("  median time without writes, ms", "%,.0f"),
+  longestInterruptionMillis("  longest, ms", "%,.0f"),
+  allWritableSeconds("all nodes restart: each keyspace written after, s", "%,.2f");
 
   /// The metrics of a round of load.
   static final Set<Metric> OF_LOAD =
@@ -52,6 +75,33 @@ enum Metric {
 
   /// The metrics of [NodeLeaseWorkload].
   static final Set<Metric> OF_NODE_LEASES = withMemory(mostUpdatesPerSecond, promptP99Millis);
+
+  /// The metrics of [ActiveTenants].
+  static final List<Metric> OF_ACTIVE_TENANTS =
+      List.of(
+          updateCpuMicros,
+          nodeThreadsCpuMicrosPerRequest,
+          compilersCpuMicros,
+          p50Millis,
+          p99Millis,
+          busyUpdatesPerSecond,
+          residentMegabytes,
+          ownMegabytes,
+          syncsPerRequest,
+          snapshots,
+          forwardedPerUpdate,
+          eventsPerUpdate,
+          overallCpuMicros,
+          overallP50Millis,
+          overallP99Millis,
+          firstCpuMicros,
+          firstP50Millis,
+          firstP99Millis,
+          failedRequests);
+
+  /// The metrics of [TenantStarts].
+  static final List<Metric> OF_TENANT_STARTS =
+      List.copyOf(EnumSet.range(putMillis, allWritableSeconds));
 
   private final String label;
   private final String format;

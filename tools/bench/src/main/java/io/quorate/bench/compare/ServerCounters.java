@@ -10,7 +10,7 @@ import java.util.List;
 
 /// What a server has spent since its start.
 record ServerCounters(
-    Duration processorTime, CompilerTime compilerTime, double storedBytes, double logSyncs) {
+    Duration processorTime, ThreadTime compilerTime, double storedBytes, double logSyncs) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// In the order of the cluster's nodes.
@@ -21,7 +21,7 @@ record ServerCounters(
       counters.add(
           new ServerCounters(
               server.processorTime(),
-              CompilerTime.of(server.pid()),
+              ThreadTime.of(ThreadTime.Kind.COMPILER, List.of(server)),
               bytesOfAllKeyspaces(metrics),
               metrics.value("etcd_disk_wal_fsync_duration_seconds_count")));
     }

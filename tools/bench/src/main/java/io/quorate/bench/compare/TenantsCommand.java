@@ -1,86 +1,175 @@
 package io.quorate.bench.compare;
 
-import io.quorate.bytes.Bytes;
-import io.quorate.cli.Table;
-import io.quorate.client.EtcdClient;
-import io.quorate.client.KeyRange;
-import io.quorate.client.KeyspaceOptions;
-import io.quorate.client.Op;
-import io.quorate.client.Txn;
-import io.quorate.testkit.ServerProcess;
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate bench tenants`: measures what small tenants cost while they are idle.
+/// `quorate bench tenants`: measures what many small tenants cost.
 @Command(
     name = "tenants",
-    header = "Compares many idle tenants with one etcd cluster.",
+    header = "Compares many tenants with one, and with etcd.",
     description = {
       "",
-      "Starts three nodes of each on this machine. A tenant has 500 values of 2 KiB, and one"
+      "idle starts three nodes of each on this machine. A tenant has 500 values of 2 KiB, and one"
           + " connection with 50 watches. Quorate gets a keyspace for each tenant, and etcd gets"
-          + " one tenant. Then measures processor time and memory while no requests are sent."
+          + " one tenant. Then it measures processor time and memory while no requests are sent.",
+      "",
+      "The other workloads start a cluster with mTLS for one tenant, and one for each number in"
+          + " --tenants. etcd gets a prefix for each tenant. The clusters take turns. --baseline"
+          + " and --engines replace etcd, unless --etcd is given, too.",
+      "",
+      "active spreads 200 compare-and-swaps of 6 KB a second over the tenants of three nodes, with a"
+          + " read for every fourth. Each tenant watches at each node.",
+      "",
+      "reference sends the same load to five nodes in three zones. Each tenant has three replicas,"
+          + " a bound user, its own connections and a lease. Nodes without a replica forward.",
+      "",
+      "busy adds a tenant to active that updates as fast as it can. The latency is that of the others.",
+      "",
+      "starts measures the creation of a keyspace, the crash of a node that leads up to 100 active"
+          + " keyspaces, and the restart of all nodes, next to an empty cluster and without etcd."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  quorate bench tenants --workload active --tenants 300,1000",
+      "  quorate bench tenants --workload active --alone --cpu-limit 1.25",
+      "  quorate bench tenants --workload starts --baseline ../old/bin/quorate",
+      "",
+      "Exit codes: 0 measured; 1 a check of --cpu-limit failed; 64 invalid options."
     })
 public final class TenantsCommand extends ComparisonCommand {
-  private static final int RESOURCES = 50;
-  private static final int OBJECTS_PER_TXN = 100;
-  private static final int OBJECTS = 500;
-  private static final int OBJECT_BYTES = 2048;
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final int IDLE_SECONDS = 60;
+  private static final int ROUND_SECONDS = 15;
+  private static final String NO_BUDGET = "none";
+
+  @Option(
+      names = "--workload",
+      paramLabel = "NAME",
+      description = "idle, active, reference, busy or starts (default: ${DEFAULT-VALUE}).")
+  private String workloadName = "idle";
 
   @Option(
       names = "--tenants",
       paramLabel = "N",
-      description = "Number of tenants (default: ${DEFAULT-VALUE}).")
-  private int tenants = 100;
+      split = ",",
+      description =
+          "Numbers of tenants; only one for idle (default: 100 for idle, 300 for active and"
+              + " reference, 999 for busy, 990 for starts).")
+  private @Nullable List<Integer> tenants;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       description =
-          "Duration of the measurement, and of the pause before it (default: ${DEFAULT-VALUE}).")
-  private int seconds = 60;
+          "Duration of a round (default: "
+              + ROUND_SECONDS
+              + "). For idle, that of the measurement and of the pause before it (default: "
+              + IDLE_SECONDS
+              + ").")
+  private @Nullable Integer seconds;
 
-  /// The cost of three nodes together.
-  ///
-  /// @param cpuPercent of one processor
-  /// @param memory empty on systems that do not tell
-  record IdleCost(
-      ComparedServer server, int tenants, double cpuPercent, Map<Metric, Double> memory) {}
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Rounds for each cluster (default: ${DEFAULT-VALUE}).")
+  private int rounds = 4;
 
-  record TenantsReport(IdleCost ours, IdleCost theirs) implements Report {
-    @Override
-    public void print(PrintWriter out) {
-      out.printf("%s and %s, three idle nodes each.%n", ours.server, theirs.server);
-      Table table = ComparedServer.table("", ours.server, theirs.server);
-      addRow(table, "tenants", "%,.0f", ours.tenants, theirs.tenants);
-      addRow(
-          table, "CPU of all nodes, % of a processor", "%.1f", ours.cpuPercent, theirs.cpuPercent);
-      ours.memory.forEach((metric, value) ->
-          addRow(table, metric.label(), "%,.0f", value, theirs.memory.getOrDefault(metric, 0.0)));
-      table.print(out);
-    }
+  @Option(
+      names = "--warm-up",
+      paramLabel = "N",
+      description =
+          "Unmeasured updates of each cluster, after one round on cold servers (default: ${DEFAULT-VALUE}).")
+  private int warmUp = 30_000;
 
-    private static void addRow(Table table, String label, String format, double our, double their) {
-      table.row(
-          label,
-          format.formatted(our),
-          format.formatted(their),
-          their > 0 ? Metric.ratio(our / their) : "-");
-    }
-  }
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      description =
+          "QUORATE_MEMORY of the servers, or " + NO_BUDGET + " (default: ${DEFAULT-VALUE}).")
+  private String memory = "1g";
+
+  @Option(names = "--alone", description = "Do not compare with etcd.")
+  private boolean alone;
+
+  @Option(
+      names = "--cpu-limit",
+      paramLabel = "RATIO",
+      description =
+          "Exit with 1 if a number of tenants takes more than RATIO times the CPU per update of one"
+              + " tenant, over all rounds, or if a request to this build failed.")
+  private @Nullable Double cpuLimit;
+
+  private TenantWorkload workload = TenantWorkload.IDLE;
 
   @Override
   void check() {
-    requireAtLeast(1, "--tenants", tenants);
-    requireAtLeast(1, "--seconds", seconds);
+    workload = parseName("--workload", workloadName, TenantWorkload.values(), TenantWorkload::word);
+    for (String option : optionsWithoutMeaning()) {
+      if (optionsGiven().contains(option)) {
+        throw usageError("%s does not apply to --workload %s".formatted(option, workloadName));
+      }
+    }
+    checkTenants();
+    requireAtLeast(1, "--seconds", seconds());
+    requireAtLeast(1, "--rounds", rounds);
+    requireAtLeast(0, "--warm-up", warmUp);
+    if (cpuLimit != null && !(cpuLimit > 0 && Double.isFinite(cpuLimit))) {
+      throw usageError(
+          "--cpu-limit %s is invalid: expected a ratio such as 1.25".formatted(cpuLimit));
+    }
+    if (cpuLimit != null && tenants().stream().allMatch(count -> count == 1)) {
+      throw usageError("--cpu-limit compares with one tenant, so --tenants needs a higher number");
+    }
+  }
+
+  private List<String> optionsWithoutMeaning() {
+    return switch (workload) {
+      case IDLE -> List.of("--rounds", "--warm-up", "--memory", "--alone", "--cpu-limit");
+      case ACTIVE, REFERENCE, BUSY -> List.of();
+      case STARTS -> List.of("--seconds", "--warm-up", "--etcd", "--cpu-limit");
+    };
+  }
+
+  private void checkTenants() {
+    if (tenants().isEmpty()) {
+      throw usageError("--tenants needs a number");
+    }
+    if (workload == TenantWorkload.IDLE && tenants().size() > 1) {
+      throw usageError("--workload idle takes one number in --tenants");
+    }
+    for (int count : tenants()) {
+      requireAtLeast(1, "--tenants", count);
+      if (count > workload.tenantsMax()) {
+        throw usageError(
+            "--tenants %d is too large for --workload %s: the maximum is %d"
+                .formatted(count, workloadName, workload.tenantsMax()));
+      }
+    }
+  }
+
+  private List<Integer> tenants() {
+    return Objects.requireNonNullElse(tenants, List.of(workload.defaultTenants()));
+  }
+
+  private int seconds() {
+    return Objects.requireNonNullElse(
+        seconds, workload == TenantWorkload.IDLE ? IDLE_SECONDS : ROUND_SECONDS);
+  }
+
+  @Override
+  List<String> exclusiveOptions() {
+    if (workload == TenantWorkload.IDLE) {
+      return super.exclusiveOptions();
+    }
+    return alone
+        ? List.of("--alone", "--baseline", "--engines", "--etcd")
+        : List.of("--baseline", "--engines");
   }
 
   @Override
@@ -89,77 +178,34 @@ public final class TenantsCommand extends ComparisonCommand {
   }
 
   @Override
-  TenantsReport compare(MeasuredCluster ours, MeasuredCluster theirs) throws InterruptedException {
-    List<EtcdClient> clients = new ArrayList<>();
-    try {
-      startWithKeyspaces(ours, clients);
-      if (bothAreOurs()) {
-        startWithKeyspaces(theirs, clients);
-      } else {
-        theirs.startAfresh();
-        clients.add(connect(theirs, 0));
-        fillAndWatch(clients.getLast());
-      }
-      say("the tenants are idle; the result follows in %d s", 2L * seconds);
-      Thread.sleep(Duration.ofSeconds(seconds));
-      Duration ourTime = ours.processorTime();
-      Duration theirTime = theirs.processorTime();
-      Thread.sleep(Duration.ofSeconds(seconds));
-      return new TenantsReport(
-          costSince(ourTime, ours, tenants),
-          costSince(theirTime, theirs, bothAreOurs() ? tenants : 1));
-    } finally {
-      clients.forEach(EtcdClient::close);
+  Report compareIn(Path folder) throws IOException, InterruptedException {
+    if (workload == TenantWorkload.IDLE) {
+      return super.compareIn(folder);
     }
+    var setting =
+        new TenantComparison.Setting(
+            workload,
+            Runtime.getRuntime().availableProcessors(),
+            rounds,
+            seconds(),
+            warmUp,
+            memory,
+            cpuLimit);
+    return new TenantRun(setting, tenants(), folder, err()::println).compare(contenders());
   }
 
-  /// The keyspaces have a number of replicas, so that the planner's cost counts. Another build may
-  /// lack that option.
-  ///
-  /// @param clients gets the open client of each tenant
-  private void startWithKeyspaces(MeasuredCluster cluster, List<EtcdClient> clients) {
-    cluster.startAfresh();
-    KeyspaceOptions options =
-        hasBaseline() ? KeyspaceOptions.NONE : KeyspaceOptions.NONE.withReplicas(3);
-    for (int tenant = 1; tenant <= tenants; tenant++) {
-      EtcdClient client = connect(cluster, tenant);
-      clients.add(client);
-      client.keyspaceAdmin().create("tenant-" + tenant, options);
-      fillAndWatch(client.inKeyspace("tenant-" + tenant));
-    }
+  private List<Contender> contenders() {
+    boolean hasEtcd =
+        optionsGiven().contains("--etcd")
+            || !(alone || bothAreOurs() || workload == TenantWorkload.STARTS);
+    return Stream.concat(quorates().stream(), hasEtcd ? Stream.of(etcd()) : Stream.empty())
+        .map(contender -> contender.withMemory(memory.equals(NO_BUDGET) ? "" : memory))
+        .toList();
   }
 
-  private static EtcdClient connect(MeasuredCluster cluster, int tenant) {
-    List<ServerProcess> nodes = cluster.cluster().nodes();
-    return EtcdClient.of(nodes.get(tenant % nodes.size()).endpoint(), TIMEOUT);
-  }
-
-  /// The watches end with the client.
-  private static void fillAndWatch(EtcdClient tenant) {
-    for (int first = 0; first < OBJECTS; first += OBJECTS_PER_TXN) {
-      Op[] puts =
-          IntStream.range(first, first + OBJECTS_PER_TXN)
-              .mapToObj(TenantsCommand::putObject)
-              .toArray(Op[]::new);
-      var _ = tenant.txn(Txn.when().then(puts)).orElseThrow();
-    }
-    for (int resource = 0; resource < RESOURCES; resource++) {
-      var _ = tenant.watch(KeyRange.prefix(Bytes.utf8(prefix(resource))));
-    }
-  }
-
-  private static Op putObject(int number) {
-    byte[] value = new byte[OBJECT_BYTES];
-    ThreadLocalRandom.current().nextBytes(value);
-    return Op.put(Bytes.utf8(prefix(number % RESOURCES) + number), Bytes.wrap(value));
-  }
-
-  private static String prefix(int resource) {
-    return "/registry/resource-" + resource + "/";
-  }
-
-  private IdleCost costSince(Duration processorTime, MeasuredCluster cluster, int tenantCount) {
-    double percent = cluster.processorTime().minus(processorTime).toMillis() / 10.0 / seconds;
-    return new IdleCost(cluster.side(), tenantCount, percent, cluster.memory());
+  @Override
+  Report compare(MeasuredCluster ours, MeasuredCluster theirs) throws InterruptedException {
+    return new IdleTenants(tenants().getFirst(), seconds(), hasBaseline())
+        .compare(ours, theirs, bothAreOurs(), err()::println);
   }
 }

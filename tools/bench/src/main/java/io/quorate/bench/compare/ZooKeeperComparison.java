@@ -67,6 +67,7 @@ final class ZooKeeperComparison {
     try (ZooKeeperLoad load =
         new ZooKeeperLoad(servers.endpoints(), workload.connections(), valueSize)) {
       Duration before = servers.processorTime();
+      ThreadTime threadsBefore = ThreadTime.of(ThreadTime.Kind.NODE, servers.nodes());
       LoadReport report =
           LoadReport.measure(
               workload.name(),
@@ -81,6 +82,8 @@ final class ZooKeeperComparison {
       sample.put(Metric.p50Millis, report.latencyMicros().p50() / 1e3);
       sample.put(Metric.p99Millis, report.latencyMicros().p99() / 1e3);
       sample.put(Metric.nodesCpuMicrosPerRequest, used.toNanos() / 1e3 / requests);
+      ThreadTime.of(ThreadTime.Kind.NODE, servers.nodes())
+          .putCostSince(threadsBefore, requests, Metric.nodeThreadsCpuMicrosPerRequest, sample);
       sample.put(Metric.clientCpuMicrosPerRequest, report.clientCpuMicrosPerRequest());
       return sample;
     }

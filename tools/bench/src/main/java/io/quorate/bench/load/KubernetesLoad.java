@@ -16,6 +16,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchOptions;
+import io.quorate.client.WatchResult;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.SelfSigned;
 import io.quorate.net.tls.Tls;
@@ -34,10 +35,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /// What kube-apiservers ask of their store: each member has a client with a certificate, which
-/// watches all objects with their previous values, and updates some by compare-and-swap.
+/// watches all objects with their previous values, and updates some by compare-and-swap. The
+/// objects may belong to several [Tenant]s.
 public final class KubernetesLoad implements AutoCloseable {
   /// The objects that are updated.
   ///
@@ -56,41 +60,121 @@ public final class KubernetesLoad implements AutoCloseable {
   private static final int PAGES = 4;
   private static final int PAGE_OBJECTS = 50;
 
-  private final List<EtcdClient> clients = new CopyOnWriteArrayList<>();
+  /// The clients of one member.
+  private record Member(EtcdClient shared, List<EtcdClient> byTenant) {
+    void close() {
+      byTenant.forEach(EtcdClient::close);
+      shared.close();
+    }
+  }
+
+  private final List<Member> members = new CopyOnWriteArrayList<>();
   private final Resource resource;
+  private final List<Tenant> tenants;
   private final AtomicLongArray revisions;
   private final SplittableRandom random = new SplittableRandom(1);
+  private final LongAdder events = new LongAdder();
+  private final LongAdder otherFailures = new LongAdder();
 
   public KubernetesLoad(List<Endpoint> endpoints) {
     this(endpoints, Resource.PODS);
   }
 
   public KubernetesLoad(List<Endpoint> endpoints, Resource resource) {
-    this.resource = resource;
-    this.revisions = new AtomicLongArray(resource.objects());
+    this(resource, List.of(Tenant.DEFAULT));
     endpoints.forEach(this::connect);
   }
 
-  /// Adds the client of a member. May be called during updates.
-  public void connect(Endpoint member) {
-    EtcdClient client = EtcdClient.of(member, TIMEOUT);
-    follow(client.watch(objects(), WatchOptions.DEFAULT.withPrevious()));
-    clients.add(client);
+  private KubernetesLoad(Resource resource, List<Tenant> tenants) {
+    this.resource = resource;
+    this.tenants = List.copyOf(tenants);
+    this.revisions = new AtomicLongArray(resource.objects());
   }
 
-  /// Closes the client of a member. Must not be called during updates.
+  /// A load whose pods are dealt out to these tenants. It has no members yet; see [#connect].
+  public static KubernetesLoad ofTenants(List<Tenant> tenants) {
+    return new KubernetesLoad(Resource.PODS, tenants);
+  }
+
+  /// Adds the clients of a member, with a watcher for each tenant. May be called during updates.
+  public void connect(Endpoint member) {
+    EtcdClient shared = EtcdClient.of(member, TIMEOUT);
+    members.add(
+        new Member(
+            shared,
+            Concurrently.map(
+                tenants,
+                tenant -> {
+                  EtcdClient client = tenant.client(member, shared, TIMEOUT);
+                  follow(client.watch(objects(tenant), WatchOptions.DEFAULT.withPrevious()));
+                  return client;
+                })));
+  }
+
+  /// Closes the clients of a member. Must not be called during updates.
   ///
   /// @param index of the member, in the order in which the members were connected
   public void disconnect(int index) {
-    clients.remove(index).close();
+    members.remove(index).close();
   }
 
-  private KeyRange objects() {
-    return KeyRange.prefix(Bytes.utf8(resource.prefix()));
+  private KeyRange objects(Tenant tenant) {
+    return KeyRange.prefix(Bytes.utf8(tenant.prefix() + resource.prefix()));
   }
 
-  private static void follow(Watch watch) {
-    var _ = watch.nextAsync().thenRunAsync(() -> follow(watch));
+  private void follow(Watch watch) {
+    var _ =
+        watch
+            .nextAsync()
+            .whenCompleteAsync((result, failure) -> {
+              if (failure != null) {
+                otherFailures.increment();
+                return;
+              }
+              if (result instanceof WatchResult.Changed changed) {
+                events.add(changed.events().size());
+              }
+              follow(watch);
+            });
+  }
+
+  /// How many events all watchers have received.
+  public long events() {
+    return events.sum();
+  }
+
+  /// How many reads and grants of leases have failed, and how many watches have ended.
+  public long otherFailures() {
+    return otherFailures.sum();
+  }
+
+  /// Grants leases to the tenants in turn, each with a key. They are renewed until they are closed.
+  ///
+  /// @param period the grants are spread over this time
+  public List<Lease> holdLeases(int count, Duration ttl, Duration period)
+      throws InterruptedException {
+    List<Lease> leases = new CopyOnWriteArrayList<>();
+    LoadLoop.Tally tally = new LoadLoop.Tally();
+    LoadLoop.open(
+            new LoadLoop.Rate(period.toNanos() / count, count, resource.outstandingMax()),
+            number -> grantLease((int) number, ttl, leases),
+            tally)
+        .await();
+    otherFailures.add(tally.failed());
+    return leases;
+  }
+
+  private CompletableFuture<Boolean> grantLease(int number, Duration ttl, List<Lease> leases) {
+    int tenant = number % tenants.size();
+    EtcdClient client = members.get(number % members.size()).byTenant().get(tenant);
+    Bytes key = Bytes.utf8(tenants.get(tenant).prefix() + "/registry/masterleases/" + number);
+    return client
+        .leaseAsync(ttl)
+        .thenCompose(lease -> {
+          leases.add(lease);
+          return client.putAsync(key, key, lease);
+        })
+        .thenApply(outcome -> outcome instanceof Outcome.Done);
   }
 
   /// Gives the nodes of a cluster that was not started yet mTLS between each other, and on a second
@@ -99,6 +183,15 @@ public final class KubernetesLoad implements AutoCloseable {
   /// @param folder for the certificate
   /// @return these ports
   public static List<Endpoint> secure(LocalCluster cluster, Path folder) throws IOException {
+    return secure(cluster, folder, _ -> List.of());
+  }
+
+  /// As [#secure(LocalCluster, Path)]. These ports are not advertised, so clients stay with their
+  /// member even if it forwards their calls.
+  ///
+  /// @param ownFlags further flags of each node, by its index
+  public static List<Endpoint> secure(
+      LocalCluster cluster, Path folder, IntFunction<List<String>> ownFlags) throws IOException {
     KeyPairFiles files = SelfSigned.in(folder, List.of("127.0.0.1"), 1);
     Tls tls;
     try {
@@ -114,8 +207,8 @@ public final class KubernetesLoad implements AutoCloseable {
     for (ServerProcess node : cluster.nodes()) {
       Endpoint secure =
           new Endpoint("127.0.0.1", LocalCluster.freePorts(1).getFirst()).withTls(tls);
+      List<String> flags = new ArrayList<>(ownFlags.apply(endpoints.size()));
       endpoints.add(secure);
-      List<String> flags = new ArrayList<>();
       flags.add("--listen-client-urls=http://%s,%s".formatted(node.endpoint(), secure));
       flags.add("--listen-peer-urls=" + securePeerUrl(node));
       flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
@@ -156,18 +249,21 @@ public final class KubernetesLoad implements AutoCloseable {
   }
 
   /// Makes the API server's rarer requests at each member: it counts the objects, lists some in
-  /// pages of one revision, and creates and deletes an event with a lease. Then it compacts.
+  /// pages of one revision, and creates and deletes an event with a lease. Then it compacts. Only
+  /// the first tenant makes them.
   public void sendRareRequests() {
-    Bytes event = Bytes.utf8("/registry/events/default/event");
-    for (EtcdClient client : clients) {
+    Tenant tenant = tenants.getFirst();
+    Bytes event = Bytes.utf8(tenant.prefix() + "/registry/events/default/event");
+    for (Member member : members) {
+      EtcdClient client = member.byTenant().getFirst();
       long revision =
           client
-              .get(objects(), ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT))
+              .get(objects(tenant), ReadOptions.DEFAULT.withContent(ReadOptions.Content.COUNT))
               .revision();
       for (int page = 0; page < PAGES; page++) {
         var _ =
             client.get(
-                KeyRange.prefix(Bytes.utf8(resource.prefix() + "object-" + page)),
+                KeyRange.prefix(key(tenant, page)),
                 ReadOptions.DEFAULT.atRevision(revision).withLimit(PAGE_OBJECTS));
       }
       try (Lease lease = client.lease(Duration.ofMinutes(1))) {
@@ -184,22 +280,31 @@ public final class KubernetesLoad implements AutoCloseable {
     compact();
   }
 
-  /// Discards the history, as the API server does every five minutes.
+  /// Discards the history of the first tenant, as the API server does every five minutes.
   public void compact() {
-    EtcdClient client = clients.getFirst();
+    EtcdClient client = members.getFirst().byTenant().getFirst();
     if (!(client.compact(client.status().revision()) instanceof Outcome.Done<?>)) {
       throw new CheckFailedException("the cluster did not compact its history");
     }
   }
 
+  private Bytes key(Tenant tenant, int object) {
+    return Bytes.utf8(tenant.prefix() + resource.prefix() + "object-" + object);
+  }
+
   private CompletableFuture<Boolean> update(long sent) {
-    EtcdClient client = clients.get((int) (sent % clients.size()));
     int number = (int) (sent * 7919 % resource.objects());
-    Bytes key = Bytes.utf8(resource.prefix() + "object-" + number);
+    int tenant = number % tenants.size();
+    // In turns, a tenant would always meet the same member, which may never or always forward.
+    EtcdClient client = members.get(random.nextInt(members.size())).byTenant().get(tenant);
+    Bytes key = key(tenants.get(tenant), number);
     byte[] value = new byte[resource.objectBytes()];
     random.nextBytes(value);
     if (sent % resource.updatesPerRead() == 0) {
-      var _ = client.getAsync(key, ReadLevel.LINEARIZABLE);
+      var _ =
+          client
+              .getAsync(key, ReadLevel.LINEARIZABLE)
+              .whenComplete((_, failure) -> otherFailures.add(failure == null ? 0 : 1));
     }
     Txn txn =
         Txn.when(Compare.modRevision(key, Compare.Relation.EQUAL, revisions.get(number)))
@@ -218,6 +323,6 @@ public final class KubernetesLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.forEach(EtcdClient::close);
+    members.forEach(Member::close);
   }
 }

@@ -11,6 +11,10 @@ public record LatencySample(List<Long> ascending) {
     return new LatencySample(measured.stream().sorted().toList());
   }
 
+  public static LatencySample merge(List<LatencySample> samples) {
+    return of(samples.stream().flatMap(sample -> sample.ascending.stream()).toList());
+  }
+
   public int count() {
     return ascending.size();
   }

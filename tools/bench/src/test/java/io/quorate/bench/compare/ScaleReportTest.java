@@ -7,9 +7,7 @@ import io.quorate.bench.compare.ScaleReport.Round;
 import io.quorate.bench.compare.ScaleReport.ServerCost;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScaleReportTest {
@@ -37,21 +35,5 @@ class ScaleReportTest {
 
   private static Cluster cluster(ServerCost... servers) {
     return new Cluster(servers.length, 1, 1, List.of(new Round(1, 0, List.of(servers))));
-  }
-
-  @Test
-  void only_compiler_threads_have_compiler_time() {
-    String numbers = " S 1 7 7 0 -1 4194368 900 0 0 0 250 30 0 0 20 0 31 0";
-
-    assertThat(CompilerTime.parseTicks("9 (C2 CompilerThre)" + numbers)).isEqualTo(280);
-    assertThat(CompilerTime.parseTicks("9 (GC Thread#0)" + numbers)).isZero();
-  }
-
-  @Test
-  void a_compiler_thread_that_ends_takes_no_time_back() {
-    var before = new CompilerTime(Map.of(Path.of("stays"), 10L, Path.of("ends"), 500L));
-    var after = new CompilerTime(Map.of(Path.of("stays"), 13L, Path.of("begins"), 2L));
-
-    assertThat(after.since(before)).hasMillis(50);
   }
 }

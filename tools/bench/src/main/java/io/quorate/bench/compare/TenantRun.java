@@ -1,0 +1,123 @@
+package io.quorate.bench.compare;
+
+import io.quorate.bench.load.LoadProcess.Measurement;
+import io.quorate.bench.load.Quantiles;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Runs a [TenantWorkload] on a cluster for each server and number of tenants. All clusters stay up
+/// and take turns.
+final class TenantRun {
+  /// The load generator needs this part of the servers' warm-up.
+  private static final int GENERATOR_WARM_UP_DIVISOR = 3;
+
+  private final TenantComparison.Setting setting;
+  private final List<Integer> tenantCounts;
+  private final Path folder;
+  private final Consumer<String> progress;
+  private final List<Side> sides = new ArrayList<>();
+
+  private record Side(
+      ComparedServer server, int tenants, TenantCluster cluster, List<Map<Metric, Double>> rounds) {
+    String name() {
+      return "%s with %d tenant%s".formatted(server.name(), tenants, tenants == 1 ? "" : "s");
+    }
+
+    TenantComparison.Side result() {
+      Map<Metric, Quantiles> figures = Rounds.spreads(rounds);
+      figures.putAll(Rounds.spreads(List.of(cluster.totals())));
+      return new TenantComparison.Side(server, tenants, figures);
+    }
+  }
+
+  /// @param folder for the data of all servers
+  TenantRun(
+      TenantComparison.Setting setting,
+      List<Integer> tenantCounts,
+      Path folder,
+      Consumer<String> progress) {
+    this.setting = setting;
+    this.tenantCounts = tenantCounts;
+    this.folder = folder;
+    this.progress = progress;
+  }
+
+  /// @param contenders our server first
+  TenantComparison compare(List<Contender> contenders) throws InterruptedException {
+    try {
+      warmUpGenerator(contenders.getFirst());
+      for (Contender contender : contenders) {
+        for (int tenants : tenantCountsOf(contender)) {
+          prepare(contender, tenants);
+        }
+      }
+      for (int round = 1; round <= setting.rounds(); round++) {
+        int number = round;
+        Rounds.inTurns(
+            round,
+            sides.stream().<Measurement<?>>map(side -> () -> measure(side, number)).toList());
+      }
+      return TenantComparison.of(setting, sides.stream().map(Side::result).toList());
+    } finally {
+      sides.forEach(side -> side.cluster().close());
+    }
+  }
+
+  /// Otherwise the first cluster alone would be measured with a cold load generator.
+  private void warmUpGenerator(Contender contender) throws InterruptedException {
+    int updates = setting.warmUpUpdates() / GENERATOR_WARM_UP_DIVISOR;
+    if (updates > 0 && setting.workload() != TenantWorkload.STARTS) {
+      progress.accept("warming up the load generator");
+      MeasuredCluster cluster = contender.cluster(folder.resolve("generator"), 1);
+      KubernetesWorkload.warmUpGenerator(cluster, updates);
+      cluster.stop();
+    }
+  }
+
+  /// etcd is only compared with our clusters of as many tenants.
+  private List<Integer> tenantCountsOf(Contender contender) {
+    Stream<Integer> fewest =
+        contender.isQuorate() ? Stream.of(setting.workload().fewestTenants()) : Stream.empty();
+    return Stream.concat(fewest, tenantCounts.stream()).distinct().sorted().toList();
+  }
+
+  private void prepare(Contender contender, int tenants) throws InterruptedException {
+    TenantWorkload workload = setting.workload();
+    MeasuredCluster measured =
+        contender.cluster(folder.resolve("side-" + sides.size()), workload.members());
+    var settings =
+        new ActiveTenants.Settings(workload, setting.seconds(), Collections.max(tenantCounts));
+    TenantCluster cluster =
+        workload == TenantWorkload.STARTS
+            ? new TenantStarts(measured, tenants)
+            : new ActiveTenants(measured, contender.isQuorate(), tenants, settings);
+    Side side = new Side(contender.side(), tenants, cluster, new ArrayList<>());
+    sides.add(side);
+    progress.accept(side.name() + ": starting");
+    long begun = System.nanoTime();
+    cluster.start();
+    progress.accept(
+        "%s: set up after %.0f s".formatted(side.name(), (System.nanoTime() - begun) / 1e9));
+    cluster.warmUp(setting.warmUpUpdates());
+  }
+
+  private Map<Metric, Double> measure(Side side, int round) throws InterruptedException {
+    Map<Metric, Double> sample = side.cluster().measureRound();
+    side.rounds().add(sample);
+    progress.accept(
+        "round %d of %d: %s: %s".formatted(round, setting.rounds(), side.name(), summary(sample)));
+    return sample;
+  }
+
+  private String summary(Map<Metric, Double> sample) {
+    return setting.workload() == TenantWorkload.STARTS
+        ? "restart in %.1f s".formatted(sample.get(Metric.allWritableSeconds))
+        : "%,.0f us of CPU per update, p99 %,.1f ms"
+            .formatted(sample.get(Metric.updateCpuMicros), sample.get(Metric.p99Millis));
+  }
+}

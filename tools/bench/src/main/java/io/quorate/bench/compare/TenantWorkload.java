@@ -1,0 +1,67 @@
+package io.quorate.bench.compare;
+
+import java.util.List;
+import java.util.Locale;
+
+/// The workloads of `quorate bench tenants`.
+enum TenantWorkload {
+  /// See [IdleTenants].
+  IDLE(100, "three idle nodes", List.of()),
+
+  /// See [ActiveTenants], also for the next two.
+  ACTIVE(300, "three nodes, mTLS, 200 updates/s of 6 KB", Metric.OF_ACTIVE_TENANTS),
+  REFERENCE(
+      300,
+      "five nodes in three zones, mTLS, logins, leases, 200 updates/s of 6 KB",
+      Metric.OF_ACTIVE_TENANTS),
+  BUSY(
+      TenantSetup.KEYSPACES_MAX - 1,
+      "three nodes, mTLS, 200 updates/s of 6 KB beside one more tenant at full speed",
+      Metric.OF_ACTIVE_TENANTS),
+
+  /// See [TenantStarts].
+  STARTS(990, "three nodes, mTLS", Metric.OF_TENANT_STARTS);
+
+  private final int defaultTenants;
+  private final String description;
+
+  @SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable
+  private final List<Metric> metrics;
+
+  TenantWorkload(int defaultTenants, String description, List<Metric> metrics) {
+    this.defaultTenants = defaultTenants;
+    this.description = description;
+    this.metrics = metrics;
+  }
+
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  String description() {
+    return description;
+  }
+
+  /// The rows of its report.
+  List<Metric> metrics() {
+    return metrics;
+  }
+
+  int defaultTenants() {
+    return defaultTenants;
+  }
+
+  /// Two workloads need another keyspace.
+  int tenantsMax() {
+    return TenantSetup.KEYSPACES_MAX - (this == BUSY || this == STARTS ? 1 : 0);
+  }
+
+  /// The tenants of the cluster that the others are compared with.
+  int fewestTenants() {
+    return this == STARTS ? 0 : 1;
+  }
+
+  int members() {
+    return this == REFERENCE ? 5 : 3;
+  }
+}
