@@ -13,11 +13,13 @@ public interface Participants {
 
   List<Participant> all();
 
-  /// The replicas on this node, including those that it is about to give up.
-  default List<LocalParticipant> replicas() {
+  /// The replicas on this node in which transactions are prepared, including those that it is about
+  /// to give up. Called on the node's thread.
+  default List<LocalParticipant> replicasWithPrepared() {
     return all().stream()
         .filter(LocalParticipant.class::isInstance)
         .map(LocalParticipant.class::cast)
+        .filter(LocalParticipant::hasPrepared)
         .toList();
   }
 

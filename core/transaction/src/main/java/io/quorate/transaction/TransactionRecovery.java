@@ -110,8 +110,7 @@ public final class TransactionRecovery {
   // ---- prepared transactions
 
   private void recoverPrepared() {
-    List<LocalParticipant> concerned =
-        context.keyspaces().replicas().stream().filter(LocalParticipant::hasPrepared).toList();
+    List<LocalParticipant> concerned = context.keyspaces().replicasWithPrepared();
     keyspaces.keySet().retainAll(concerned.stream().map(Participant::id).toList());
     for (LocalParticipant keyspace : concerned) {
       keyspace

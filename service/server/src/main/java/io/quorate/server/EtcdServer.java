@@ -215,9 +215,7 @@ public final class EtcdServer implements AutoCloseable {
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(logWriters));
     // As in etcd, streams whose clients require a leader end after a while without one.
-    repeat(
-        options.timing().electionTimeout(),
-        () -> services.streams().loseLeader(core::hasBeenWithoutLeader));
+    repeat(options.timing().electionTimeout(), core::endStreamsWithoutLeader);
   }
 
   private void divideFiles(int loops) {

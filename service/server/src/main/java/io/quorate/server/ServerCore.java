@@ -28,6 +28,7 @@ import io.quorate.server.backup.BackupService;
 import io.quorate.server.backup.CutParts;
 import io.quorate.server.backup.KeyspaceBackup;
 import io.quorate.server.cluster.AlarmRaiser;
+import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -50,6 +51,8 @@ import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.MethodGuard;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
+import io.quorate.server.keyspace.KeyspaceSet;
+import io.quorate.server.keyspace.KeyspaceVisits;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.AddressedKeyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
@@ -131,6 +134,7 @@ public final class ServerCore {
   private final Admission admission;
   private final RequestActivity activity;
   private final OpenStreams streams = new OpenStreams();
+  private final KeyspaceSet leaderless = new KeyspaceSet(each -> !knowsLeader(each));
   private final RemovedReplicas removedReplicas;
   private final Duration requestTimeout;
   private final AuditLog audit;
@@ -138,7 +142,6 @@ public final class ServerCore {
   private final Membership membership;
   private final ZonePublisher zone;
   private final MemberPoll poll;
-  private final MoveDriver moves;
   private final LeaderBalancer leaders;
   private final PlacementRounds planning;
   private final AuthStore users;
@@ -147,6 +150,7 @@ public final class ServerCore {
   private final Inspection inspection;
   private final TransactionRecovery recovery;
   private final KeyspaceBackup backup;
+  private Catalogue seenCatalogue = Catalogue.EMPTY;
 
   /// Hosts the groups that every server has. Must be called before the node starts.
   ///
@@ -223,20 +227,28 @@ public final class ServerCore {
             newIds,
             names);
     this.zone = new ZonePublisher(state, cluster, options.zone());
+    KeyspaceVisits visits = keyspaces.visits();
+    // Keyspaces with addresses stand for separate clusters, so they avoid the default one's leader.
+    this.leaders =
+        new LeaderBalancer(
+            keyspaces::all,
+            visits::layoutVersion,
+            memberCalls,
+            options.timing().electionTimeout(),
+            !options.addresses().listenKeyspaces().isEmpty());
     this.poll =
         new MemberPoll(
             state,
             memberCalls,
             scheduler,
-            new ReplicaReporter(keyspaces::all, this::acceptsReplicas));
-    this.moves = new MoveDriver(node, state, cluster, keyspaces::all);
-    // Keyspaces with addresses stand for separate clusters, so they avoid the default one's leader.
-    this.leaders =
-        new LeaderBalancer(
-            keyspaces::all,
-            memberCalls,
-            options.timing().electionTimeout(),
-            !options.addresses().listenKeyspaces().isEmpty());
+            new ReplicaReporter(
+                keyspaces::all,
+                visits::layoutVersion,
+                this::acceptsReplicas,
+                leaders,
+                scheduler.random(Long.MAX_VALUE)));
+    List.of(removedReplicas, new MoveDriver(node, state, cluster), leaders, admission, leaderless)
+        .forEach(visits::add);
     this.planning =
         new PlacementRounds(
             state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
@@ -288,21 +300,41 @@ public final class ServerCore {
   /// Follows changes of keyspaces and members, and activates alarms. Must be called several times a
   /// second, on the node's thread but not from a callback of a group. If it throws, the server must
   /// stop, since a partly executed change cannot be repeated.
+  ///
+  /// Nothing here walks all keyspaces, unless the catalogue or a leader has changed. Work for
+  /// single keyspaces belongs into a [io.quorate.server.keyspace.KeyspaceDuty].
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
     keyspaces.reconcile();
     removedReplicas.reconcile();
+    admission.reconcile(state.catalogue(), keyspaces.all());
     keyspaces.maintain(options.autoCompaction());
     keyspace.size().confirmRefusals();
     alarmRaiser.reconcile(keyspace.problems());
     membership.reconcile();
-    moves.reconcile();
     planning.reconcile();
     leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
-    admission.reconcile(state.catalogue(), keyspaces.all());
-    activity.forgetDropped();
+    if (state.catalogue() != seenCatalogue) {
+      seenCatalogue = state.catalogue();
+      activity.forgetDropped();
+    }
     users.maintain();
     audit.maintain();
     zone.reconcile(node.clusterVersion());
+  }
+
+  /// The keyspaces that have work for which they are not queued, which must never happen. For the
+  /// simulator, after [#reconcile].
+  public List<String> forgottenKeyspaces() {
+    return keyspaces.all().stream()
+        .filter(keyspaces.visits()::isForgotten)
+        .map(each -> each.entry().name())
+        .toList();
+  }
+
+  /// How often this server has visited a keyspace. Called on the node's thread.
+  public long visitCount() {
+    return keyspaces.visits().count();
   }
 
   private void chooseFounders(int replicas, Consumer<Collection<NodeId>> reply) {
@@ -509,6 +541,14 @@ public final class ServerCore {
   /// Whether this server has known no leader of a keyspace for so long that it may be cut off.
   boolean hasBeenWithoutLeader(String name) {
     return ofName(name).withoutLeaderFor().compareTo(withoutLeaderMax()) >= 0;
+  }
+
+  /// Ends the streams whose clients require a leader, if their keyspace has had none for a while.
+  /// Called on the node's thread.
+  void endStreamsWithoutLeader() {
+    if (!leaderless.members().isEmpty()) {
+      streams.loseLeader(this::hasBeenWithoutLeader);
+    }
   }
 
   private Duration withoutLeaderMax() {

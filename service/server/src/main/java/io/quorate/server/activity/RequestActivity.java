@@ -203,13 +203,14 @@ public final class RequestActivity implements MetricSource {
     slowLog.flush(writer);
   }
 
-  /// Frees the counters of dropped keyspaces. To be called regularly.
+  /// Frees the counters of dropped keyspaces. To be called when the catalogue has changed.
   public void forgetDropped() {
     keyspaces.values().removeIf(each -> groups.applyAsLong(each.name) != each.group);
   }
 
   @Override
   public void writeTo(MetricsText text) {
+    forgetDropped(); // a request may have counted just after the drop
     KeyspaceTraffic.write(List.copyOf(new TreeMap<>(keyspaces).values()), text);
   }
 }

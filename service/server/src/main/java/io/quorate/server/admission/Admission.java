@@ -11,6 +11,7 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
@@ -21,11 +22,11 @@ import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.ReplyTask;
 import io.quorate.server.rpc.UnaryMethod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -36,8 +37,11 @@ import org.jspecify.annotations.Nullable;
 /// keyspaces are active. Calls come here after the check of their rights, so nobody can use up the
 /// limit of a keyspace without access to it.
 ///
-/// Thread-safe, except for [#reconcile], which runs on the node's thread.
-public final class Admission implements MetricSource {
+/// Thread-safe, except for [#reconcile] and the duty, which run on the node's thread.
+public final class Admission implements MetricSource, KeyspaceDuty {
+  /// A keyspace stays active for so long, so that a client with rare requests is protected, too.
+  private static final long ACTIVE_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final int windowMin;
   private final Account commands;
   private final LongSupplier clock;
@@ -47,6 +51,12 @@ public final class Admission implements MetricSource {
   private volatile Map<String, KeyspaceTurns> turns = Map.of();
 
   private volatile boolean areSeveralActive;
+
+  // The keyspace that was used last, and until when it and the one before it are active.
+  private @Nullable KeyspaceTurns latest;
+  private long latestActiveUntil;
+  private long otherActiveUntil;
+
   private Catalogue seenCatalogue = Catalogue.EMPTY;
   private List<Keyspace> seenKeyspaces = List.of();
 
@@ -60,6 +70,8 @@ public final class Admission implements MetricSource {
     this.windowMin = windowMin;
     this.commands = commands;
     this.clock = clock;
+    this.latestActiveUntil = clock.getAsLong();
+    this.otherActiveUntil = latestActiveUntil;
   }
 
   /// The method with the limits. Streams have none, so watches and keep-alives always work.
@@ -114,11 +126,27 @@ public final class Admission implements MetricSource {
     if (isRefused(limit, kind, request, reply)) {
       return;
     }
-    RequestWindow window = noteRequest(name, kind);
+    KeyspaceTurns own = turns.get(name);
+    RequestWindow window =
+        own != null && areSeveralActive && windowMin > 0 ? own.window(kind) : null;
     if (window == null) {
       handler.accept(limit == null ? reply : new AdmittedReply<>(reply, limit, null));
-      return;
+    } else {
+      offer(window, request, kind, limit, reply, handler);
     }
+    if (own != null) {
+      own.noteRequest();
+      own.requestVisit();
+    }
+  }
+
+  private static <A> void offer(
+      RequestWindow window,
+      MessageLite request,
+      RequestKind kind,
+      @Nullable RateLimit limit,
+      Reply<A> reply,
+      Consumer<Reply<A>> handler) {
     Context context = Context.current();
     Consumer<RequestWindow.Turn> begin =
         turn -> {
@@ -147,36 +175,44 @@ public final class Admission implements MetricSource {
     return refusal.isPresent();
   }
 
-  /// Returns the window that the request has to pass, if any.
-  private @Nullable RequestWindow noteRequest(String keyspace, RequestKind kind) {
-    KeyspaceTurns own = turns.get(keyspace);
-    if (own == null) {
-      return null;
-    }
-    own.noteRequest();
-    return areSeveralActive && windowMin > 0 ? own.window(kind) : null;
-  }
-
-  /// Follows the limits and the activity of the keyspaces. To be called several times a second.
+  /// Follows the limits and the hosted keyspaces. To be called before each run of the visits.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile(Catalogue catalogue, List<Keyspace> hosted) {
     if (catalogue != seenCatalogue) {
       seenCatalogue = catalogue;
       followLimits();
     }
-    if (!hosted.equals(seenKeyspaces)) {
+    if (hosted != seenKeyspaces) {
       seenKeyspaces = hosted;
       followKeyspaces();
     }
-    long now = clock.getAsLong();
-    int activeCount = 0;
-    for (Keyspace keyspace : hosted) {
-      KeyspaceTurns each = Objects.requireNonNull(turns.get(keyspace.entry().name()));
-      each.noteRevision(keyspace.keys().replica().store().revision());
-      activeCount += each.maintain(now) ? 1 : 0;
+    areSeveralActive = otherActiveUntil - clock.getAsLong() > 0;
+    retired.forEach(KeyspaceTurns::maintain);
+    retired.removeIf(KeyspaceTurns::isAtRest);
+  }
+
+  @Override
+  public void perform(Keyspace keyspace) {
+    KeyspaceTurns own = turns.get(keyspace.entry().name());
+    if (own == null) {
+      return;
     }
-    areSeveralActive = activeCount > 1;
-    retired.removeIf(each -> !each.maintain(now));
+    own.noteRevision(keyspace.keys().replica().store().revision());
+    if (own.maintain()) {
+      long now = clock.getAsLong();
+      if (own != latest) {
+        latest = own;
+        otherActiveUntil = latestActiveUntil;
+        areSeveralActive = otherActiveUntil - now > 0;
+      }
+      latestActiveUntil = now + ACTIVE_NANOS;
+    }
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    KeyspaceTurns own = turns.get(keyspace.entry().name());
+    return own == null || !own.isAtRest();
   }
 
   /// A changed limit starts with full buckets, so an operator can end a debt.
@@ -201,7 +237,9 @@ public final class Admission implements MetricSource {
     for (Keyspace keyspace : seenKeyspaces) {
       String name = keyspace.entry().name();
       KeyspaceTurns known = turns.get(name);
-      next.put(name, known != null ? known : new KeyspaceTurns(windowMin, commands, clock));
+      KeyspaceTurns own = known != null ? known : new KeyspaceTurns(windowMin, commands, clock);
+      own.follow(keyspace);
+      next.put(name, own);
     }
     turns.forEach((name, each) -> {
       if (!next.containsKey(name)) {

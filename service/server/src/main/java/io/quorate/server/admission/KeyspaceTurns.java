@@ -1,31 +1,36 @@
 package io.quorate.server.admission;
 
 import io.quorate.memory.Account;
-import java.time.Duration;
+import io.quorate.server.keyspace.Keyspace;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Whether a hosted keyspace is in use, and its windows. Kinds of requests that take different
 /// times on an idle cluster have a window each.
 final class KeyspaceTurns {
-  /// A keyspace stays active for so long, so that a client with rare requests is protected, too.
-  private static final long ACTIVE_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final RequestWindow localReads;
   private final RequestWindow reads;
   private final RequestWindow writes;
   private volatile boolean hasNewRequests;
+  private volatile Runnable requestVisit = () -> {};
 
   // Used on the node's thread.
   private long revision;
-  private long activeUntil;
-  private boolean isActive;
 
   KeyspaceTurns(int windowMin, Account commands, LongSupplier clock) {
     this.localReads = new RequestWindow(windowMin, commands, clock);
     this.reads = new RequestWindow(windowMin, commands, clock);
     this.writes = new RequestWindow(windowMin, commands, clock);
-    this.activeUntil = clock.getAsLong();
+  }
+
+  /// Sets the replica, which is another one after a keyspace was created again.
+  void follow(Keyspace keyspace) {
+    requestVisit = keyspace::requestVisit;
+  }
+
+  /// To be called after a request was offered to its window.
+  void requestVisit() {
+    requestVisit.run();
   }
 
   /// A new revision shows the writes at other members.
@@ -51,21 +56,20 @@ final class KeyspaceTurns {
     };
   }
 
-  /// Maintains the windows, and returns whether the keyspace is active. No request waits in an
-  /// inactive keyspace.
-  boolean maintain(long now) {
-    if (hasNewRequests) {
+  /// Maintains the windows, and returns whether there were requests since the last call.
+  boolean maintain() {
+    boolean hadRequests = hasNewRequests;
+    if (hadRequests) {
       hasNewRequests = false;
-      activeUntil = now + ACTIVE_NANOS;
     }
-    boolean wasActive = isActive; // the process may have been paused since the last call
-    isActive = activeUntil - now > 0;
-    if (isActive || wasActive) {
-      localReads.maintain();
-      reads.maintain();
-      writes.maintain();
-    }
-    return isActive;
+    localReads.maintain();
+    reads.maintain();
+    writes.maintain();
+    return hadRequests;
+  }
+
+  boolean isAtRest() {
+    return !hasNewRequests && localReads.isAtRest() && reads.isAtRest() && writes.isAtRest();
   }
 
   int waitingCount() {

@@ -132,7 +132,12 @@ final class RequestWindow {
     return true;
   }
 
-  /// Applies the time limits. To be called regularly, by one thread.
+  /// Whether the time limits have nothing to act on.
+  boolean isAtRest() {
+    return size == sizeMin && recentPlaces.get() + earlierPlaces.get() == 0 && waiting.isEmpty();
+  }
+
+  /// Applies the time limits. To be called regularly, by one thread, unless it [#isAtRest].
   void maintain() {
     long now = clock.getAsLong();
     if (now - periodBegunAt >= PERIOD_NANOS) {

@@ -81,7 +81,7 @@ public final class WatchService {
   private CompletableFuture<Watchers.Backlog> backlog() {
     CompletableFuture<Watchers.Backlog> sum =
         CompletableFuture.completedFuture(new Watchers.Backlog(0, 0));
-    for (WatchDispatcher<byte[]> dispatcher : dispatchers.values()) {
+    for (WatchDispatcher<byte[]> dispatcher : activeDispatchers()) {
       CompletableFuture<Watchers.Backlog> part = new CompletableFuture<>();
       dispatcher.submit(watchers -> part.complete(watchers.backlog()));
       sum =
@@ -159,7 +159,11 @@ public final class WatchService {
   /// called periodically.
   public void reportProgress() {
     dispatchers.values().removeIf(WatchDispatcher::isEnded);
-    dispatchers.values().forEach(dispatcher -> dispatcher.submit(Watchers::reportProgress));
+    activeDispatchers().forEach(dispatcher -> dispatcher.submit(Watchers::reportProgress));
+  }
+
+  private List<WatchDispatcher<byte[]>> activeDispatchers() {
+    return dispatchers.values().stream().filter(dispatcher -> !dispatcher.isIdle()).toList();
   }
 
   /// Ends all calls, and others that wait for changes.

@@ -2,48 +2,58 @@ package io.quorate.server.forward;
 
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.server.metadata.OpenStreams;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Ends the streams of replicas that were removed from their groups. Such a replica gets no more
 /// entries, so its watches would fall silent and its keep-alives would wait.
 ///
 /// Owned by the node's thread.
-public final class RemovedReplicas {
+public final class RemovedReplicas implements KeyspaceDuty {
   private final KeyspaceRoutes routes;
   private final OpenStreams streams;
   private Catalogue seen = Catalogue.EMPTY;
-  private List<String> placed = List.of();
-  private Set<String> unserved = Set.of();
+  private final Set<String> unserved = new HashSet<>();
 
   public RemovedReplicas(KeyspaceRoutes routes, OpenStreams streams) {
     this.routes = routes;
     this.streams = streams;
   }
 
-  /// To be called several times a second.
+  /// Follows the catalogue. To be called before each run of the visits.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
-    boolean isNewCatalogue = routes.catalogue() != seen;
-    if (isNewCatalogue) {
-      seen = routes.catalogue();
-      placed =
-          seen.entries().stream()
-              .filter(KeyspaceRoutes::isPlaced)
-              .map(KeyspaceEntry::name)
-              .toList();
-      routes.forgetDropped();
-    }
-    if (placed.isEmpty()) {
+    if (routes.catalogue() == seen) {
       return;
     }
-    Set<String> before = unserved;
-    unserved =
-        placed.stream().filter(name -> routes.served(name).isEmpty()).collect(Collectors.toSet());
-    if (isNewCatalogue || !before.containsAll(unserved)) {
+    seen = routes.catalogue();
+    routes.forgetDropped();
+    unserved.clear();
+    seen.entries().stream().filter(this::isUnserved).forEach(entry -> unserved.add(entry.name()));
+    if (!unserved.isEmpty()) {
       streams.loseReplica(unserved::contains);
     }
+  }
+
+  @Override
+  public void perform(Keyspace keyspace) {
+    String name = keyspace.entry().name();
+    if (!isUnserved(keyspace.entry())) {
+      unserved.remove(name);
+    } else if (unserved.add(name)) {
+      streams.loseReplica(name::equals);
+    }
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    return isUnserved(keyspace.entry()) && !unserved.contains(keyspace.entry().name());
+  }
+
+  private boolean isUnserved(KeyspaceEntry entry) {
+    return KeyspaceRoutes.isPlaced(entry) && routes.served(entry.name()).isEmpty();
   }
 }

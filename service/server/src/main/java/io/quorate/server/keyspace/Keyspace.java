@@ -4,6 +4,7 @@ import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.memory.Account;
 import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Divergence;
 import io.quorate.runtime.EngineKind;
@@ -20,6 +21,7 @@ import io.quorate.server.keyspace.space.IdleFlush;
 import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.visit.Visit;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.store.FileHealth;
 import io.quorate.store.KvGroup;
@@ -29,6 +31,7 @@ import io.quorate.transaction.ReadReservations;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// One keyspace on this server: its group, what the server needs to serve it, and its regular
@@ -52,6 +55,8 @@ public final class Keyspace {
   private final IdleFlush idleFlush;
   private final KeyspaceRequests requests;
   private final LongSupplier now;
+  private final KeyspaceVisits visits;
+  private final Visit visit;
 
   /// When a leader was last known. Before the first one, when this node began to host the keyspace.
   private volatile long leaderKnownAt;
@@ -63,11 +68,14 @@ public final class Keyspace {
       LocalKeys local,
       KeyspaceMemory memory,
       OpenViews views,
+      KeyspaceVisits visits,
       LongSupplier now,
       Executor nodeThread) {
     this.entry = entry;
     this.clusterId = clusterId;
     this.keys = keys;
+    this.visits = visits;
+    this.visit = visits.queue().add(this::runVisit);
     this.compactor = new Compactor(keys, entry.quota(), memory.resident(), now.getAsLong());
     this.idleFlush = new IdleFlush(keys, now.getAsLong());
     this.local = local;
@@ -79,11 +87,18 @@ public final class Keyspace {
     this.participant =
         new LocalParticipant(
             entry.name(), new NodeId(entry.group()), keys, size::hasRoomFor, reservations);
-    this.leases = new KeyspaceLeases(keys, local.leaseCounts(), now, nodeThread);
-    this.history = new KeyspaceHistory(keys, nodeThread);
+    this.leases = new KeyspaceLeases(keys, local.leaseCounts(), visits.queue(), now, nodeThread);
+    this.history = new KeyspaceHistory(keys, nodeThread, visit::request);
     this.requests =
         new KeyspaceRequests(
-            clusterId, entry, keys, reservations, history, now, local::applyingSince);
+            clusterId,
+            entry,
+            keys,
+            reservations,
+            history,
+            now,
+            local::applyingSince,
+            visit::request);
     this.now = now;
     this.leaderKnownAt = now.getAsLong();
     keys.group()
@@ -94,6 +109,9 @@ public final class Keyspace {
             reservations.receive(from, notice);
           }
         });
+    keys.group().onStatus(this::noteStatus);
+    local.onUpkeep(visit::request);
+    noteLayoutChange();
   }
 
   /// Hosts the group of a keyspace.
@@ -107,6 +125,7 @@ public final class Keyspace {
       long clusterId,
       KeyspaceEntry entry,
       KeyspaceMemory memory,
+      KeyspaceVisits visits,
       Executor nodeThread) {
     Configuration founders =
         entry.founders().isMember(self) ? entry.founders() : Configuration.UNKNOWN;
@@ -117,7 +136,8 @@ public final class Keyspace {
             new KvStateMachine(memory.files(), memory.pages(), local).withSessions(),
             sessions ->
                 node.host(entry.group(), EngineKind.of(entry.engine()), founders, sessions));
-    return new Keyspace(entry, clusterId, keys, local, memory, views, node::now, nodeThread);
+    return new Keyspace(
+        entry, clusterId, keys, local, memory, views, visits, node::now, nodeThread);
   }
 
   /// What the catalogue says about this keyspace.
@@ -127,7 +147,11 @@ public final class Keyspace {
 
   /// Follows a change of this keyspace in the catalogue. Called on the node's thread.
   public void update(KeyspaceEntry changed) {
+    if (changed.equals(entry)) {
+      return;
+    }
     entry = changed;
+    noteLayoutChange();
     size.setQuota(changed.quota());
     compactor.setQuota(changed.quota());
   }
@@ -179,6 +203,8 @@ public final class Keyspace {
     local.release();
     keys.replica().release();
     leases.end();
+    visit.cancel();
+    visits.forget(this);
   }
 
   /// As [#release], for a keyspace that has moved to other members, where its calls continue.
@@ -230,33 +256,83 @@ public final class Keyspace {
     return local.metrics();
   }
 
-  /// Ends overdue leases and compacts the history, if this node leads. To be called regularly, on
-  /// the node's thread.
+  /// Lets the next run of the [KeyspaceVisits] include this keyspace.
+  public void requestVisit() {
+    visit.request();
+  }
+
+  private void noteStatus(ReplicaStatus present, ReplicaStatus next) {
+    Engine.Status before = present.engine();
+    Engine.Status after = next.engine();
+    if (before.epoch() != after.epoch()
+        || before.configurationIndex() != after.configurationIndex()
+        || !before.leader().equals(after.leader())
+        || !before.configuration().equals(after.configuration())) {
+      if (before.leader().isPresent()) {
+        leaderKnownAt = now.getAsLong();
+      }
+      noteLayoutChange();
+    } else if (present.appliedIndex() != next.appliedIndex()
+        || before.commitIndex() != after.commitIndex()) {
+      visit.request();
+    }
+  }
+
+  private void noteLayoutChange() {
+    visits.noteLayoutChange();
+    visit.request();
+  }
+
+  private void runVisit() {
+    visit.scheduleAt(visits.visit(this));
+  }
+
+  boolean isQueuedFor(long time, long nowNanos) {
+    return visit.isQueuedFor(time, nowNanos)
+        && (entry.isRestoring()
+            || visit.isQueuedFor(Visit.NOW, nowNanos)
+            || leases.isQueued(nowNanos));
+  }
+
+  /// When [#maintain] has work, unless the replica changes before. Leases have their own visit.
+  long nextMaintenance() {
+    if (entry.isRestoring()) {
+      return Visit.NEVER;
+    }
+    if (!keys.floor().isReached() || history.isPending()) {
+      return Visit.NOW;
+    }
+    return Math.min(flushesWhenIdle() ? idleFlush.nextCheck() : Visit.NEVER, compactor.nextCheck());
+  }
+
+  /// Only further keyspaces can be many.
+  private boolean flushesWhenIdle() {
+    return entry.group() != Keyspaces.DEFAULT_GROUP;
+  }
+
+  /// Ends overdue leases and compacts the history, if this node leads. To be called in each visit.
   ///
   /// @param compaction applies unless the keyspace has its own retention
   /// @param endsSessionsInParts whether all members know that sessions of trees end in parts
-  public void maintain(AutoCompaction compaction, SessionIds ids, boolean endsSessionsInParts) {
-    if (status().engine().leader().isPresent()) {
-      leaderKnownAt = now.getAsLong();
-    }
+  public void maintain(
+      AutoCompaction compaction, SessionIds ids, BooleanSupplier endsSessionsInParts) {
+    compactor.setResidentReserve(size.residentReserve());
     if (entry.isRestoring()) {
       return; // the time of its leases begins when clients can renew them
     }
     keys.floor().maintain();
     leases.maintain(endsSessionsInParts);
     history.maintain(ids);
-    if (entry.group() != Keyspaces.DEFAULT_GROUP) { // only further keyspaces can be many
+    if (flushesWhenIdle()) {
       idleFlush.maintain(now.getAsLong());
     }
     compactor.maintain(entry.limits().retention().orElse(compaction), now.getAsLong());
   }
 
-  /// Sets whether this keyspace has to leave memory to others. To be called regularly, on the
-  /// node's thread.
+  /// Sets whether this keyspace has to leave memory to others. Called on the node's thread.
   public void shareMemory(boolean shares) {
     size.setSharesMemory(shares);
     views.setShared(shares);
-    compactor.setResidentReserve(size.residentReserve());
   }
 
   /// Whether there was ever a lease, as applied by this node. Called on the node's thread.

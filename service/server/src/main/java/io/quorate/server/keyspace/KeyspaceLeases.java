@@ -8,11 +8,14 @@ import io.quorate.server.lease.LeaseKeeper;
 import io.quorate.server.lease.LeaseTime;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.visit.Visit;
+import io.quorate.server.visit.VisitQueue;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -27,36 +30,67 @@ public final class KeyspaceLeases {
   private final LeaseCounters counts;
   private final LeaseKeeper keeper;
   private final Executor nodeThread;
+  private final Visit visit;
+
+  /// False while the keyspace is being restored. Used on the node's thread.
+  private boolean hasBegun;
 
   /// Whether all members know that sessions of trees end in parts. Used on the node's thread.
-  private boolean sessionsEndInParts;
+  private BooleanSupplier sessionsEndInParts = () -> false;
 
   /// @param nodeThread runs actions on the node's thread
-  KeyspaceLeases(KvGroup keys, LeaseCounters counts, LongSupplier now, Executor nodeThread) {
+  KeyspaceLeases(
+      KvGroup keys,
+      LeaseCounters counts,
+      VisitQueue visits,
+      LongSupplier now,
+      Executor nodeThread) {
     this.keys = keys;
     this.counts = counts;
     this.keeper =
         new LeaseKeeper(
-            new GroupLeases(keys, counts, () -> sessionsEndInParts), now, keys.group().origin());
+            new GroupLeases(keys, counts, () -> sessionsEndInParts.getAsBoolean()),
+            now,
+            keys.group().origin());
     this.nodeThread = nodeThread;
+    this.visit = visits.add(this::tick);
   }
 
   /// Called on the node's thread.
   void receive(NodeId from, Bytes notice) {
     keeper.receive(from, notice);
+    scheduleTick();
   }
 
-  /// Ends overdue leases, if this node leads. To be called regularly, on the node's thread.
+  /// Ends overdue leases, if this node leads. To be called in each visit of the keyspace.
   ///
   /// @param endsSessionsInParts whether all members know that sessions of trees end in parts
-  void maintain(boolean endsSessionsInParts) {
+  void maintain(BooleanSupplier endsSessionsInParts) {
     sessionsEndInParts = endsSessionsInParts;
+    hasBegun = true;
+    tick();
+  }
+
+  private void tick() {
     keeper.tick();
+    scheduleTick();
+  }
+
+  private void scheduleTick() {
+    if (hasBegun) {
+      visit.scheduleAt(keeper.nextTick());
+    }
+  }
+
+  /// Whether the next tick comes in time.
+  boolean isQueued(long now) {
+    return visit.isQueuedFor(keeper.nextTick(), now);
   }
 
   /// The keyspace was dropped. Called on the node's thread.
   void end() {
     keeper.end();
+    visit.cancel();
   }
 
   /// Renews leases together. Called on the node's thread.
@@ -64,6 +98,7 @@ public final class KeyspaceLeases {
   /// @param reply whether the leader has renewed those of them that exist
   public void renew(List<Long> ids, Duration timeout, Consumer<Boolean> reply) {
     keeper.ask(ids, true, timeout.toNanos(), answer -> reply.accept(answer.isPresent()));
+    scheduleTick();
   }
 
   /// Renews a lease. Called on the node's thread.
@@ -115,5 +150,6 @@ public final class KeyspaceLeases {
           }
           reply.accept(lease);
         });
+    scheduleTick();
   }
 }

@@ -24,6 +24,9 @@ final class LocalKeys implements KvStateMachine.Listener {
   private final ChangeFeed changes = new ChangeFeed(new KvStore().changes());
   private final LongSupplier now;
   private long applyingSince;
+  private boolean wasCompacting;
+  private long residentBytes;
+  private Runnable onUpkeep = () -> {};
   private volatile KeyspaceListener listener = new KeyspaceListener() {};
 
   LocalKeys(OpenViews views, LongSupplier now) {
@@ -57,6 +60,11 @@ final class LocalKeys implements KvStateMachine.Listener {
     listener = other;
   }
 
+  /// Sets the action for when the store changes without a command. Called on the node's thread.
+  void onUpkeep(Runnable action) {
+    onUpkeep = action;
+  }
+
   @Override
   public void onApplying() {
     applyingSince = now.getAsLong();
@@ -70,6 +78,7 @@ final class LocalKeys implements KvStateMachine.Listener {
   @Override
   public void onApplied(KvStateMachine keys, long index, Bytes command, KvResult result) {
     count(keys.store(), command, result);
+    wasCompacting |= !keys.store().isCompactionDone();
     views.charge(keys.store());
     changes.publish(keys.store().changes());
     listener.onApplied(keys.store(), result);
@@ -91,6 +100,7 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onMaintained(KvStateMachine keys, boolean hasOutcomes) {
+    noteUpkeep(keys);
     compactions.endIfDone(keys.store());
     views.removeOver(keys.store());
     views.charge(keys.store());
@@ -98,6 +108,15 @@ final class LocalKeys implements KvStateMachine.Listener {
       changes.publish(keys.store().changes()); // watchers may have waited for a value
     } else {
       changes.renew(keys.store().changes());
+    }
+  }
+
+  /// Most runs of the maintenance change nothing.
+  private void noteUpkeep(KvStateMachine keys) {
+    if (wasCompacting || keys.residentBytes() != residentBytes) {
+      wasCompacting = !keys.store().isCompactionDone();
+      residentBytes = keys.residentBytes();
+      onUpkeep.run();
     }
   }
 
@@ -112,6 +131,8 @@ final class LocalKeys implements KvStateMachine.Listener {
     views.charge(keys.store());
     changes.publish(keys.store().changes());
     listener.onLoaded(keys.store());
+    wasCompacting = true;
+    onUpkeep.run();
   }
 
   /// Called when the keys are not used any more.

@@ -54,6 +54,14 @@ final class LeaseExpiry {
     this.takeover = takeover;
   }
 
+  /// How much of the group's time may pass before [#endOverdue] has work; [Long#MAX_VALUE] for any.
+  long millisToNextEnd() {
+    if (commands > 0 || !replica.store().leasesAfter(newest).isEmpty()) {
+      return 0;
+    }
+    return due.isEmpty() ? Long.MAX_VALUE : due.peek().at - renewals.time();
+  }
+
   void endOverdue() {
     replica.store().leasesAfter(newest).forEach(this::add);
     followHold();

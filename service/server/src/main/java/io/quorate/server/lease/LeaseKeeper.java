@@ -2,6 +2,7 @@ package io.quorate.server.lease;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
+import io.quorate.server.visit.Visit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +167,23 @@ public final class LeaseKeeper {
 
   // ---- time
 
-  /// To be called regularly, several times a second.
+  /// When [#tick] has work. Each method and each change of the replica may change that time.
+  public long nextTick() {
+    if (takeover.isPresent()
+        || (collector.isPresent() && replica.store().leaseTakeover() >= collector.get().takeover)
+        || (leader.isPresent() ? !leader.get().isInOffice() : needsTakeover())) {
+      return Visit.NOW;
+    }
+    return Math.min(
+        leader.isPresent() ? leader.get().nextTick() : Visit.NEVER,
+        pending.isEmpty() ? Visit.NEVER : lastRetry + Repetition.PAUSE_NANOS_MIN);
+  }
+
+  private boolean needsTakeover() {
+    return LeaseTakeover.isPossible(replica.status()) && replica.store().hasUsedLeases();
+  }
+
+  /// To be called at the [#nextTick], and after the replica has changed.
   public void tick() {
     report();
     leader = leader();
@@ -177,10 +194,7 @@ public final class LeaseKeeper {
       askNewLeader();
     }
     leader.ifPresent(LeaseLeader::tick);
-    if (LeaseTakeover.isPossible(replica.status())
-        && replica.store().hasUsedLeases()
-        && leader.isEmpty()
-        && takeover.isEmpty()) {
+    if (leader.isEmpty() && takeover.isEmpty() && needsTakeover()) {
       takeover = Optional.of(new LeaseTakeover(replica, renewals, nanoTime));
     }
     retry();

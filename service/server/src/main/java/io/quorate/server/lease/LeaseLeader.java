@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.kv.Lease;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
+import io.quorate.server.visit.Visit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,9 @@ final class LeaseLeader {
 
   /// A longer time between two calls of [#tick] counts as a pause of the process.
   private static final long TICK_MILLIS_MAX = 1000;
+
+  /// Longer waits are divided, since the longest time to live overflows in nanoseconds.
+  private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
   /// How often it sends the time although nothing is renewed.
   private static final long ROUND_NANOS = Duration.ofMillis(500).toNanos();
@@ -79,7 +83,23 @@ final class LeaseLeader {
     return status.leads() && status.epoch() == epoch && replica.store().leaseTakeover() == takeover;
   }
 
-  /// To be called regularly.
+  /// When [#tick] has work. While there are leases, that is often enough to measure the time.
+  long nextTick() {
+    long millis = expiry.millisToNextEnd();
+    if (millis <= 0 || !waiting.isEmpty() || (sendsAll && !isUnderWay)) {
+      return Visit.NOW;
+    }
+    long next =
+        millis == Long.MAX_VALUE
+            ? Visit.NEVER
+            : lastAdvance + Math.min(millis, DAY_MILLIS) * NANOS_PER_MILLI;
+    if (isUnderWay) {
+      return Math.min(next, Math.min(repetition.dueAt(), lastAdvance + ROUND_NANOS));
+    }
+    return replica.store().hasLeases() ? Math.min(next, roundBegun + ROUND_NANOS) : next;
+  }
+
+  /// To be called at the [#nextTick], and after the replica has changed.
   void tick() {
     advance();
     expiry.endOverdue();

@@ -32,6 +32,10 @@ final class Repetition {
     since = now;
   }
 
+  long dueAt() {
+    return since + backoff.ceilingNanos();
+  }
+
   /// Whether to send the message once more, now.
   boolean isDue(long now) {
     if (now - since < backoff.ceilingNanos()) {

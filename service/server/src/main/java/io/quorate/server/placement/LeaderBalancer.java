@@ -6,6 +6,7 @@ import io.quorate.bytes.Encoder;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.peer.MemberCalls;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// A server sees the leaders of the keyspaces that it hosts. [PlacementRounds] tells it the others.
 /// A leader that an operator has chosen stays, as do those of the cluster's own groups.
 ///
-/// Used on the node's thread.
-public final class LeaderBalancer {
+/// It looks at all keyspaces only in a round after a change. Used on the node's thread.
+public final class LeaderBalancer implements KeyspaceDuty {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
   private static final String LEADERS_METHOD = "placement.leaders";
   private static final String KEEP_METHOD = "placement.keep-leader";
@@ -42,21 +44,34 @@ public final class LeaderBalancer {
   private record Leadership(long epoch, long movableFrom) {}
 
   private final Supplier<List<Keyspace>> hosted;
+  private final LongSupplier layoutVersion;
   private final MemberCalls calls;
   private final Duration electionTimeout;
   private final boolean countsDefault;
   private final SortedMap<Long, Leadership> leaderships = new TreeMap<>();
   private Map<Long, NodeId> announcedLeaders = Map.of();
+  private int announcedChecksum;
   private long announcedInRound;
   private long round;
+  private boolean canCallMembers;
 
+  // The last survey: what it has seen, the first round that needs another one, and its result.
+  private long surveyedVersion;
+  private long surveyExpiresIn;
+  private Map<NodeId, Integer> counts = Map.of();
+  private List<Keyspace> surplus = List.of();
+  private boolean hostsAllKeyspaces;
+
+  /// @param layoutVersion see [io.quorate.server.keyspace.KeyspaceVisits#layoutVersion]
   /// @param countsDefault whether the leader of the default keyspace should lead one keyspace less
   public LeaderBalancer(
       Supplier<List<Keyspace>> hosted,
+      LongSupplier layoutVersion,
       MemberCalls calls,
       Duration electionTimeout,
       boolean countsDefault) {
     this.hosted = hosted;
+    this.layoutVersion = layoutVersion;
     this.calls = calls;
     this.electionTimeout = electionTimeout;
     this.countsDefault = countsDefault;
@@ -64,7 +79,9 @@ public final class LeaderBalancer {
         LEADERS_METHOD,
         leaders -> {
           announcedLeaders = leaders;
+          announcedChecksum = encode(leaders).crc32c();
           announcedInRound = round;
+          surveyExpiresIn = 0;
         });
     serve(KEEP_METHOD, chosen -> keep(chosen.keySet()));
   }
@@ -74,27 +91,22 @@ public final class LeaderBalancer {
   /// @param uptimeNanos the time of the node
   /// @param canCallMembers whether the cluster version allows [MemberCalls]
   public void reconcile(long uptimeNanos, boolean canCallMembers) {
+    this.canCallMembers = canCallMembers;
     long dueRound = uptimeNanos / electionTimeout.toNanos();
     if (dueRound == round) {
       return;
     }
     round = dueRound;
-    List<Keyspace> keyspaces = hosted.get();
-    List<Keyspace> balanced = keyspaces.stream().filter(LeaderBalancer::isBalanced).toList();
-    for (Keyspace keyspace : balanced) {
-      keyspace
-          .requests()
-          .takeChosenLeader()
-          .filter(_ -> canCallMembers)
-          .ifPresent(leader -> send(leader, KEEP_METHOD, Map.of(keyspace.entry().group(), leader)));
+    if (!announcedLeaders.isEmpty() && round - announcedInRound > ROUNDS_LED_MIN) {
+      announcedLeaders = Map.of();
+      announcedChecksum = 0;
+      surveyExpiresIn = 0;
     }
-    List<Keyspace> movable = updateLeaderships(balanced);
-    boolean knowsAllLeaders =
-        hasRecentAnnouncement()
-            || balanced.stream().allMatch(each -> each.entry().placement().isEverywhere());
-    if (knowsAllLeaders && !movable.isEmpty()) {
-      Map<NodeId, Integer> counts = countLeaderships(keyspaces);
-      for (Keyspace keyspace : movable) {
+    if (surveyedVersion != layoutVersion.getAsLong() || round >= surveyExpiresIn) {
+      survey();
+    }
+    if (hostsAllKeyspaces || !announcedLeaders.isEmpty()) {
+      for (Keyspace keyspace : surplus) {
         if (keyspace.keys().group().transferToLessBusy(counts)) {
           return;
         }
@@ -102,13 +114,44 @@ public final class LeaderBalancer {
     }
   }
 
+  /// Finds the leaderships that this server should give away.
+  private void survey() {
+    surveyedVersion = layoutVersion.getAsLong();
+    surveyExpiresIn = Long.MAX_VALUE;
+    List<Keyspace> keyspaces = hosted.get();
+    List<Keyspace> balanced = keyspaces.stream().filter(LeaderBalancer::isBalanced).toList();
+    hostsAllKeyspaces = balanced.stream().allMatch(each -> each.entry().placement().isEverywhere());
+    counts = countLeaderships(keyspaces);
+    surplus = updateLeaderships(balanced).stream().filter(this::hasLessBusyVoter).toList();
+  }
+
+  private boolean hasLessBusyVoter(Keyspace keyspace) {
+    int most = counts.getOrDefault(calls.self(), 0) - 2;
+    return keyspace.status().engine().configuration().voters().stream()
+        .anyMatch(voter -> counts.getOrDefault(voter, 0) <= most);
+  }
+
+  /// Tells the leader that an operator has chosen it.
+  @Override
+  public void perform(Keyspace keyspace) {
+    if (isPending(keyspace)) {
+      keyspace
+          .requests()
+          .takeChosenLeader()
+          .filter(_ -> canCallMembers && isBalanced(keyspace))
+          .ifPresent(leader ->
+              send(leader, KEEP_METHOD, encode(Map.of(keyspace.entry().group(), leader))));
+    }
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    return keyspace.requests().hasChosenLeader();
+  }
+
   private static boolean isBalanced(Keyspace keyspace) {
     String name = keyspace.entry().name();
     return !name.equals(Keyspaces.DEFAULT) && !name.equals(Keyspaces.OF_TREES);
-  }
-
-  private boolean hasRecentAnnouncement() {
-    return !announcedLeaders.isEmpty() && round - announcedInRound <= ROUNDS_LED_MIN;
   }
 
   /// Returns the keyspaces whose leadership this server may give away.
@@ -124,7 +167,9 @@ public final class LeaderBalancer {
           leadership = new Leadership(status.epoch(), round + ROUNDS_LED_MIN);
         }
         leaderships.put(keyspace.entry().group(), leadership);
-        if (round >= leadership.movableFrom && keyspace.entry().placement().leaving().isEmpty()) {
+        if (round < leadership.movableFrom) {
+          surveyExpiresIn = Math.min(surveyExpiresIn, leadership.movableFrom);
+        } else if (keyspace.entry().placement().leaving().isEmpty()) {
           movable.add(keyspace);
         }
       }
@@ -133,8 +178,7 @@ public final class LeaderBalancer {
   }
 
   private Map<NodeId, Integer> countLeaderships(List<Keyspace> keyspaces) {
-    Map<Long, NodeId> leaders =
-        new HashMap<>(hasRecentAnnouncement() ? announcedLeaders : Map.of());
+    Map<Long, NodeId> leaders = new HashMap<>(announcedLeaders);
     for (Keyspace keyspace : keyspaces) {
       long group = keyspace.entry().group();
       if (isBalanced(keyspace) || (countsDefault && group == Keyspaces.DEFAULT_GROUP)) {
@@ -143,12 +187,13 @@ public final class LeaderBalancer {
         leaders.remove(group);
       }
     }
-    Map<NodeId, Integer> counts = new TreeMap<>();
-    leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));
-    return counts;
+    Map<NodeId, Integer> led = new TreeMap<>();
+    leaders.values().forEach(leader -> led.merge(leader, 1, Integer::sum));
+    return led;
   }
 
   private void keep(Set<Long> groups) {
+    surveyExpiresIn = 0;
     for (Keyspace keyspace : hosted.get()) {
       if (groups.contains(keyspace.entry().group())) {
         leaderships.put(
@@ -160,18 +205,33 @@ public final class LeaderBalancer {
 
   // ---- calls, whose requests are leaders by group
 
-  /// Tells the members who leads the keyspaces that they do not host.
-  void announce(PlacementReport report, List<NodeId> members) {
-    members.stream()
-        .filter(report::isUp)
-        .forEach(member -> send(member, LEADERS_METHOD, report.leaders()));
+  /// Identifies the announcement that this server has; 0 without one.
+  int announcedChecksum() {
+    return announcedChecksum;
   }
 
-  private void send(NodeId member, String method, Map<Long, NodeId> leaders) {
+  /// The planner has polled this server. It replaces an announcement that is outdated, so the
+  /// present one stays valid.
+  void confirmAnnouncement() {
+    announcedInRound = round;
+  }
+
+  /// Tells the members who leads the keyspaces that they do not host, unless they know it.
+  void announce(PlacementReport report, List<NodeId> members) {
+    Bytes leaders = report.encodedLeaders();
+    members.stream()
+        .filter(member -> report.lacksAnnouncement(member, leaders.crc32c()))
+        .forEach(member -> send(member, LEADERS_METHOD, leaders));
+  }
+
+  static Bytes encode(Map<Long, NodeId> leaders) {
     Encoder out = new Encoder().u32(leaders.size());
     leaders.forEach((group, leader) -> out.u64(group).u64(leader.value()));
-    calls.call(
-        member, method, out.toBytes(), electionTimeout.multipliedBy(ROUNDS_LED_MIN), _ -> {});
+    return out.toBytes();
+  }
+
+  private void send(NodeId member, String method, Bytes leaders) {
+    calls.call(member, method, leaders, electionTimeout.multipliedBy(ROUNDS_LED_MIN), _ -> {});
   }
 
   private void serve(String method, Consumer<Map<Long, NodeId>> receiver) {
@@ -180,7 +240,7 @@ public final class LeaderBalancer {
         (caller, request, respond) -> {
           try {
             Decoder<IOException> in = Decoder.of(request, IOException::new);
-            Map<Long, NodeId> leaders = new HashMap<>();
+            Map<Long, NodeId> leaders = new TreeMap<>();
             for (int count = in.u32(); count > 0; count--) {
               leaders.put(in.u64(), new NodeId(in.u64()));
             }

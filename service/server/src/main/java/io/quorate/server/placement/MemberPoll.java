@@ -1,6 +1,8 @@
 package io.quorate.server.placement;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.ClusterState;
@@ -16,11 +18,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks all members about their replicas. Any member can poll, also without a leader. Needs cluster
 /// version 0.5. Thread-safe.
+///
+/// The planner's request has the stamp of the report that it knows. If that still holds, the
+/// response is empty. Members of release 0.5 ignore the stamp.
 public final class MemberPoll {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
   private static final String METHOD = "placement.report";
@@ -43,25 +49,39 @@ public final class MemberPoll {
     this.state = state;
     this.calls = calls;
     this.scheduler = scheduler;
-    calls.serve(
-        METHOD, (_, _, respond) -> respond.accept(reporter.report(scheduler.nanoTime()).encode()));
+    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter)));
+  }
+
+  private Bytes answer(Bytes request, ReplicaReporter reporter) {
+    long now = scheduler.nanoTime();
+    return request.length() < Long.BYTES
+        ? reporter.report(now).encode()
+        : reporter
+            .reportUnless(Decoder.of(request, IllegalArgumentException::new).u64(), now)
+            .map(MemberReport::encode)
+            .orElse(Bytes.EMPTY);
   }
 
   /// Replies within a second, on the node's thread.
   public void ask(Consumer<PlacementReport> reply) {
-    ask(CLIENT_WAIT, reply);
+    calls.execute(() -> new OpenPoll(null, reply).begin(CLIENT_WAIT));
   }
 
-  void ask(Duration timeout, Consumer<PlacementReport> reply) {
-    calls.execute(() -> new OpenPoll(reply).begin(timeout));
+  /// Polls for the planner.
+  ///
+  /// @param reply gets `known` itself if nothing has changed but sizes and rates
+  void askForChanges(PlacementReport known, Duration timeout, Consumer<PlacementReport> reply) {
+    calls.execute(() -> new OpenPoll(known, reply).begin(timeout));
   }
 
   private final class OpenPoll {
+    private final @Nullable PlacementReport known;
     private final Consumer<PlacementReport> reply;
     private final SortedSet<NodeId> awaited = new TreeSet<>(state.memberIds());
     private final Map<NodeId, MemberReport> answers = new TreeMap<>();
 
-    OpenPoll(Consumer<PlacementReport> reply) {
+    OpenPoll(@Nullable PlacementReport known, Consumer<PlacementReport> reply) {
+      this.known = known;
       this.reply = reply;
     }
 
@@ -69,18 +89,28 @@ public final class MemberPoll {
       awaited.add(calls.self());
       silent.retainAll(awaited);
       for (NodeId member : List.copyOf(awaited)) {
-        calls.call(member, METHOD, Bytes.EMPTY, timeout, outcome -> receive(member, outcome));
+        calls.call(member, METHOD, requestTo(member), timeout, outcome -> receive(member, outcome));
         if (silent.contains(member)) {
           scheduler.schedule(timeout.dividedBy(SILENT_WAIT_DIVISOR), () -> stopAwaiting(member));
         }
       }
     }
 
+    private Bytes requestTo(NodeId member) {
+      if (known == null) {
+        return Bytes.EMPTY;
+      }
+      MemberReport earlier = known.answers().get(member);
+      return new Encoder().u64(earlier == null ? MemberReport.NO_STAMP : earlier.stamp()).toBytes();
+    }
+
     private void receive(NodeId member, Outcome<Bytes> outcome) {
       silent.add(member);
       if (outcome instanceof Outcome.Done(var answer, _)) {
         try {
-          answers.put(member, MemberReport.decode(answer));
+          MemberReport earlier = known == null ? null : known.answers().get(member);
+          answers.put(
+              member, earlier != null && answer.isEmpty() ? earlier : MemberReport.decode(answer));
           silent.remove(member);
         } catch (IOException e) {
           LOG.warn("cannot read the report of member {}: {}", member, e.getMessage());
@@ -91,7 +121,10 @@ public final class MemberPoll {
 
     private void stopAwaiting(NodeId member) {
       if (awaited.remove(member) && awaited.isEmpty()) {
-        reply.accept(new PlacementReport(answers));
+        reply.accept(
+            known != null && known.answers().equals(answers)
+                ? known
+                : new PlacementReport(answers));
       }
     }
   }

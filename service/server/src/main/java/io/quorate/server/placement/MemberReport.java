@@ -12,9 +12,19 @@ import java.util.List;
 ///
 /// @param acceptsReplicas whether the member has published its zone, and has room
 /// @param heldGroups those that the member leads, and whose move waits for the repair of a copy
-record MemberReport(boolean acceptsReplicas, List<Replica> replicas, List<Long> heldGroups) {
+/// @param stamp changes with everything in the report but sizes and rates; [#NO_STAMP] up to
+///   release 0.5
+/// @param announcedChecksum see [LeaderBalancer#announcedChecksum]
+record MemberReport(
+    boolean acceptsReplicas,
+    List<Replica> replicas,
+    List<Long> heldGroups,
+    long stamp,
+    int announcedChecksum) {
+  static final long NO_STAMP = 0;
+
   MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
-    this(acceptsReplicas, replicas, List.of());
+    this(acceptsReplicas, replicas, List.of(), NO_STAMP, 0);
   }
 
   /// @param voters empty if the replica has not joined its group yet
@@ -39,7 +49,7 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas, List<Long> 
       out.u64(replica.bytes).u64(replica.operationsPerSecond).u64(replica.fetchedBytes);
     }
     heldGroups.forEach(out.u32(heldGroups.size())::u64);
-    return out.toBytes();
+    return out.u64(stamp).u32(announcedChecksum).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) throws IOException {
@@ -62,7 +72,9 @@ record MemberReport(boolean acceptsReplicas, List<Replica> replicas, List<Long> 
     for (int count = in.atEnd() ? 0 : in.u32(); count > 0; count--) { // absent up to release 0.5
       heldGroups.add(in.u64());
     }
-    return new MemberReport(acceptsReplicas, replicas, heldGroups);
+    return in.atEnd()
+        ? new MemberReport(acceptsReplicas, replicas, heldGroups, NO_STAMP, 0)
+        : new MemberReport(acceptsReplicas, replicas, heldGroups, in.u64(), in.u32());
   }
 
   private static List<NodeId> readVoters(Decoder<IOException> in) throws IOException {

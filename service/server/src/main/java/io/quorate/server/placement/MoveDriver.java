@@ -9,58 +9,52 @@ import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.MemberDriver;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.ReplicaStatus;
-import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceCommand;
 import io.quorate.server.cluster.ListedMembers;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.keyspace.Keyspace;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.quorate.server.keyspace.KeyspaceDuty;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// Brings the keyspaces that this server leads to their placements, and ends their moves. A new
 /// leader continues from the catalogue and the group's configuration. Used on the node's thread.
-public final class MoveDriver {
+public final class MoveDriver implements KeyspaceDuty {
   private final GroupHost node;
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
-  private final Supplier<List<Keyspace>> hosted;
-  private Map<Keyspace, PlacedReplica> replicas = Map.of();
-  private Catalogue seen = Catalogue.EMPTY;
+
+  /// Of the keyspaces that this server has driven.
+  private final Map<Keyspace, PlacedReplica> replicas = new HashMap<>();
 
   public MoveDriver(
-      GroupHost node,
-      ClusterState state,
-      Group<ClusterState, ClusterAnswer> cluster,
-      Supplier<List<Keyspace>> hosted) {
+      GroupHost node, ClusterState state, Group<ClusterState, ClusterAnswer> cluster) {
     this.node = node;
     this.state = state;
     this.cluster = cluster;
-    this.hosted = hosted;
   }
 
-  /// To be called regularly, when the hosted keyspaces have followed the catalogue.
-  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
-  public void reconcile() {
-    if (seen != state.catalogue()) {
-      seen = state.catalogue();
-      Map<Keyspace, PlacedReplica> known = replicas;
-      replicas = new LinkedHashMap<>();
-      for (Keyspace keyspace : hosted.get()) {
-        if (!keyspace.entry().placement().equals(Placement.EVERYWHERE)) {
-          replicas.put(
-              keyspace,
-              Objects.requireNonNullElseGet(
-                  known.get(keyspace), () -> new PlacedReplica(keyspace.keys().group())));
-        }
-      }
+  @Override
+  public void perform(Keyspace keyspace) {
+    if (isPending(keyspace)) {
+      replicas
+          .computeIfAbsent(keyspace, _ -> new PlacedReplica(keyspace.keys().group()))
+          .advance(keyspace);
     }
-    replicas.forEach((keyspace, replica) -> replica.advance(keyspace));
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    Engine.Status status = keyspace.status().engine();
+    return status.leads() && !isAtRest(keyspace.entry().placement(), status.configuration());
+  }
+
+  @Override
+  public void forget(Keyspace keyspace) {
+    replicas.remove(keyspace);
   }
 
   /// Compares members, because a snapshot changes the index of a configuration. Between its moves,
@@ -90,8 +84,7 @@ public final class MoveDriver {
     void advance(Keyspace keyspace) {
       Placement placement = keyspace.entry().placement();
       Engine.Status status = group.status().engine();
-
-      if (!status.leads() || isAtRest(placement, status.configuration()) || isSettling) {
+      if (isSettling) {
         return;
       }
       if (placement.leaving().contains(status.self()) && tryHandOver(placement)) {

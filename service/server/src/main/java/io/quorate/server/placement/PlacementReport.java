@@ -1,5 +1,6 @@
 package io.quorate.server.placement;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterState;
@@ -31,17 +32,22 @@ public final class PlacementReport {
           .thenComparingLong(MemberReport.Replica::configurationIndex)
           .thenComparingLong(MemberReport.Replica::epoch);
 
+  /// Before any poll.
+  static final PlacementReport NONE = new PlacementReport(Map.of());
+
   private final Map<NodeId, MemberReport> answers;
   private final Map<Long, MemberReport.Replica> newest = new HashMap<>();
   private final SortedMap<Long, NodeId> leaders = new TreeMap<>();
   private final Map<Long, Double> weights = new HashMap<>();
   private final Set<Long> heldGroups = new HashSet<>();
+  private final Bytes encodedLeaders;
 
   PlacementReport(Map<NodeId, MemberReport> answers) {
     this.answers = new TreeMap<>(answers);
     this.answers.forEach(
         (member, answer) -> answer.replicas().forEach(replica -> add(member, replica)));
     this.answers.values().forEach(answer -> heldGroups.addAll(answer.heldGroups()));
+    this.encodedLeaders = LeaderBalancer.encode(leaders);
   }
 
   private void add(NodeId member, MemberReport.Replica replica) {
@@ -59,6 +65,21 @@ public final class PlacementReport {
 
   public boolean isUp(NodeId member) {
     return answers.containsKey(member);
+  }
+
+  Map<NodeId, MemberReport> answers() {
+    return Collections.unmodifiableMap(answers);
+  }
+
+  Bytes encodedLeaders() {
+    return encodedLeaders;
+  }
+
+  /// Whether a member has answered, and has another announcement of the leaders than this one.
+  /// Members of release 0.5 do not say which they have, and need one in each round.
+  boolean lacksAnnouncement(NodeId member, int checksum) {
+    MemberReport answer = answers.get(member);
+    return answer != null && answer.announcedChecksum() != checksum;
   }
 
   /// Whether a replica cannot leave, because the copies that would remain are damaged.

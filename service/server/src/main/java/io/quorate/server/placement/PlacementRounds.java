@@ -20,16 +20,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the [Planner] while this server leads the group `cluster`, if the cluster uses placement. A
 /// round polls the members and submits at most one move. A new leader counts the silence of members
-/// from its first round, so it replaces no member early. Used on the node's thread.
+/// from its first round, so it replaces no member early.
+///
+/// While the placement is at rest, a round only asks for changes, and plans nothing without one.
+/// Used on the node's thread.
 public final class PlacementRounds {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementRounds.class);
 
@@ -38,6 +43,12 @@ public final class PlacementRounds {
 
   /// After so many election timeouts of silence, moves to a member are cancelled.
   private static final int DOWN_TIMEOUTS = 10;
+
+  /// Sizes and rates cause no new report, so all are fetched again after so many rounds at rest.
+  private static final int RESTING_ROUNDS_MAX = 30;
+
+  /// The inputs of a round that has found no move, while none was under way.
+  private record Rest(PlacementReport report, List<MemberState> members, GroupState ownGroups) {}
 
   private final ClusterState state;
   private final Group<ClusterState, ClusterAnswer> cluster;
@@ -53,6 +64,8 @@ public final class PlacementRounds {
   private boolean usesPlacement;
   private boolean isRoundOpen;
   private long nextRoundNanos;
+  private @Nullable Rest rest;
+  private int restingRounds;
 
   public PlacementRounds(
       ClusterState state,
@@ -80,31 +93,52 @@ public final class PlacementRounds {
       seenSettings = state.placementSettings();
       usesPlacement = state.usesPlacement();
       nextRoundNanos = now;
+      rest = null;
     }
     if (!usesPlacement || !cluster.status().engine().leads()) {
       silentSinceNanos.clear();
       deadlines.clear();
+      rest = null;
     } else if (!isRoundOpen && now - nextRoundNanos >= 0) {
       isRoundOpen = true;
       nextRoundNanos = now + electionTimeout.toNanos();
       Catalogue basis = seenCatalogue;
-      poll.ask(electionTimeout, report -> plan(basis, report));
+      if (++restingRounds >= RESTING_ROUNDS_MAX) {
+        restingRounds = 0;
+        rest = null;
+      }
+      poll.askForChanges(
+          rest == null ? PlacementReport.NONE : rest.report,
+          electionTimeout,
+          report -> plan(basis, report));
     }
   }
 
   /// @param basis the catalogue from before the poll, so that no report is older than the placement
   ///   that a move expects
+  @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   private void plan(Catalogue basis, PlacementReport report) {
     leaders.announce(report, state.memberIds());
     silentSinceNanos.keySet().removeIf(report::isUp);
     List<MemberState> members = report.members(state, this::livenessOfSilent);
+    Rest inputs = new Rest(report, members, ownGroups(members.size()));
+    if (inputs.equals(rest)) {
+      isRoundOpen = false;
+      return;
+    }
     List<GroupState> groups = new ArrayList<>(report.keyspaces(basis));
-    groups.addFirst(ownGroups(members.size()));
+    groups.addFirst(inputs.ownGroups);
     PlacementSettings settings = state.placementSettings();
     deadlines.advance(scheduler.nanoTime(), members, groups, report).forEach(this::warn);
-    new Planner(members.stream().map(deadlines::restrict).toList(), groups)
-        .next(settings.paused() ? 0 : settings.concurrentMoves())
-        .filter(_ -> cluster.status().engine().leads())
+    Optional<Planner.Move> move =
+        new Planner(members.stream().map(deadlines::restrict).toList(), groups)
+            .next(settings.paused() ? 0 : settings.concurrentMoves());
+    boolean isAtRest =
+        move.isEmpty()
+            && basis == seenCatalogue
+            && groups.stream().noneMatch(group -> group.placement().isMoving());
+    rest = isAtRest ? inputs : null;
+    move.filter(_ -> cluster.status().engine().leads())
         .ifPresentOrElse(this::submit, () -> isRoundOpen = false);
   }
 

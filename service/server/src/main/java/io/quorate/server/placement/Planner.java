@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Chooses the next move from the members, their zones and their loads. Pure.
@@ -204,8 +205,18 @@ final class Planner {
   }
 
   private Optional<Move> balance(List<GroupState> movable) {
+    double lowest =
+        members.values().stream()
+            .filter(MemberState::canReceive)
+            .mapToDouble(member -> load(member.id()))
+            .min()
+            .orElse(Double.MAX_VALUE);
+    Set<NodeId> overloaded =
+        loads.keySet().stream()
+            .filter(id -> load(id) - lowest >= LOAD_TOLERANCE * load(id))
+            .collect(Collectors.toSet());
     return movable.stream()
-        .filter(group -> group.weight() > 0)
+        .filter(group -> group.weight() > 0 && !Collections.disjoint(overloaded, group.members()))
         .flatMap(this::swaps)
         .filter(swap -> loadDifference(swap) >= WEIGHTS_APART_MIN * swap.group.weight())
         .filter(swap -> loadDifference(swap) >= LOAD_TOLERANCE * load(swap.source))

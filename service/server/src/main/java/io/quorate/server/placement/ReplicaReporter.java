@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Describes this server's replicas for a [MemberPoll]. Used on the node's thread.
@@ -23,13 +25,47 @@ public final class ReplicaReporter {
     }
   }
 
+  /// What a report depends on, apart from sizes and rates.
+  private record Basis(long layoutVersion, boolean acceptsReplicas, int announcedChecksum) {}
+
   private final Supplier<List<Keyspace>> hosted;
+  private final LongSupplier layoutVersion;
   private final BooleanSupplier acceptsReplicas;
+  private final LeaderBalancer leaders;
+  private Basis basis = new Basis(0, false, 0);
+  private long stamp;
   private Map<Long, Rate> rates = Map.of();
 
-  public ReplicaReporter(Supplier<List<Keyspace>> hosted, BooleanSupplier acceptsReplicas) {
+  /// @param layoutVersion see [io.quorate.server.keyspace.KeyspaceVisits#layoutVersion]
+  /// @param origin a random number that identifies this run of the process
+  public ReplicaReporter(
+      Supplier<List<Keyspace>> hosted,
+      LongSupplier layoutVersion,
+      BooleanSupplier acceptsReplicas,
+      LeaderBalancer leaders,
+      long origin) {
     this.hosted = hosted;
+    this.layoutVersion = layoutVersion;
     this.acceptsReplicas = acceptsReplicas;
+    this.leaders = leaders;
+    this.stamp = 1 + (origin >>> 2);
+  }
+
+  /// Answers the planner, which has the report with this stamp. Empty if that still holds.
+  Optional<MemberReport> reportUnless(long knownStamp, long nowNanos) {
+    leaders.confirmAnnouncement();
+    return currentStamp() == knownStamp ? Optional.empty() : Optional.of(report(nowNanos));
+  }
+
+  private long currentStamp() {
+    Basis present =
+        new Basis(
+            layoutVersion.getAsLong(), acceptsReplicas.getAsBoolean(), leaders.announcedChecksum());
+    if (!present.equals(basis)) {
+      basis = present;
+      stamp++;
+    }
+    return stamp;
   }
 
   MemberReport report(long nowNanos) {
@@ -63,6 +99,11 @@ public final class ReplicaReporter {
               Math.round(rate.perSecond),
               keyspace.keys().group().fetchedBytes()));
     }
-    return new MemberReport(acceptsReplicas.getAsBoolean(), replicas, held);
+    return new MemberReport(
+        acceptsReplicas.getAsBoolean(),
+        replicas,
+        held,
+        currentStamp(),
+        leaders.announcedChecksum());
   }
 }

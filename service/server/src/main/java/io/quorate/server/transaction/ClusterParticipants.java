@@ -10,6 +10,7 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceSet;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.peer.MemberCalls;
@@ -48,6 +49,8 @@ public final class ClusterParticipants implements Participants {
   private final Scheduler scheduler;
   private final Duration timeout;
   private final ParticipantServer server;
+  private final KeyspaceSet withPrepared =
+      new KeyspaceSet(keyspace -> keyspace.keys().replica().hasPrepared());
 
   /// Also serves the requests of other members.
   public ClusterParticipants(
@@ -63,6 +66,7 @@ public final class ClusterParticipants implements Participants {
     this.scheduler = hosted.scheduler();
     this.timeout = options.answerWithin();
     this.server = new ParticipantServer(scheduler, options);
+    hosted.visits().add(withPrepared);
     calls.serve(METHOD, (_, request, respond) -> serve(request, respond));
   }
 
@@ -92,8 +96,8 @@ public final class ClusterParticipants implements Participants {
   }
 
   @Override
-  public List<LocalParticipant> replicas() {
-    return hosted.all().stream().map(Keyspace::participant).toList();
+  public List<LocalParticipant> replicasWithPrepared() {
+    return withPrepared.members().stream().map(Keyspace::participant).toList();
   }
 
   @Override

@@ -34,6 +34,9 @@ public final class WatchDispatcher<E> {
   /// Why all watchers end, and later ones at once; null while the server runs.
   private volatile @Nullable String stopReason;
 
+  /// Whether there are watchers, for other threads.
+  private volatile boolean isFollowing;
+
   /// The number of wake-ups since the last run began; 0 while there is nothing to do.
   private final AtomicInteger wakeUps = new AtomicInteger();
 
@@ -180,6 +183,7 @@ public final class WatchDispatcher<E> {
   private void pause() {
     feed.onChange(() -> {});
     reader = null;
+    isFollowing = false;
     watchers = newWatchers(0); // the former ones may keep old changes
   }
 
@@ -188,8 +192,14 @@ public final class WatchDispatcher<E> {
     feed.onChange(this::wake);
     ChangeFeed.Reader begun = feed.reader();
     reader = begun;
+    isFollowing = true;
     watchers = newWatchers(feed.latest().revision());
     return begun;
+  }
+
+  /// Whether it has no watchers, and no requests that could add some. From any thread.
+  public boolean isIdle() {
+    return wakeUps.get() == 0 && !isFollowing;
   }
 
   /// Whether the replica was deleted. Then the dispatcher ends its watchers by itself.

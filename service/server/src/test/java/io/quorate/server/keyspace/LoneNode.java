@@ -44,6 +44,7 @@ public final class LoneNode {
             EngineName.RAFT,
             quota),
         new KeyspaceMemory(new MemoryAccounts(MemoryTable.ofHeap(1L << 30)), StoreOptions.DEFAULT),
+        new KeyspaceVisits(node::now),
         node.handle().loop());
   }
 }

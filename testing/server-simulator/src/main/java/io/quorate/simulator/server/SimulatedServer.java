@@ -12,6 +12,7 @@ import io.quorate.simulator.server.inprocess.InProcessServer;
 import io.quorate.simulator.server.inprocess.NodeConnection;
 import io.quorate.simulator.server.inprocess.NodePort;
 import io.quorate.simulator.world.NodeProcess;
+import io.quorate.simulator.world.Rule;
 import io.quorate.store.StoreOptions;
 import io.quorate.workloads.testbed.Testbed;
 import java.time.Duration;
@@ -43,6 +44,8 @@ final class SimulatedServer extends SimulatedScheduler {
   /// Few pages are cached, and commands often wait for their writes.
   private static final MemoryTable TINY_MEMORY =
       USUAL_MEMORY.with(Share.CACHES, 8 << 10).with(Share.PAGES, 48 << 10);
+
+  private static final Rule QUEUED = new Rule("KeyspacesWithWorkAreQueued");
 
   private final NodeProcess life;
   private final ServerCore core;
@@ -89,6 +92,12 @@ final class SimulatedServer extends SimulatedScheduler {
         interval,
         () -> {
           core.reconcile();
+          List<String> forgotten = core.forgottenKeyspaces();
+          QUEUED.require(
+              forgotten.isEmpty(),
+              "node %s has work for %s, and no visit is queued",
+              life.id(),
+              forgotten);
           lookAgain(interval);
         });
   }

@@ -22,6 +22,7 @@ import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
+import io.quorate.server.keyspace.KeyspaceVisits;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.request.SessionIds;
 import io.quorate.server.keyspace.space.KeyspaceSize;
@@ -75,10 +76,13 @@ public final class HostedKeyspaces implements Keyspaces {
 
   private final SessionIds sessionIds;
   private final TimelineKeeper timeline;
+  private final KeyspaceVisits visits;
+  private final KeyspaceUpkeep upkeep;
 
   /// By name, the default keyspace first. Read by any thread. The map is replaced, never modified.
   private volatile Map<String, Keyspace> hosted;
 
+  private volatile List<Keyspace> all;
   private volatile List<Group<?, ?>> groups;
   private volatile List<Group<?, ?>> groupsEverywhere;
   private volatile boolean leasesAreSupported;
@@ -118,7 +122,12 @@ public final class HostedKeyspaces implements Keyspaces {
     this.founderChoice = founderChoice;
     this.sessionIds = new SessionIds(scheduler);
     this.timeline = new TimelineKeeper(node, state, cluster, scheduler);
+    this.upkeep = new KeyspaceUpkeep(memory.resident(), sessionIds, this::supportsNodeQuotas);
+    this.visits = new KeyspaceVisits(node::now);
+    visits.add(upkeep);
+    visits.add(timeline);
     this.hosted = Map.of(DEFAULT, host(defaultEntry));
+    this.all = List.copyOf(hosted.values());
     this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
     this.groups = groupsOf(hosted, _ -> true);
     this.groupsEverywhere = groups;
@@ -129,9 +138,14 @@ public final class HostedKeyspaces implements Keyspaces {
     return Optional.ofNullable(hosted.get(name));
   }
 
-  /// The hosted keyspaces, the default one first.
+  /// The hosted keyspaces, the default one first. Returns the same instance until they change.
   public List<Keyspace> all() {
-    return List.copyOf(hosted.values());
+    return all;
+  }
+
+  /// The periodic work for the hosted keyspaces, which [#maintain] runs.
+  public KeyspaceVisits visits() {
+    return visits;
   }
 
   /// The number of hosted keyspaces.
@@ -364,6 +378,7 @@ public final class HostedKeyspaces implements Keyspaces {
     next.values().forEach(timeline::giveFloor);
     seenRevisions = state.usedRevisions();
     hosted = next;
+    all = List.copyOf(next.values());
     groups = groupsOf(next, _ -> true);
     groupsEverywhere = groupsOf(next, Placement::isEverywhere);
     for (Keyspace each : before.values()) {
@@ -424,20 +439,17 @@ public final class HostedKeyspaces implements Keyspaces {
     return isReleased;
   }
 
-  /// Ends overdue leases and compacts the history of all keyspaces. To be called regularly, on the
-  /// node's thread.
+  /// Visits the keyspaces that have changed or are due. To be called regularly, on the node's
+  /// thread.
   public void maintain(AutoCompaction compaction) {
-    // Every server has the default keyspace, so an empty one needs no memory kept for it.
-    int users = hosted.size() - (find(DEFAULT).orElseThrow().size().bytesInUse() == 0 ? 1 : 0);
-    hosted.values().forEach(each -> each.shareMemory(users > 1));
-    hosted.values().forEach(each -> each.watcherShare().divideAmong(hosted.size()));
-    hosted.values().forEach(each -> each.maintain(compaction, sessionIds, nodeQuotasAreSupported));
-    timeline.maintain(hosted.values());
-    leasesAreSupported = isUsed(Keyspace::hasUsedLeases) || isKnownToAll(Version.LEASES);
+    upkeep.prepare(all, compaction, node.now());
+    timeline.maintain();
+    visits.runDue();
+    leasesAreSupported = upkeep.hasUsedLeases || isKnownToAll(Version.LEASES);
     usersAreSupported = state.hasUsersOrAlarms() || isKnownToAll(Version.USERS);
-    treesAreSupported = isUsed(Keyspace::hasTree) || isKnownToAll(Version.TREES);
-    nodeQuotasAreSupported = isKnownToAll(Version.NODE_QUOTAS) || isUsed(Keyspace::hasNodeQuotas);
-    sessionIds.update(isUsed(Keyspace::hasRandomSessionIds) || isKnownToAll(Version.SESSION_IDS));
+    treesAreSupported = upkeep.hasUsedTrees || isKnownToAll(Version.TREES);
+    nodeQuotasAreSupported = upkeep.hasUsedNodeQuotas || isKnownToAll(Version.NODE_QUOTAS);
+    sessionIds.update(upkeep.hasUsedRandomSessionIds || isKnownToAll(Version.SESSION_IDS));
   }
 
   /// Notes that this server is registered as a member. Called on the node's thread.
@@ -475,12 +487,6 @@ public final class HostedKeyspaces implements Keyspaces {
     return sessionIds;
   }
 
-  /// Whether a keyspace has used a feature that all members had to know. This suffices while a
-  /// member is down whose release this server does not know.
-  private boolean isUsed(Predicate<Keyspace> feature) {
-    return hosted.values().stream().anyMatch(feature);
-  }
-
   /// Members that were never started do not matter. Before the registration, the state of the
   /// cluster may be old.
   private boolean isKnownToAll(int version) {
@@ -504,7 +510,13 @@ public final class HostedKeyspaces implements Keyspaces {
 
   private Keyspace host(KeyspaceEntry entry) {
     return Keyspace.host(
-        node, cluster.status().engine().self(), clusterId, entry, memory, scheduler::execute);
+        node,
+        cluster.status().engine().self(),
+        clusterId,
+        entry,
+        memory,
+        visits,
+        scheduler::execute);
   }
 
   /// Runs the action after the current step of the node, when this server follows the catalogue.

@@ -8,15 +8,15 @@ import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.transaction.Scheduler;
-import java.util.Collection;
 import java.util.function.Consumer;
 
 /// Begins the cluster's [timelines][ClusterState#timeline], and keeps its [UsedRevisions] and this
 /// server's replicas in step: it gives the replicas their floors, and reports their revisions.
 ///
 /// Used on the node's thread.
-public final class TimelineKeeper {
+public final class TimelineKeeper implements KeyspaceDuty {
   /// After an upgrade, all keyspaces may have to report at once.
   private static final int REPORTS_MAX = 32;
 
@@ -26,6 +26,9 @@ public final class TimelineKeeper {
   private final Scheduler scheduler;
   private int submitting;
   private boolean areFloorsUnknown;
+
+  /// False while earlier reports are under way, so that none is sent twice.
+  private boolean mayReport;
 
   TimelineKeeper(
       GroupHost node,
@@ -96,27 +99,35 @@ public final class TimelineKeeper {
     } else {
       keyspace.keys().floor().set(state.usedRevisions().floorOf(keyspace.entry().name()));
     }
+    if (!keyspace.keys().floor().isReached() || isPending(keyspace)) {
+      keyspace.requestVisit();
+    }
   }
 
-  /// To be called regularly. Every replica reports, since its group may have no leader.
-  void maintain(Collection<Keyspace> hosted) {
-    if (submitting > 0 || !isSupported()) {
-      return;
+  /// To be called regularly.
+  void maintain() {
+    if (submitting == 0 && isFirstDue() && cluster.status().engine().leads()) {
+      submitting++;
+      beginFirst(_ -> submitting--);
     }
-    if (state.timeline() == 0) {
-      if (cluster.status().engine().leads()) {
-        submitting++;
-        beginFirst(_ -> submitting--);
-      }
-      return;
+    mayReport = submitting == 0 && isSupported() && state.timeline() != 0;
+  }
+
+  /// Every replica reports, since its group may have no leader.
+  @Override
+  public void perform(Keyspace keyspace) {
+    if (mayReport && submitting < REPORTS_MAX && isPending(keyspace)) {
+      submitting++;
+      submit(
+          new TimelineCommand.Report(keyspace.entry().group(), keyspace.changes().revision()),
+          _ -> submitting--);
     }
-    UsedRevisions used = state.usedRevisions();
-    for (Keyspace keyspace : hosted) {
-      long revision = keyspace.changes().revision();
-      if (submitting < REPORTS_MAX && used.needsReport(keyspace.entry().name(), revision)) {
-        submitting++;
-        submit(new TimelineCommand.Report(keyspace.entry().group(), revision), _ -> submitting--);
-      }
-    }
+  }
+
+  @Override
+  public boolean isPending(Keyspace keyspace) {
+    return state
+        .usedRevisions()
+        .needsReport(keyspace.entry().name(), keyspace.changes().revision());
   }
 }

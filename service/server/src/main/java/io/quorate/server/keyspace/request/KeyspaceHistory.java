@@ -16,13 +16,16 @@ import java.util.function.LongConsumer;
 public final class KeyspaceHistory {
   private final KvGroup keys;
   private final Executor nodeThread;
+  private final Runnable requestVisit;
   private volatile long present;
 
   /// A session reads, but its token cannot name the history.
   private volatile boolean isNeeded;
 
   /// @param nodeThread runs actions on the node's thread
-  public KeyspaceHistory(KvGroup keys, Executor nodeThread) {
+  /// @param requestVisit causes a call of [#maintain]
+  public KeyspaceHistory(KvGroup keys, Executor nodeThread, Runnable requestVisit) {
+    this.requestVisit = requestVisit;
     this.keys = keys;
     this.nodeThread = nodeThread;
   }
@@ -37,12 +40,18 @@ public final class KeyspaceHistory {
     long known = present;
     if (known == 0) {
       isNeeded = true;
+      requestVisit.run();
       return session.token().map(SessionToken::history).orElse(0L);
     }
     return known;
   }
 
-  /// To be called regularly, on the node's thread.
+  /// Whether [#maintain] has work. Called on the node's thread.
+  public boolean isPending() {
+    return present != keys.sessions().history() || (isNeeded && present == 0);
+  }
+
+  /// To be called in each visit of the keyspace.
   public void maintain(SessionIds ids) {
     present = keys.sessions().history();
     if (isNeeded && present == 0 && ids.areRandom()) {

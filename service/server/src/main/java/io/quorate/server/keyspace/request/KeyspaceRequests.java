@@ -43,6 +43,7 @@ public final class KeyspaceRequests {
   private final KvGroup keys;
   private final AtomicReference<Optional<NodeId>> chosenLeader =
       new AtomicReference<>(Optional.empty());
+  private final Runnable requestVisit;
   private final ReadReservations reservations;
   private final KeyspaceHistory history;
   private final PendingWrite.Shared writes;
@@ -54,7 +55,9 @@ public final class KeyspaceRequests {
       ReadReservations reservations,
       KeyspaceHistory history,
       LongSupplier now,
-      LongSupplier applyingSince) {
+      LongSupplier applyingSince,
+      Runnable requestVisit) {
+    this.requestVisit = requestVisit;
     this.clusterId = clusterId;
     this.entry = entry;
     this.keys = keys;
@@ -291,6 +294,10 @@ public final class KeyspaceRequests {
     return Optional.of(String.valueOf(status.getDescription()));
   }
 
+  public boolean hasChosenLeader() {
+    return chosenLeader.get().isPresent();
+  }
+
   /// The target of the last successful [#moveLeader], if there was one since the previous call.
   public Optional<NodeId> takeChosenLeader() {
     return chosenLeader.getAndSet(Optional.empty());
@@ -302,6 +309,7 @@ public final class KeyspaceRequests {
     Runnable moved =
         () -> {
           chosenLeader.set(Optional.of(target));
+          requestVisit.run();
           done.run();
         };
     Engine.Status engine = keys.group().status().engine();

@@ -5,6 +5,7 @@ import io.quorate.kv.state.LeaseHold;
 import io.quorate.memory.Account;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.flags.AutoCompaction;
+import io.quorate.server.visit.Visit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -130,9 +131,29 @@ final class CompactionPolicy {
     }
   }
 
+  /// When [#observe] takes its next sample.
+  long nextSample() {
+    return switch (sampledRetention) {
+      case AutoCompaction.Off _ -> Visit.NEVER;
+      case AutoCompaction.Periodic(var period) ->
+          lastSampleNanos + sampleIntervalNanos(period.toNanos());
+      case AutoCompaction.Revisions _ -> lastSampleNanos + REVISION_CHECK_NANOS;
+    };
+  }
+
+  private static long sampleIntervalNanos(long periodNanos) {
+    return Math.max(1, Math.min(periodNanos, HOUR_NANOS) / SAMPLES_PER_COMPACTION);
+  }
+
+  /// Whether other keyspaces can make a step due, although the resident memory is not
+  /// [scarce][Compactor#isMemoryScarce]. Only a few keyspaces can have grown so much.
+  boolean hasGrown(KvStore store) {
+    return store.residentMemory() - leastResidentBytes > resident.bytesMax() / HISTORY_PART;
+  }
+
   /// A compaction is due after the first period, and then once a period, but at least once an hour.
   private void sample(long revision, long periodNanos, long nowNanos) {
-    long intervalNanos = Math.max(1, Math.min(periodNanos, HOUR_NANOS) / SAMPLES_PER_COMPACTION);
+    long intervalNanos = sampleIntervalNanos(periodNanos);
     if (nowNanos - lastSampleNanos < intervalNanos) {
       return;
     }
@@ -225,8 +246,7 @@ final class CompactionPolicy {
   private boolean isHalfFullAndGrown(KvStore store) {
     return (store.bytesInUse() > quota.bytes() / 2
             && store.bytesInUse() - leastBytesInUse > quota.bytes() / HISTORY_PART)
-        || (resident.bytes() > resident.bytesMax() / 2
-            && store.residentMemory() - leastResidentBytes > resident.bytesMax() / HISTORY_PART);
+        || (resident.bytes() > resident.bytesMax() / 2 && hasGrown(store));
   }
 
   /// Near a limit any history is too large, so that every deletion frees its space.

@@ -16,7 +16,9 @@ import io.quorate.server.keyspace.space.CompactionPolicy.AddRevision;
 import io.quorate.server.keyspace.space.CompactionPolicy.Compact;
 import io.quorate.server.keyspace.space.CompactionPolicy.Reason;
 import io.quorate.server.keyspace.space.CompactionPolicy.Step;
+import io.quorate.server.visit.Visit;
 import io.quorate.store.KvGroup;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,9 @@ public final class Compactor {
   private final KvGroup keys;
   private final CompactionPolicy policy;
   private boolean isStepUnderWay;
+
+  /// The last revision that is known to have no decision log.
+  private long revisionWithoutDecisions = -1;
 
   public Compactor(KvGroup keys, Quota quota, Account resident, long nowNanos) {
     this.keys = keys;
@@ -45,33 +50,66 @@ public final class Compactor {
     policy.setQuota(quota);
   }
 
-  /// Begins a step if one is due. To be called regularly on every member.
+  /// Whether the growth of one keyspace can make a step due in any other.
+  public static boolean isMemoryScarce(Account resident) {
+    return KeyspaceSize.isNearlyFull(resident, resident.bytes() / 4);
+  }
+
+  /// When [#maintain] has work, unless the replica changes before or the memory is
+  /// [scarce][#isMemoryScarce].
+  public long nextCheck() {
+    KvStore store = keys.replica().store();
+    boolean isPending =
+        isStepUnderWay
+            || (keys.group().status().engine().leads()
+                && (nextStep(store).isPresent() || policy.hasGrown(store)));
+    return isPending ? Visit.NOW : policy.nextSample();
+  }
+
+  private Optional<Step> nextStep(KvStore store) {
+    return policy
+        .next(store)
+        .filter(step -> !needsDecisionLog(step) || store.revision() != revisionWithoutDecisions);
+  }
+
+  private static boolean needsDecisionLog(Step step) {
+    return step instanceof Compact compact && compact.reason() == Reason.DECISION_HISTORY;
+  }
+
+  /// Begins a step if one is due. To be called in each visit of the keyspace, on every member.
   public void maintain(AutoCompaction retention, long nowNanos) {
     KvStore store = keys.replica().store();
     boolean leads = keys.group().status().engine().leads();
     policy.observe(store, retention, leads, nowNanos);
     if (leads && !isStepUnderWay) {
-      policy.next(store).ifPresent(this::submitIfApplicable);
+      nextStep(store).ifPresent(this::submitIfApplicable);
     }
   }
 
   /// Only a query may look for the decision log: another thread may be changing the keys now.
   private void submitIfApplicable(Step step) {
-    if (!(step instanceof Compact compact && compact.reason() == Reason.DECISION_HISTORY)) {
+    if (!needsDecisionLog(step)) {
       submit(step);
       return;
     }
     isStepUnderWay = true;
     keys.query(
         Consistency.SERIALIZABLE,
-        store ->
-            store.range(DECISION_LOG) instanceof KvResponse.Range found && !found.kvs().isEmpty(),
+        this::hasDecisionLog,
         outcome -> {
           isStepUnderWay = false;
           if (outcome instanceof Outcome.Done<Boolean>(var hasDecisionLog, _) && hasDecisionLog) {
             policy.next(keys.replica().store()).ifPresent(this::submit);
           }
         });
+  }
+
+  private boolean hasDecisionLog(KvStore store) {
+    if (store.range(DECISION_LOG) instanceof KvResponse.Range found && !found.kvs().isEmpty()) {
+      return true;
+    }
+    revisionWithoutDecisions = store.revision();
+    return false;
   }
 
   private void submit(Step step) {

@@ -1,5 +1,6 @@
 package io.quorate.server.keyspace.space;
 
+import io.quorate.server.visit.Visit;
 import io.quorate.store.KvGroup;
 import java.time.Duration;
 
@@ -30,8 +31,19 @@ public final class IdleFlush {
     this.checkedAtNanos = nowNanos;
   }
 
-  /// To be called regularly. The pages are written one interval before the snapshot, which would
-  /// otherwise contain them.
+  /// When [#maintain] has work, unless the log changes before.
+  public long nextCheck() {
+    return isWorthReplacing(keys.group().appliedLogBytes())
+        ? checkedAtNanos + INTERVAL.toNanos()
+        : Visit.NEVER;
+  }
+
+  private boolean isWorthReplacing(long logBytes) {
+    return logBytes >= Math.max(LOG_BYTES_MIN, keys.replica().bytesInUse() / STATE_FACTOR_MAX);
+  }
+
+  /// To be called in each visit of the keyspace. The pages are written one interval before the
+  /// snapshot, which would otherwise contain them.
   public void maintain(long nowNanos) {
     if (nowNanos - checkedAtNanos < INTERVAL.toNanos()) {
       return;
@@ -39,7 +51,7 @@ public final class IdleFlush {
     long logBytes = keys.group().appliedLogBytes();
     boolean isDue =
         Math.abs(logBytes - checkedLogBytes) < IDLE_BYTES
-            && logBytes >= Math.max(LOG_BYTES_MIN, keys.replica().bytesInUse() / STATE_FACTOR_MAX)
+            && isWorthReplacing(logBytes)
             && keys.group().hasLogRoom();
     checkedAtNanos = nowNanos;
     checkedLogBytes = logBytes;

@@ -101,6 +101,7 @@ final class LeaseGroup implements Application {
     private final NodeProcess process;
     private final KvGroup keys;
     private final LeaseKeeper keeper;
+    private boolean hasChanged;
 
     Replica(NodeProcess process) {
       this.process = process;
@@ -115,13 +116,21 @@ final class LeaseGroup implements Application {
               sessions -> process.host(GROUP, founders, sessions));
       keeper = new LeaseKeeper(this, process::now, random.nextLong());
       keys.group().onNotice(this::receive);
+      keys.group()
+          .onStatus((present, next) ->
+              hasChanged |=
+                  present.appliedIndex() != next.appliedIndex()
+                      || !present.engine().equals(next.engine()));
     }
 
     private void scheduleTick() {
       process.schedule(
           Duration.ofMillis(random.nextInt(90, 110)),
           () -> {
-            keeper.tick();
+            if (hasChanged || keeper.nextTick() <= process.now()) { // as in a server's visits
+              hasChanged = false;
+              keeper.tick();
+            }
             scheduleTick();
           });
     }
