@@ -50,6 +50,13 @@ record CallContext(
         StreamGroup.KEY.get());
   }
 
+  /// Lets a token live on that the forwarding member has accepted. This may check its signature.
+  void noteUse(ForwardingParts parts) {
+    if (isAuthenticated) {
+      parts.logins().noteUse(credentials, parts.users().latest().state());
+    }
+  }
+
   /// The context in which the services find this metadata.
   Context toContext() {
     Context outer = Context.ROOT.attach();

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 /// Executes the calls that members forward. It has the methods with all their checks but without a
 /// [Forwarder], so no call goes round in a loop.
 ///
+/// It only chooses whether to take a call. Workers parse, authorise and execute the requests.
+///
 /// Owned by the node's thread, except for [#stop] and [#awaitDrained].
 public final class ForwardedService {
   /// A stopping member declines calls for at least this long, so that callers choose another
@@ -87,13 +89,9 @@ public final class ForwardedService {
 
   private MemberStream.Listener execute(
       ApiMethod method, ForwardedRequest request, Connection client, ReplicaEnd end) {
-    if (request.context().isAuthenticated()) {
-      parts.logins().noteUse(request.context().credentials(), parts.users().latest().state());
-    }
     return switch (method) {
       case UnaryMethod<?, ?> unary -> ServedUnary.begin(parts, unary, request, client, end);
-      case StreamMethod<?, ?> stream ->
-          ServedStream.begin(parts, stream, request.context().toContext(), end);
+      case StreamMethod<?, ?> stream -> ServedStream.begin(parts, stream, request.context(), end);
     };
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.server.forward;
 
-import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Logins;
@@ -32,8 +31,9 @@ public record ForwardingParts(
     Logins logins,
     WorkerThreads workers,
     Account clients) {
-  /// Where a message of this length is parsed, if it arrives on the node's thread.
-  Executor parserOf(Bytes message) {
-    return message.length() <= Wire.SHORT_BYTES_MAX ? Runnable::run : workers.answers();
+  /// Parses and authorises the messages that arrive on the node's thread, which all keyspaces
+  /// share.
+  Executor parsers() {
+    return workers.answers();
   }
 }

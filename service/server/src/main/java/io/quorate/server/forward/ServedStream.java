@@ -21,37 +21,45 @@ import org.jspecify.annotations.Nullable;
 /// A forwarded stream at the replica. As on a client's connection, the next request is executed
 /// only when the service asks for it and the client reads its responses.
 ///
-/// Any thread may send responses; the requests are owned by the node's thread.
+/// Any thread may send responses; the requests that wait are owned by the node's thread. Workers
+/// parse them and call the service, with all events of the stream in their order.
 final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   private final Executor nodeThread;
   private final MethodDescriptor<Q, A> method;
   private final ForwardingParts parts;
-  private final Context context;
+  private final Executor serviceThread;
   private final ReplicaEnd end;
   private final Queue<Bytes> waiting = new ArrayDeque<>(2);
-  private Requests<Q> service = new DeferredRequests<>();
   private boolean wantsRequest = true;
   private @Nullable ServedRequest latest;
+  private volatile boolean hasEnded;
 
-  private ServedStream(
-      ForwardingParts parts, MethodDescriptor<Q, A> method, Context context, ReplicaEnd end) {
+  // Owned by the service's thread.
+  private Context context = Context.ROOT;
+  private Requests<Q> service = new DeferredRequests<>();
+
+  private ServedStream(ForwardingParts parts, MethodDescriptor<Q, A> method, ReplicaEnd end) {
     this.nodeThread = parts.calls()::execute;
     this.parts = parts;
     this.method = method;
-    this.context = context;
+    this.serviceThread = new SerialExecutor(parts.parsers());
     this.end = end;
   }
 
   static <Q, A> ServedStream<Q, A> begin(
-      ForwardingParts parts, StreamMethod<Q, A> stream, Context context, ReplicaEnd end) {
-    ServedStream<Q, A> call = new ServedStream<>(parts, stream.method(), context, end);
+      ForwardingParts parts, StreamMethod<Q, A> stream, CallContext context, ReplicaEnd end) {
+    ServedStream<Q, A> call = new ServedStream<>(parts, stream.method(), end);
     end.send(ReplicaResponse.Kind.ACCEPTED, Bytes.EMPTY);
-    call.execute(() -> call.service = stream.call().apply(call));
+    call.execute(() -> {
+      context.noteUse(parts);
+      call.context = context.toContext();
+      call.context.run(() -> call.service = stream.call().apply(call));
+    });
     return call;
   }
 
   private void execute(Runnable action) {
-    context.run(new ReplyTask(this::fail, action));
+    serviceThread.execute(new ReplyTask(this::fail, () -> context.run(action)));
   }
 
   @Override
@@ -67,22 +75,31 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   private void passRequests() {
     while (!waiting.isEmpty() && (waiting.element().isEmpty() || (wantsRequest && isReady()))) {
       Bytes message = waiting.remove();
-      end.memory().add(-message.length());
       wantsRequest = false;
-      execute(
-          message.isEmpty() ? service::end : () -> pass(ForwardedRequest.unwrapStreamed(message)));
+      if (message.isEmpty()) {
+        execute(() -> service.end());
+      } else {
+        ServedRequest request = new ServedRequest(parts, 0);
+        latest = request;
+        execute(() -> pass(request, message));
+      }
       if (waiting.isEmpty()) {
         end.stream().resume();
       }
     }
   }
 
-  private void pass(Bytes message) {
-    ServedRequest request = new ServedRequest(parts, 0);
-    latest = request;
+  /// The message stays charged to the call until a worker takes it.
+  private void pass(ServedRequest request, Bytes message) {
+    end.memory().add(-message.length());
+    if (hasEnded) {
+      request.release();
+      return;
+    }
     try {
       service.request(
-          request.parse(method, message), () -> nodeThread.execute(() -> passAfter(request)));
+          request.parse(method, ForwardedRequest.unwrapStreamed(message)),
+          () -> nodeThread.execute(() -> passAfter(request)));
     } catch (RefusedRequestException e) {
       service.fail(e.status());
     }
@@ -97,17 +114,18 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   @Override
   public void onReady() {
     passRequests();
-    service.ready();
+    execute(() -> service.ready());
   }
 
   @Override
   public void onEnd(Outcome<Bytes> outcome) {
+    hasEnded = true;
     waiting.clear();
     end.ended();
     if (latest != null) {
       latest.callEnded();
     }
-    service.cancel();
+    execute(() -> service.cancel());
   }
 
   @Override

@@ -58,13 +58,14 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
     Bytes message = request.body().message();
     Runnable execution =
         () -> {
+          request.context().noteUse(parts);
           try {
             unary.handler().accept(call.request.parse(unary.method(), message), call);
           } catch (RefusedRequestException e) {
             call.fail(Errors.withoutEffect(e.status()));
           }
         };
-    call.answerBy(parts.parserOf(message), request.context().toContext().wrap(execution));
+    call.answerBy(parts.parsers(), () -> request.context().toContext().run(execution));
     return call;
   }
 

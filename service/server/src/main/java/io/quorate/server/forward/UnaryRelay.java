@@ -69,7 +69,7 @@ final class UnaryRelay<A> implements ForwardedCall.Client {
   public void onResponse(ReplicaResponse response, MemberStream replica) {
     Bytes content = response.content();
     if (response.kind() == ReplicaResponse.Kind.MESSAGE) {
-      reply.answerBy(parts.parserOf(content), () -> reply.answer(Wire.parse(marshaller, content)));
+      reply.answerBy(parts.parsers(), () -> reply.answer(Wire.parse(marshaller, content)));
       return;
     }
     if (longResponse == null) {

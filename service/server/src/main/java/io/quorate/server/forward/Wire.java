@@ -26,9 +26,6 @@ import java.util.Optional;
 
 /// The encoding of the values in forwarded calls.
 final class Wire {
-  /// Longer messages are not parsed on the node's thread.
-  static final int SHORT_BYTES_MAX = 32 << 10;
-
   private Wire() {}
 
   static Decoder<IllegalArgumentException> decoder(Bytes bytes) {
