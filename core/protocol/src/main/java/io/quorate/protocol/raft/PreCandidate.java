@@ -27,6 +27,9 @@ final class PreCandidate extends PreVoteRole<RaftMessage> implements Role {
   private final Raft raft;
   private final VoteCount votes;
 
+  /// This server leaves the next term to a rival, and tries again after its timeout.
+  private boolean hasYielded;
+
   PreCandidate(Raft raft) {
     super(raft.context());
     this.raft = raft;
@@ -62,9 +65,16 @@ final class PreCandidate extends PreVoteRole<RaftMessage> implements Role {
     }
   }
 
+  /// This server has granted a pre-vote to another one. If both went on, each would vote for
+  /// itself, and a split vote costs an election timeout. The slower the servers are, the more often
+  /// requests cross. So the server with the higher id yields.
+  void supported(NodeId rival) {
+    hasYielded |= rival.compareTo(raft.self()) < 0;
+  }
+
   private void count(NodeId voter, boolean granted) {
     votes.count(voter, granted);
-    if (votes.isWon()) {
+    if (votes.isWon() && !hasYielded) {
       raft.startElection(false);
     } else if (votes.isLost()) {
       raft.become(Follower.withoutLeader(raft));

@@ -355,6 +355,9 @@ public final class Raft implements Engine {
             && !isBoundByLease()
             && request.last().isAtLeastAsUpToDateAs(lastForVotes());
     send(candidate, new PreVote(grants ? request.term() : term(), grants));
+    if (grants && role instanceof PreCandidate rival) {
+      rival.supported(candidate);
+    }
   }
 
   /// Grants one vote per term, to the first candidate whose log is at least as up-to-date as this

@@ -5,6 +5,7 @@ import io.quorate.protocol.Effect;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.Event;
 import io.quorate.protocol.Input;
+import io.quorate.protocol.Message;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.Timer;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class SplitVote {
 
   private final SplittableRandom random;
   private final long spreadNanos;
+  private final boolean rivalsYield;
   private final List<Raft> servers = new ArrayList<>();
   private final PriorityQueue<Happening> ahead =
       new PriorityQueue<>(
@@ -41,7 +43,8 @@ final class SplitVote {
   private int happenings;
   private Optional<Long> termWithLeader = Optional.empty();
 
-  private SplitVote(long seed, int size, Duration spread) {
+  private SplitVote(long seed, int size, Duration spread, boolean rivalsYield) {
+    this.rivalsYield = rivalsYield;
     random = new SplittableRandom(seed);
     spreadNanos = spread.toNanos();
     timers = new long[size];
@@ -53,8 +56,10 @@ final class SplitVote {
 
   /// The first term that has a leader, which is the number of elections that it took; `most` if it
   /// takes longer.
-  static int elections(long seed, int size, Duration spread, int most) {
-    SplitVote group = new SplitVote(seed, size, spread);
+  ///
+  /// @param rivalsYield false for the paper's Raft, in which only chance prevents a split vote
+  static int elections(long seed, int size, Duration spread, boolean rivalsYield, int most) {
+    SplitVote group = new SplitVote(seed, size, spread, rivalsYield);
     for (int server = 0; server < size; server++) {
       group.step(server);
     }
@@ -78,13 +83,28 @@ final class SplitVote {
     carryOut(self, servers.get(self).step(now, List.of(inputs)));
   }
 
+  /// A pre-candidate does not yield if it does not see the requests of its rivals. They are granted
+  /// in its place.
+  private void deliver(NodeId from, int target, Message message) {
+    Raft server = servers.get(target);
+    if (!rivalsYield
+        && message instanceof RaftMessage.RequestPreVote(var term, _)
+        && term > server.term()
+        && server.status().role().equals("pre-candidate")) {
+      carryOut(target, List.of(new Effect.Send(from, new RaftMessage.PreVote(term, true))));
+    } else {
+      step(target, new Input.Deliver(from, message));
+    }
+  }
+
   private void carryOut(int self, List<Effect> effects) {
     for (Effect effect : effects) {
       switch (effect) {
         case Effect.Send(var to, var message) -> {
           int target = Math.toIntExact(to.value()) - 1;
-          Input delivery = new Input.Deliver(new NodeId(self + 1), message);
-          after(random.nextLong(SHORTEST_TRIP, LONGEST_TRIP + 1), () -> step(target, delivery));
+          after(
+              random.nextLong(SHORTEST_TRIP, LONGEST_TRIP + 1),
+              () -> deliver(new NodeId(self + 1), target, message));
         }
         case Effect.Persist(_, var number, var then) ->
             after(

@@ -22,15 +22,15 @@ class SplitVoteTest {
     StringBuilder text =
         new StringBuilder(
             """
-            | left to chance | servers | median | 90 of 100 | 99 of 100 | most | after 50 elections |
-            | --- | --- | --- | --- | --- | --- | --- |
+            | left to chance | servers | median | 90 of 100 | 99 of 100 | most | after 50 elections | most if rivals yield |
+            | --- | --- | --- | --- | --- | --- | --- | --- |
             """);
     for (int servers : List.of(3, 5, 9)) {
       for (int spread : SPREADS) {
         int[] elections = sorted(servers, spread);
         long without = Arrays.stream(elections).filter(each -> each >= MOST).count();
         text.append(
-            "| %d ms | %d | %d | %d | %d | %d | %s |\n"
+            "| %d ms | %d | %d | %d | %d | %d | %s | %d |\n"
                 .formatted(
                     spread,
                     servers,
@@ -38,7 +38,8 @@ class SplitVoteTest {
                     elections[GROUPS * 90 / 100],
                     elections[GROUPS * 99 / 100],
                     elections[GROUPS - 1],
-                    without == 0 ? "all have a leader" : without + " have none"));
+                    without == 0 ? "all have a leader" : without + " have none",
+                    sorted(servers, spread, true)[GROUPS - 1]));
       }
     }
     for (int spread : List.of(0, 5)) {
@@ -53,9 +54,21 @@ class SplitVoteTest {
     assertThat(sorted(5, 150)[GROUPS * 99 / 100]).isLessThan(sorted(5, 0)[GROUPS / 2]);
   }
 
+  @Test
+  void servers_that_campaign_at_the_same_moment_need_one_election() {
+    for (int servers : List.of(2, 3, 5, 9)) {
+      assertThat(sorted(servers, 0, true)).containsOnly(1);
+    }
+  }
+
   private static int[] sorted(int servers, int spreadMillis) {
+    return sorted(servers, spreadMillis, false);
+  }
+
+  private static int[] sorted(int servers, int spreadMillis, boolean rivalsYield) {
     return LongStream.range(0, GROUPS)
-        .mapToInt(seed -> SplitVote.elections(seed, servers, Duration.ofMillis(spreadMillis), MOST))
+        .mapToInt(seed ->
+            SplitVote.elections(seed, servers, Duration.ofMillis(spreadMillis), rivalsYield, MOST))
         .sorted()
         .toArray();
   }
