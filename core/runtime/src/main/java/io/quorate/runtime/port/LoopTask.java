@@ -10,8 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// Runs a task on an event loop again and again: soon after each [#wakeUp], and when the time comes
 /// that the task itself has asked for.
 ///
+/// If that time is long past, the thread was busy or had no processor, and what has arrived
+/// meanwhile is still in the sockets. The loop reads them before the task runs. Otherwise the task
+/// would take its own delay for the silence of its peers.
+///
 /// Owned by the loop, except for [#wakeUp] and [#now].
 public final class LoopTask {
+  /// Far less than an election timeout, and more than a busy loop's usual delay.
+  static final Duration LATE = Duration.ofMillis(20);
+
   /// One run of the task.
   ///
   /// @param beganAt by [#now]
@@ -25,6 +32,9 @@ public final class LoopTask {
   private @Nullable Alarm alarm;
   private long alarmAt = Long.MAX_VALUE;
 
+  /// The next run waits until the loop has read its sockets.
+  private boolean isPostponed;
+
   /// @param task returns when to run again at the latest, by [#now]; [Long#MAX_VALUE] for never.
   ///   Must not throw
   public LoopTask(NodeLoop loop, LongSupplier task) {
@@ -36,7 +46,7 @@ public final class LoopTask {
   /// combined.
   public void wakeUp() {
     if (!woken.get() && woken.compareAndSet(false, true)) {
-      loop.execute(this::run);
+      loop.execute(this::runUnlessLate);
     }
   }
 
@@ -55,7 +65,24 @@ public final class LoopTask {
     return present;
   }
 
+  private void runUnlessLate() {
+    if (!postponeIfLate()) {
+      run();
+    }
+  }
+
+  /// The loop reads its sockets before it takes scheduled tasks, even those without a delay.
+  private boolean postponeIfLate() {
+    if (now() - LATE.toNanos() > alarmAt) {
+      isPostponed = true;
+      cancelAlarm();
+      loop.schedule(Duration.ZERO, this::run);
+    }
+    return isPostponed;
+  }
+
   private void run() {
+    isPostponed = false;
     woken.set(false);
     present = new Run(Thread.currentThread(), now());
     long deadline = task.getAsLong();
@@ -69,16 +96,23 @@ public final class LoopTask {
     if (deadline >= alarmAt) {
       return;
     }
+    cancelAlarm();
+    alarmAt = deadline;
+    alarm = loop.schedule(Duration.ofNanos(Math.max(0, deadline - now())), this::ring);
+  }
+
+  private void ring() {
+    alarm = null;
+    if (!postponeIfLate()) {
+      alarmAt = Long.MAX_VALUE;
+      run();
+    }
+  }
+
+  private void cancelAlarm() {
     if (alarm != null) {
       alarm.cancel();
     }
-    alarmAt = deadline;
-    alarm =
-        loop.schedule(
-            Duration.ofNanos(Math.max(0, deadline - now())),
-            () -> {
-              alarmAt = Long.MAX_VALUE;
-              run();
-            });
+    alarmAt = Long.MAX_VALUE;
   }
 }
