@@ -52,6 +52,7 @@ final class Inbox {
   private final Replicas replicas;
   private final RegisterGroups registers;
   private final AncestryExchange ancestry;
+  private final Foundings foundings;
   private BiConsumer<NodeId, MemberNotice> memberNotices = (_, _) -> {};
   private WriteFilter writeFilter = WriteFilter.ALL_COMMANDS;
 
@@ -62,7 +63,8 @@ final class Inbox {
       Peers peers,
       Replicas replicas,
       RegisterGroups registers,
-      AncestryExchange ancestry) {
+      AncestryExchange ancestry,
+      Foundings foundings) {
     this.context = context;
     this.recovery = recovery;
     this.writes = writes;
@@ -77,6 +79,7 @@ final class Inbox {
     this.replicas = replicas;
     this.registers = registers;
     this.ancestry = ancestry;
+    this.foundings = foundings;
   }
 
   /// Sets the listener for what embedded nodes send about their members.
@@ -97,7 +100,7 @@ final class Inbox {
           continue;
         }
         isHeartbeat |= message.isSentByMember();
-        received(from, message);
+        received(from, message, frame);
       }
     } catch (MalformedException e) {
       isHeartbeat = true; // from a member with a later release
@@ -105,10 +108,11 @@ final class Inbox {
     }
     if (isHeartbeat) {
       heartbeats.heard(from);
+      foundings.heard(from);
     }
   }
 
-  private void received(NodeId from, PeerMessage message) {
+  private void received(NodeId from, PeerMessage message, Parcel frame) {
     switch (message) {
       case PeerMessage.Notice(var group, var content) when group == MemberNotice.GROUP ->
           memberNotices.accept(from, MemberNotice.decode(content));
@@ -119,7 +123,7 @@ final class Inbox {
           replicas
               .get(ofGroup.group())
               .ifPresentOrElse(
-                  replica -> replica.receive(from, ofGroup), () -> notHosted(from, ofGroup));
+                  replica -> replica.receive(from, ofGroup), () -> notHosted(from, ofGroup, frame));
       case PeerMessage.Register register -> registers.receive(from, register);
       case PeerMessage.NodeHealth health -> placement.heard(from, health, context.now());
       case PeerMessage.DiskRebuildRequest(var number) -> {
@@ -150,10 +154,15 @@ final class Inbox {
 
   /// This node does not host the group. If that is because it is no member, or has dropped the
   /// group, a peer should not wait for a snapshot from here.
-  private void notHosted(NodeId from, PeerMessage.OfGroup message) {
-    if (message instanceof PeerMessage.SnapshotRequest request
-        && !recovery.groups().contains(request.group())) {
+  private void notHosted(NodeId from, PeerMessage.OfGroup message, Parcel frame) {
+    if (recovery.isUnhosted(message.group())) {
+      return; // it will be hosted soon
+    }
+    if (message instanceof PeerMessage.SnapshotRequest request) {
       outbox.send(from, request.refusal());
+    } else if (message instanceof PeerMessage.Protocol protocol
+        && !recovery.dropped().contains(message.group())) {
+      foundings.arrivedEarly(from, protocol, frame.encodedLength());
     }
   }
 

@@ -92,6 +92,7 @@ public final class Node {
   private final LogCompaction compaction;
   private final LeaderTransfers transfers;
   private final CoordinatorLog coordinatorLog;
+  private final Foundings foundings;
   private final Inbox inbox;
   private final ReleasedFiles releasedFiles;
 
@@ -143,7 +144,9 @@ public final class Node {
     this.transfers = new LeaderTransfers(context, peers.placement(), replicas);
     this.coordinatorLog = new NodeCoordinatorLog(context, log, recovery.coordinator());
     this.releasedFiles = new ReleasedFiles(context, writes, ports.snapshots());
-    this.inbox = new Inbox(context, recovery, writes, peers, replicas, registers, ancestry);
+    this.foundings = new Foundings(context, peers.knownPeers());
+    this.inbox =
+        new Inbox(context, recovery, writes, peers, replicas, registers, ancestry, foundings);
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }
@@ -223,6 +226,9 @@ public final class Node {
           new NodeEvent.MembersChanged(group, begun.configurationIndex(), begun.configuration()));
     }
     peers.knownPeers().groupHosted(group, replica.members());
+    if (recovered.isEmpty()) {
+      foundings.founded(replica, firstMembers);
+    }
     context.wakeUp();
     return new Group<>(replicaContext, peers.placement(), replica);
   }
@@ -425,7 +431,7 @@ public final class Node {
     }
     do {
       stepAll();
-    } while (writes.passBarriers());
+    } while (writes.passBarriers() || sharedParts.elections().run(now));
     long deadline =
         Math.min(
             fileChecks.run(now),
@@ -442,6 +448,7 @@ public final class Node {
       }
     }
     deadline = Math.min(deadline, Math.min(registers.run(now), upgradeDeadline));
+    deadline = Math.min(deadline, sharedParts.elections().nextDeadline());
     if (compaction.run(now)) {
       context.wakeUp();
     }
@@ -513,6 +520,7 @@ public final class Node {
     peers.upgrade().askAgain(peer);
     peers.knownPeers().connected(peer);
     ancestry.sendTo(peer);
+    sharedParts.elections().connected(peer);
     replicas
         .all()
         .forEach(replica -> {
@@ -523,6 +531,7 @@ public final class Node {
 
   /// A connection to or from a peer is lost, and with it an unknown part of what was sent.
   public void disconnected(NodeId peer) {
+    foundings.disconnected(peer);
     peers.upgrade().askAgain(peer);
     replicas.all().forEach(replica -> replica.input(new Input.Disconnected(peer)));
   }

@@ -87,7 +87,9 @@ public final class KnownPeers {
 
   public void groupHosted(long group, Set<NodeId> groupMembers) {
     membersByGroup.put(group, groupMembers);
-    updateMembers();
+    if (!members.containsAll(groupMembers)) {
+      updateMembers();
+    }
   }
 
   /// The members of a group may have changed. A group that is not hosted does not count.

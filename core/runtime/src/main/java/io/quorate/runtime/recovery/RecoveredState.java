@@ -391,6 +391,11 @@ public final class RecoveredState {
     return new TreeSet<>(groups.keySet());
   }
 
+  /// Whether this is one of the [#groups].
+  public boolean isUnhosted(long group) {
+    return groups.containsKey(group);
+  }
+
   /// The first segment that groups need which are not hosted; [Long#MAX_VALUE] if there are none.
   public long firstNeededSegment() {
     return groups.values().stream()

@@ -76,12 +76,16 @@ final class EngineDriver {
   private final AppliedState<?, ?> state;
   private final ReplicaMonitor monitor;
   private final Timers timers;
+  private final ElectionTurns.Turn election;
 
   /// The engine's number of its last write.
   private long lastWrite;
 
   /// The group is quiescent, and the checksum after its last entry is not compared yet.
   private boolean awaitsLastChecksum;
+
+  /// See [#campaign].
+  private boolean campaignsAfterStep;
 
   EngineDriver(
       NodeContext context,
@@ -94,7 +98,8 @@ final class EngineDriver {
       Snapshots snapshots,
       ReplicaConsistencyCheck consistency,
       AppliedState<?, ?> state,
-      ReplicaMonitor monitor) {
+      ReplicaMonitor monitor,
+      ElectionTurns elections) {
     this.context = context;
     this.writes = log.writes();
     this.codec = log.codec();
@@ -118,6 +123,7 @@ final class EngineDriver {
     this.consistency = consistency;
     this.state = state;
     this.monitor = monitor;
+    this.election = elections.forGroup(group, engine, mailbox);
     this.timers = new Timers(context.random());
   }
 
@@ -132,6 +138,7 @@ final class EngineDriver {
     }
     if (kind.speaks(message)) {
       leader.heard(from);
+      election.heardFrom(from);
       mailbox.add(new Input.Deliver(from, message));
     } else {
       knownPeers.warnOfForeignEngine(from, group, kind);
@@ -168,8 +175,17 @@ final class EngineDriver {
       context.delays().lateHeartbeats().increment();
     }
     for (Timer timer : timers.expired(now)) {
-      mailbox.add(new Input.Expired(timer));
+      if (timer == Timer.ELECTION) {
+        election.request(now);
+      } else {
+        mailbox.add(new Input.Expired(timer));
+      }
     }
+  }
+
+  /// The engine's first step starts the election timer, so the turn is requested after that.
+  void campaign() {
+    campaignsAfterStep = true;
   }
 
   long nextDeadline() {
@@ -208,6 +224,10 @@ final class EngineDriver {
       updateQuiescence(now);
     }
     Engine.Status stepped = engine.status();
+    if (campaignsAfterStep && stepped.epoch() == 0) {
+      election.request(now);
+    }
+    campaignsAfterStep = false;
     requests.leaderRequests().stepped(stepped.epoch());
     snapshots.pendingState().ifPresent(state::passPostponed);
     snapshots.clearPendingState();
@@ -252,10 +272,21 @@ final class EngineDriver {
         case Effect.Send(var to, var message) -> send(to, message);
         case Effect.Persist persist -> persist(persist);
         case Effect.Emit(var event) -> on(now, event);
-        case Effect.Arm(var timer, var atLeast, var atMost) ->
-            timers.arm(timer, now, atLeast, atMost);
-        case Effect.Disarm(var timer) -> timers.disarm(timer);
+        case Effect.Arm(var timer, var atLeast, var atMost) -> {
+          timers.arm(timer, now, atLeast, atMost);
+          cancelExpiry(timer);
+        }
+        case Effect.Disarm(var timer) -> {
+          timers.disarm(timer);
+          cancelExpiry(timer);
+        }
       }
+    }
+  }
+
+  private void cancelExpiry(Timer timer) {
+    if (timer == Timer.ELECTION) {
+      election.withdraw();
     }
   }
 

@@ -208,7 +208,8 @@ public final class Replica<S extends StateMachine<R>, R> {
             snapshots,
             consistency,
             state,
-            monitor);
+            monitor,
+            shared.elections());
 
     stateMachine.useFiles(
         new GroupStateFiles(
@@ -314,6 +315,11 @@ public final class Replica<S extends StateMachine<R>, R> {
   /// Gives an input to the engine with the next step.
   public void input(Input input) {
     mailbox.add(input);
+  }
+
+  /// Starts the group's first election without waiting for the timer, unless another node has.
+  public void campaign() {
+    driver.campaign();
   }
 
   /// A peer is connected. It may be the source of a snapshot, or the leader.

@@ -12,7 +12,7 @@ import io.quorate.wal.snapshot.CopyRateLimit;
 import java.time.Duration;
 
 /// The lower layers from which the replicas of a node are built. Only the constructor of [Replica]
-/// reads this record.
+/// reads this record, apart from the `elections`, which the node runs.
 ///
 /// @param slowQuorumWarnings all groups see the same slow network, so one of them warns at a time
 public record SharedParts(
@@ -23,6 +23,7 @@ public record SharedParts(
     RequestQueue queue,
     TransferPorts transfers,
     SnapshotTurns turns,
+    ElectionTurns elections,
     RateLimiter slowQuorumWarnings) {
   public static SharedParts create(
       NodeContext context, Ports ports, NodeLog log, Peers peers, RequestQueue queue) {
@@ -52,6 +53,7 @@ public record SharedParts(
         queue,
         transfers,
         new SnapshotTurns(),
+        new ElectionTurns(context),
         new RateLimiter(Duration.ofMinutes(1)));
   }
 
@@ -65,6 +67,7 @@ public record SharedParts(
         queue,
         transfers.with(own::background),
         turns,
+        elections,
         slowQuorumWarnings);
   }
 }

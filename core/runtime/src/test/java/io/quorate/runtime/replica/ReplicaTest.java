@@ -114,6 +114,17 @@ class ReplicaTest {
     assertThat(sent).singleElement().isInstanceOf(PeerMessage.Protocol.class);
   }
 
+  @Test
+  void a_follower_that_finds_a_heartbeat_together_with_its_expired_timer_keeps_its_leader() {
+    begin(EngineName.RAFT, SELF, TWO);
+    replica.receive(TWO, new PeerMessage.Protocol(GROUP, new RaftMessage.Heartbeat(5, 1, 0)));
+    sync();
+    now += 2 * OPTIONS.engineOptions().electionTimeout().toNanos();
+    replica.receive(TWO, new PeerMessage.Protocol(GROUP, new RaftMessage.Heartbeat(5, 2, 0)));
+    run();
+    assertThat(replica.engineStatus().leader()).contains(TWO);
+  }
+
   @ParameterizedTest
   @EnumSource
   void a_replica_that_has_left_ends_its_requests_and_is_not_activated(EngineName engine) {
@@ -207,7 +218,7 @@ class ReplicaTest {
       while (replica.isHosted() && replica.isDue()) {
         replica.step(now);
       }
-    } while (writes.passBarriers());
+    } while (writes.passBarriers() || shared.elections().run(now));
     shared.peers().outbox().flush(now);
     writes.submit(now);
   }

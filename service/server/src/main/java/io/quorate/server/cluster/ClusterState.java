@@ -57,9 +57,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile long timeline;
   private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
-  /// Owned by the node's thread, like the following field.
+  /// Owned by the node's thread, like the following fields.
   private Runnable snapshotRequest = () -> {};
 
+  private Runnable catalogueListener = () -> {};
   private long usersChangedAt;
 
   public ClusterState() {}
@@ -139,6 +140,12 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// Returns the same instance until the keyspaces change.
   public Catalogue catalogue() {
     return catalogue;
+  }
+
+  /// Sets the listener for commands that change the [#catalogue]. It runs while the command is
+  /// applied. To be called on the node's thread.
+  public void onCatalogueChange(Runnable listener) {
+    catalogueListener = listener;
   }
 
   /// Returns the same instance until a command changes the settings. Thread-safe.
@@ -264,6 +271,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
           command instanceof KeyspaceCommand.Drop
               ? catalogue.without(entry)
               : catalogue.with(entry);
+      catalogueListener.run();
       if (command instanceof KeyspaceCommand.Drop && auth.hasBindings()) {
         auth =
             auth.withBindings(

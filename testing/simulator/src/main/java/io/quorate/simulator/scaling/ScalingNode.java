@@ -102,6 +102,11 @@ final class ScalingNode implements Ports.Network, Ports.Log, Ports.Background {
     }
   }
 
+  /// The connections to and from a peer are lost.
+  void disconnect(NodeId peer) {
+    arrives(() -> node.disconnected(peer));
+  }
+
   NodeId id() {
     return id;
   }

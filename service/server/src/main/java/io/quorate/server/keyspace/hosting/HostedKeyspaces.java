@@ -357,6 +357,7 @@ public final class HostedKeyspaces implements Keyspaces {
     Map<String, Keyspace> next = new LinkedHashMap<>();
     next.put(DEFAULT, Objects.requireNonNull(before.get(DEFAULT)));
     Set<Long> unhosted = node.unhosted();
+    int opened = 0;
     for (KeyspaceEntry entry : now.entries()) {
       Keyspace known = before.get(entry.name());
       if (known != null && known.entry().group() == entry.group()) {
@@ -366,14 +367,21 @@ public final class HostedKeyspaces implements Keyspaces {
         }
       } else if ((isHolder(entry) || isStillNeeded(entry, unhosted))
           && !node.hasDropped(entry.group())) {
-        LOG.info(
-            "{} keyspace {} (group {}, {})",
-            entry.placement().isMoving() ? "receiving" : "created",
-            entry.name(),
-            entry.group(),
-            entry.engine().word());
+        if (unhosted.contains(entry.group())) {
+          opened++;
+        } else {
+          LOG.info(
+              "{} keyspace {} (group {}, {})",
+              entry.placement().isMoving() ? "receiving" : "created",
+              entry.name(),
+              entry.group(),
+              entry.engine().word());
+        }
         next.put(entry.name(), host(entry));
       }
+    }
+    if (opened > 0) {
+      LOG.info("stored keyspaces opened: {}", opened);
     }
     next.values().forEach(timeline::giveFloor);
     seenRevisions = state.usedRevisions();
@@ -452,10 +460,12 @@ public final class HostedKeyspaces implements Keyspaces {
     sessionIds.update(upkeep.hasUsedRandomSessionIds || isKnownToAll(Version.SESSION_IDS));
   }
 
-  /// Notes that this server is registered as a member. Called on the node's thread.
+  /// Notes that this server is registered as a member. From now on it follows each change of the
+  /// catalogue at once, since a new keyspace waits for its founders. Called on the node's thread.
   public void registered() {
     isRegistered = true;
     sessionIds.registered();
+    state.onCatalogueChange(() -> scheduler.execute(this::reconcile));
     scheduler.schedule(MOMENT, () -> reportReadiness(""));
   }
 
