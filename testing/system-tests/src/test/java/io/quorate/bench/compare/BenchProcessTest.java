@@ -227,7 +227,7 @@ class BenchProcessTest {
   @Test
   @CampaignTest
   void bench_tenants_measures_starts_next_to_an_empty_cluster() throws Exception {
-    TenantComparison report = tenants("--workload starts --tenants 6");
+    TenantComparison report = tenants("--workload starts --tenants 6 --warm-up 100");
 
     assertThat(report.sides()).extracting(TenantComparison.Side::tenants).containsExactly(0, 6);
     assertThat(report.toFewest().getFirst().ratios()).containsOnlyKeys(Metric.OF_TENANT_STARTS);

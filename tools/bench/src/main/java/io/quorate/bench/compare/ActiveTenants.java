@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The workloads `active`, `reference` and `busy`: the updates of [KubernetesWorkload], spread over
 /// tenants. The updates, reads, events and leases of a cluster do not depend on its tenants.
 final class ActiveTenants implements TenantCluster {
   /// @param leases how many the tenants of `reference` hold together
-  record Settings(TenantWorkload workload, int seconds, int leases) {}
+  record Settings(TenantWorkload workload, int seconds, int warmUpUpdates, int leases) {}
 
   private static final int REPLICAS = 3;
   private static final List<String> ZONES = List.of("a", "b", "c");
@@ -43,7 +45,8 @@ final class ActiveTenants implements TenantCluster {
   private final Optional<KubernetesLoad> flood;
   private final Map<Metric, Double> cold = new EnumMap<>(Metric.class);
   private final List<Window> rounds = new ArrayList<>();
-  private long failedUpdates;
+  private final Consumer<String> progress;
+  private long lostLeases;
 
   /// A measured period.
   ///
@@ -52,7 +55,13 @@ final class ActiveTenants implements TenantCluster {
   private record Window(
       Duration processorTime, long updates, LatencySample latencies, Map<Metric, Double> sample) {}
 
-  ActiveTenants(MeasuredCluster cluster, boolean isQuorate, int tenantCount, Settings settings) {
+  ActiveTenants(
+      MeasuredCluster cluster,
+      boolean isQuorate,
+      int tenantCount,
+      Settings settings,
+      Consumer<String> progress) {
+    this.progress = progress;
     this.cluster = cluster;
     this.isQuorate = isQuorate;
     this.settings = settings;
@@ -84,8 +93,7 @@ final class ActiveTenants implements TenantCluster {
         setup.requireLogins(tenants);
       }
     }
-    endpoints.forEach(load::connect);
-    flood.ifPresent(busy -> endpoints.forEach(busy::connect));
+    loads().forEach(each -> endpoints.forEach(each::connect));
   }
 
   private List<String> flagsOf(int member) {
@@ -99,28 +107,29 @@ final class ActiveTenants implements TenantCluster {
 
   /// Measures the cold servers first.
   @Override
-  public void warmUp(int updates) throws InterruptedException {
+  public void warmUp() throws InterruptedException {
+    progress.accept("measuring the cold servers");
     Window first = measureWindow();
     cold.put(Metric.firstCpuMicros, cpuMicros(List.of(first)));
     cold.put(Metric.firstP50Millis, first.latencies().millis(0.5));
     cold.put(Metric.firstP99Millis, first.latencies().millis(0.99));
-    failedUpdates += load.update(updates, 0).failed();
+    progress.accept("warming up");
+    load.warmUp(settings.warmUpUpdates());
+    cold.put(Metric.firstFailedRequests, (double) reportFailures());
   }
 
   @Override
   public Map<Metric, Double> measureRound() throws InterruptedException {
     flood.ifPresent(KubernetesLoad::compact);
     int leadInSeconds = Math.min(LEAD_IN_SECONDS, settings.seconds());
-    LoadLoop.Tally unmeasured = new LoadLoop.Tally();
-    LoadLoop leadIn = startUpdates(leadInSeconds, unmeasured);
+    LoadLoop leadIn = startUpdates(leadInSeconds, new LoadLoop.Tally());
     List<Lease> leases =
         isReference()
             ? load.holdLeases(settings.leases(), LEASE_TTL, Duration.ofSeconds(leadInSeconds))
             : List.of();
     leadIn.await();
-    failedUpdates += unmeasured.failed();
     Window window = measureWindow();
-    failedUpdates += leases.stream().filter(lease -> !lease.isAlive()).count();
+    lostLeases += leases.stream().filter(lease -> !lease.isAlive()).count();
     leases.stream().map(Lease::closeAsync).toList().forEach(CompletableFuture::join);
     rounds.add(window);
     return window.sample();
@@ -150,9 +159,7 @@ final class ActiveTenants implements TenantCluster {
 
     double seconds = (System.nanoTime() - begun) / 1e9;
     Duration used = cluster.processorTime().minus(before);
-    long failed = quiet.failed() + busy.failed();
-    long updates = quiet.done() + busy.done() + failed;
-    failedUpdates += failed;
+    long updates = quiet.done() + quiet.failed() + busy.done() + busy.failed();
     LatencySample latencies = quiet.latencies();
     Map<Metric, Double> sample = cluster.memory();
     ThreadTime.of(ThreadTime.Kind.NODE, nodes)
@@ -183,7 +190,7 @@ final class ActiveTenants implements TenantCluster {
                 Metric.snapshots, "etcd_debugging_snap_save_total_duration_seconds_count",
                 Metric.forwardedPerUpdate, "quorate_forwarded_calls_total",
                 Metric.syncsPerRequest, MeasuredCluster.SYNCS));
-    long events = load.events() + flood.map(KubernetesLoad::events).orElse(0L);
+    long events = loads().stream().mapToLong(KubernetesLoad::events).sum();
     counts.put(Metric.eventsPerUpdate, (double) events);
     return counts;
   }
@@ -196,21 +203,39 @@ final class ActiveTenants implements TenantCluster {
 
   /// A median misses what happens in few rounds, such as snapshots. These figures include it.
   @Override
-  public Map<Metric, Double> totals() {
+  public Map<Metric, Double> finish() {
     Map<Metric, Double> totals = new EnumMap<>(cold);
     LatencySample latencies = LatencySample.merge(rounds.stream().map(Window::latencies).toList());
     totals.put(Metric.overallCpuMicros, cpuMicros(rounds));
     totals.put(Metric.overallP50Millis, latencies.millis(0.5));
     totals.put(Metric.overallP99Millis, latencies.millis(0.99));
-    long others = load.otherFailures() + flood.map(KubernetesLoad::otherFailures).orElse(0L);
-    totals.put(Metric.failedRequests, (double) (failedUpdates + others));
+    long endedWatches = loads().stream().mapToLong(KubernetesLoad::endedWatches).sum();
+    if (endedWatches + lostLeases > 0) {
+      progress.accept("ended watches: %,d; lost leases: %,d".formatted(endedWatches, lostLeases));
+    }
+    totals.put(Metric.failedRequests, (double) (reportFailures() + endedWatches + lostLeases));
     return totals;
+  }
+
+  /// @return how many requests have failed since the last call
+  private long reportFailures() {
+    long failed = 0;
+    for (KubernetesLoad each : loads()) {
+      for (Map.Entry<String, Long> reason : each.takeFailures().entrySet()) {
+        progress.accept("failed requests: %,d %s".formatted(reason.getValue(), reason.getKey()));
+        failed += reason.getValue();
+      }
+    }
+    return failed;
+  }
+
+  private List<KubernetesLoad> loads() {
+    return Stream.concat(Stream.of(load), flood.stream()).toList();
   }
 
   @Override
   public void close() {
-    load.close();
-    flood.ifPresent(KubernetesLoad::close);
+    loads().forEach(KubernetesLoad::close);
     cluster.stop();
   }
 }

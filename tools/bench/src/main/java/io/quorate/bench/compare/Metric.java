@@ -55,6 +55,7 @@ enum Metric {
   firstCpuMicros("before the warm-up: CPU, us/update", "%,.0f"),
   firstP50Millis("  latency p50, ms", "%,.2f"),
   firstP99Millis("  latency p99, ms", "%,.2f"),
+  firstFailedRequests("  failed requests, including the warm-up", "%,.0f"),
   putMillis("a put, ms", "%,.2f"),
   creationMillis("creating a keyspace and its first put, ms", "%,.1f"),
   creationInPuts("  divided by a put", "%,.1f"),
@@ -97,6 +98,7 @@ enum Metric {
           firstCpuMicros,
           firstP50Millis,
           firstP99Millis,
+          firstFailedRequests,
           failedRequests);
 
   /// The metrics of [TenantStarts].

@@ -8,13 +8,13 @@ sealed interface TenantCluster extends AutoCloseable permits ActiveTenants, Tena
   /// Starts the cluster and creates its tenants.
   void start() throws InterruptedException;
 
-  /// @param updates how many unmeasured updates the cluster gets
-  void warmUp(int updates) throws InterruptedException;
+  /// Prepares the first round.
+  void warmUp() throws InterruptedException;
 
   Map<Metric, Double> measureRound() throws InterruptedException;
 
-  /// The figures that belong to no single round.
-  Map<Metric, Double> totals();
+  /// Follows the last round, and returns the figures that belong to no single round.
+  Map<Metric, Double> finish() throws InterruptedException;
 
   /// Kills the servers.
   @Override

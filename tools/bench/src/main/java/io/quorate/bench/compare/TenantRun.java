@@ -23,14 +23,14 @@ final class TenantRun {
   private final List<Side> sides = new ArrayList<>();
 
   private record Side(
-      ComparedServer server, int tenants, TenantCluster cluster, List<Map<Metric, Double>> rounds) {
-    String name() {
-      return "%s with %d tenant%s".formatted(server.name(), tenants, tenants == 1 ? "" : "s");
-    }
-
-    TenantComparison.Side result() {
+      ComparedServer server,
+      int tenants,
+      TenantCluster cluster,
+      Consumer<String> progress,
+      List<Map<Metric, Double>> rounds) {
+    TenantComparison.Side result() throws InterruptedException {
       Map<Metric, Quantiles> figures = Rounds.spreads(rounds);
-      figures.putAll(Rounds.spreads(List.of(cluster.totals())));
+      figures.putAll(Rounds.spreads(List.of(cluster.finish())));
       return new TenantComparison.Side(server, tenants, figures);
     }
   }
@@ -62,7 +62,11 @@ final class TenantRun {
             round,
             sides.stream().<Measurement<?>>map(side -> () -> measure(side, number)).toList());
       }
-      return TenantComparison.of(setting, sides.stream().map(Side::result).toList());
+      List<TenantComparison.Side> results = new ArrayList<>();
+      for (Side side : sides) {
+        results.add(side.result());
+      }
+      return TenantComparison.of(setting, results);
     } finally {
       sides.forEach(side -> side.cluster().close());
     }
@@ -91,26 +95,29 @@ final class TenantRun {
     MeasuredCluster measured =
         contender.cluster(folder.resolve("side-" + sides.size()), workload.members());
     var settings =
-        new ActiveTenants.Settings(workload, setting.seconds(), Collections.max(tenantCounts));
+        new ActiveTenants.Settings(
+            workload, setting.seconds(), setting.warmUpUpdates(), Collections.max(tenantCounts));
+    String name =
+        "%s with %d tenant%s: "
+            .formatted(contender.side().name(), tenants, tenants == 1 ? "" : "s");
+    Consumer<String> say = text -> progress.accept(name + text);
     TenantCluster cluster =
         workload == TenantWorkload.STARTS
-            ? new TenantStarts(measured, tenants)
-            : new ActiveTenants(measured, contender.isQuorate(), tenants, settings);
-    Side side = new Side(contender.side(), tenants, cluster, new ArrayList<>());
-    sides.add(side);
-    progress.accept(side.name() + ": starting");
+            ? new TenantStarts(measured, tenants, setting.warmUpUpdates(), say)
+            : new ActiveTenants(measured, contender.isQuorate(), tenants, settings, say);
+    sides.add(new Side(contender.side(), tenants, cluster, say, new ArrayList<>()));
+    say.accept("starting");
     long begun = System.nanoTime();
     cluster.start();
-    progress.accept(
-        "%s: set up after %.0f s".formatted(side.name(), (System.nanoTime() - begun) / 1e9));
-    cluster.warmUp(setting.warmUpUpdates());
+    say.accept("set up after %.0f s".formatted((System.nanoTime() - begun) / 1e9));
+    cluster.warmUp();
   }
 
   private Map<Metric, Double> measure(Side side, int round) throws InterruptedException {
     Map<Metric, Double> sample = side.cluster().measureRound();
     side.rounds().add(sample);
-    progress.accept(
-        "round %d of %d: %s: %s".formatted(round, setting.rounds(), side.name(), summary(sample)));
+    side.progress()
+        .accept("round %d of %d: %s".formatted(round, setting.rounds(), summary(sample)));
     return sample;
   }
 

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ final class TenantStarts implements TenantCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Bytes KEY = Bytes.utf8("k");
   private static final int PUTS = 200;
-  private static final int CREATIONS = 10;
+  private static final int CREATIONS = 20;
   private static final int ACTIVE_GROUPS_MAX = 100;
 
   /// Each active group gets several updates before its leader is killed.
@@ -36,10 +37,14 @@ final class TenantStarts implements TenantCluster {
 
   private final MeasuredCluster measured;
   private final List<Tenant> tenants;
+  private final int warmUpUpdates;
+  private final Consumer<String> progress;
   private List<Endpoint> endpoints = List.of();
-  private int created;
 
-  TenantStarts(MeasuredCluster cluster, int tenantCount) {
+  TenantStarts(
+      MeasuredCluster cluster, int tenantCount, int warmUpUpdates, Consumer<String> progress) {
+    this.warmUpUpdates = warmUpUpdates;
+    this.progress = progress;
     this.measured = cluster;
     this.tenants = Tenant.numbered(tenantCount, Tenant.Access.KEYSPACE);
   }
@@ -55,12 +60,11 @@ final class TenantStarts implements TenantCluster {
 
   /// Each round restarts the servers, so a warm-up would not last.
   @Override
-  public void warmUp(int updates) {}
+  public void warmUp() {}
 
   @Override
   public Map<Metric, Double> measureRound() throws InterruptedException {
     Map<Metric, Double> sample = new EnumMap<>(Metric.class);
-    measureCreation(sample);
     measureLeaderCrash(sample);
     measureRestart(sample);
     // The next measurement must not meet the work that follows a start.
@@ -78,7 +82,7 @@ final class TenantStarts implements TenantCluster {
       }
       List<Double> creations = new ArrayList<>();
       for (int i = 0; i < CREATIONS; i++) {
-        String name = "new-" + ++created;
+        String name = "new-" + i;
         long begun = System.nanoTime();
         client.createKeyspace(name);
         write(client.inKeyspace(name));
@@ -185,9 +189,18 @@ final class TenantStarts implements TenantCluster {
     return (System.nanoTime() - nanos) / 1e6;
   }
 
+  /// A put to a cold server is slow, which would flatter a creation. The warm-up comes after the
+  /// rounds, because its data would slow down their restarts.
   @Override
-  public Map<Metric, Double> totals() {
-    return Map.of();
+  public Map<Metric, Double> finish() throws InterruptedException {
+    progress.accept("warming up, and creating keyspaces");
+    try (KubernetesLoad load = new KubernetesLoad(endpoints)) {
+      load.warmUp(warmUpUpdates);
+    }
+    measured.awaitIdleDisks();
+    Map<Metric, Double> sample = new EnumMap<>(Metric.class);
+    measureCreation(sample);
+    return sample;
   }
 
   @Override

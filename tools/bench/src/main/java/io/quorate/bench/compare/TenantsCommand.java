@@ -83,8 +83,7 @@ public final class TenantsCommand extends ComparisonCommand {
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description =
-          "Unmeasured updates of each cluster, after one round on cold servers (default: ${DEFAULT-VALUE}).")
+      description = "Unmeasured updates of each cluster (default: ${DEFAULT-VALUE}).")
   private int warmUp = 30_000;
 
   @Option(
@@ -102,7 +101,7 @@ public final class TenantsCommand extends ComparisonCommand {
       paramLabel = "RATIO",
       description =
           "Exit with 1 if a number of tenants takes more than RATIO times the CPU per update of one"
-              + " tenant, over all rounds, or if a request to this build failed.")
+              + " tenant, over all rounds, or if a request to this build failed after the warm-up.")
   private @Nullable Double cpuLimit;
 
   private TenantWorkload workload = TenantWorkload.IDLE;
@@ -132,7 +131,7 @@ public final class TenantsCommand extends ComparisonCommand {
     return switch (workload) {
       case IDLE -> List.of("--rounds", "--warm-up", "--memory", "--alone", "--cpu-limit");
       case ACTIVE, REFERENCE, BUSY -> List.of();
-      case STARTS -> List.of("--seconds", "--warm-up", "--etcd", "--cpu-limit");
+      case STARTS -> List.of("--seconds", "--etcd", "--cpu-limit");
     };
   }
 

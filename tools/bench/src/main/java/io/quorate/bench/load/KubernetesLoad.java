@@ -5,6 +5,7 @@ import io.quorate.client.ClientTls;
 import io.quorate.client.Compare;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Lease;
@@ -13,7 +14,6 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.client.ReadOptions;
 import io.quorate.client.Txn;
-import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchOptions;
 import io.quorate.client.WatchResult;
@@ -30,14 +30,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// What kube-apiservers ask of their store: each member has a client with a certificate, which
 /// watches all objects with their previous values, and updates some by compare-and-swap. The
@@ -74,7 +79,8 @@ public final class KubernetesLoad implements AutoCloseable {
   private final AtomicLongArray revisions;
   private final SplittableRandom random = new SplittableRandom(1);
   private final LongAdder events = new LongAdder();
-  private final LongAdder otherFailures = new LongAdder();
+  private final LongAdder endedWatches = new LongAdder();
+  private final Map<String, Long> failures = new ConcurrentHashMap<>();
 
   public KubernetesLoad(List<Endpoint> endpoints) {
     this(endpoints, Resource.PODS);
@@ -128,7 +134,7 @@ public final class KubernetesLoad implements AutoCloseable {
             .nextAsync()
             .whenCompleteAsync((result, failure) -> {
               if (failure != null) {
-                otherFailures.increment();
+                endedWatches.increment();
                 return;
               }
               if (result instanceof WatchResult.Changed changed) {
@@ -143,9 +149,26 @@ public final class KubernetesLoad implements AutoCloseable {
     return events.sum();
   }
 
-  /// How many reads and grants of leases have failed, and how many watches have ended.
-  public long otherFailures() {
-    return otherFailures.sum();
+  /// How many watchers have failed for good.
+  public long endedWatches() {
+    return endedWatches.sum();
+  }
+
+  /// Returns how many requests have failed since the last call, by request and reason.
+  public Map<String, Long> takeFailures() {
+    Map<String, Long> taken = new TreeMap<>();
+    failures.keySet().forEach(reason -> taken.put(reason, failures.remove(reason)));
+    return taken;
+  }
+
+  /// Counts a failure.
+  private boolean succeeded(String request, @Nullable Throwable failure) {
+    if (failure != null) {
+      Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+      Object reason = cause instanceof EtcdException known ? known.reason() : cause;
+      failures.merge(request + " " + reason, 1L, Long::sum);
+    }
+    return failure == null;
   }
 
   /// Grants leases to the tenants in turn, each with a key. They are renewed until they are closed.
@@ -154,13 +177,11 @@ public final class KubernetesLoad implements AutoCloseable {
   public List<Lease> holdLeases(int count, Duration ttl, Duration period)
       throws InterruptedException {
     List<Lease> leases = new CopyOnWriteArrayList<>();
-    LoadLoop.Tally tally = new LoadLoop.Tally();
     LoadLoop.open(
             new LoadLoop.Rate(period.toNanos() / count, count, resource.outstandingMax()),
             number -> grantLease((int) number, ttl, leases),
-            tally)
+            (_, _) -> {})
         .await();
-    otherFailures.add(tally.failed());
     return leases;
   }
 
@@ -174,7 +195,8 @@ public final class KubernetesLoad implements AutoCloseable {
           leases.add(lease);
           return client.putAsync(key, key, lease);
         })
-        .thenApply(outcome -> outcome instanceof Outcome.Done);
+        .thenApply(Outcome::orElseThrow)
+        .handle((_, failure) -> succeeded("lease", failure));
   }
 
   /// Gives the nodes of a cluster that was not started yet mTLS between each other, and on a second
@@ -304,7 +326,7 @@ public final class KubernetesLoad implements AutoCloseable {
       var _ =
           client
               .getAsync(key, ReadLevel.LINEARIZABLE)
-              .whenComplete((_, failure) -> otherFailures.add(failure == null ? 0 : 1));
+              .handle((_, failure) -> succeeded("read", failure));
     }
     Txn txn =
         Txn.when(Compare.modRevision(key, Compare.Relation.EQUAL, revisions.get(number)))
@@ -312,13 +334,11 @@ public final class KubernetesLoad implements AutoCloseable {
             .otherwise(Op.get(key));
     return client
         .txnAsync(txn)
-        .thenApply(outcome -> {
-          if (outcome instanceof Outcome.Done<TxnResult>(var result)) {
+        .thenApply(Outcome::orElseThrow)
+        .thenAccept(result ->
             revisions.set(
-                number, result.first().map(KeyValue::modRevision).orElse(result.revision()));
-          }
-          return outcome instanceof Outcome.Done;
-        });
+                number, result.first().map(KeyValue::modRevision).orElse(result.revision())))
+        .handle((_, failure) -> succeeded("update", failure));
   }
 
   @Override
