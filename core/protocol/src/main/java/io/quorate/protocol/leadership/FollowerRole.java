@@ -161,9 +161,12 @@ public abstract class FollowerRole<M extends Message> extends NonLeaderRole<M> {
 
   // ---- reads, and what the follower knows
 
+  /// The question wakes a quiescent leader. The follower waits for the answer as for a heartbeat.
   @Override
   public void read(long number) {
-    wake();
+    if (quiescent) {
+      heardFrom(leader.orElseThrow());
+    }
     leader.ifPresentOrElse(
         current -> node.effects().send(current, readIndexMessage(number)),
         () -> node.effects().emit(new Event.ReadRefused(number)));

@@ -45,8 +45,15 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
   private long committedBeforeLastCheck;
   private long writeAtLastCheck;
 
-  /// There was a request since the quorum was last checked.
+  /// There was a request since the last regular heartbeat. Requests that wake the leader, or follow
+  /// before its first heartbeat, do not count.
   private boolean active = true;
+
+  /// A request has woken the leader, which has sent no regular heartbeat since.
+  private boolean justWoken;
+
+  /// A member that was away gets until then to answer a heartbeat.
+  private long awakeUntil = Long.MIN_VALUE;
 
   /// There is nothing to do, and the leader sends nothing until there is.
   private boolean quiescent;
@@ -170,11 +177,25 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
     switch (timer) {
       case HEARTBEAT -> {
         transfer.heartbeatDue(node.now());
-        sendRegularHeartbeat();
+        heartbeatDue();
       }
-      case CHECK_QUORUM -> checkQuorum();
+      case CHECK_QUORUM -> {
+        if (!quiescent) { // else it has expired together with the heartbeat timer
+          checkQuorum();
+        }
+      }
       case ELECTION -> {} // a follower's
       case NEXT_ROUND -> {} // Basic Paxos's
+    }
+  }
+
+  private void heartbeatDue() {
+    if (mayQuiesce()) {
+      quiesce();
+    } else {
+      active = false;
+      justWoken = false;
+      sendRegularHeartbeat();
     }
   }
 
@@ -197,7 +218,7 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
       committedBeforeLastCheck = committedAtLastCheck;
       committedAtLastCheck = committed();
       dropRemovedPeers();
-      quiesceIfIdle();
+      node.effects().timer(node.timeouts().quorumCheck());
     }
   }
 
@@ -222,40 +243,60 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
 
   // ---- quiescence
 
-  private void quiesceIfIdle() {
-    if (mayQuiesce()) {
-      quiescent = true;
-      node.effects().timer(new Effect.Disarm(Timer.HEARTBEAT));
-      liveness.quiesce();
-      M quiesce = quiesceMessage();
-      peers.keySet().forEach(peer -> node.effects().send(peer, quiesce));
-    } else {
-      active = false;
-      node.effects().timer(node.timeouts().quorumCheck());
-    }
+  /// Takes the place of a heartbeat and of a check of the quorum.
+  private void quiesce() {
+    quiescent = true;
+    sources.forget(this::isUpToDate);
+    committedAtHeartbeat = committed();
+    committedAtLastCheck = committed();
+    committedBeforeLastCheck = committed();
+    node.effects().timer(new Effect.Disarm(Timer.CHECK_QUORUM));
+    liveness.quiesce();
+    M quiesce = quiesceMessage();
+    peers.keySet().forEach(peer -> node.effects().send(peer, quiesce));
   }
 
-  /// There was no request for an election timeout, everything is committed, and every member that
+  /// There was no request for a heartbeat interval, everything is committed, and every member that
   /// is alive knows that. The leader does not wait for the others: when their nodes are heard
-  /// again, it is told and wakes up.
+  /// again, it is told and wakes up. It does wait for [#checkQuorum] to drop removed members, and
+  /// to depose a leader without a quorum.
   protected boolean mayQuiesce() {
     long last = lastIndex();
     return node.options().quiesces()
         && !active
+        && node.now() >= awakeUntil
         && !transfer.isUnderWay()
         && reads.isEmpty()
         && committed() == last
         && durable() == last
-        && peers.values().stream()
-            .allMatch(peer -> peer.knowsCommitted(last) || !liveness.isAlive(peer.id()));
+        && isQuorum(liveness::isAlive)
+        && peers.values().stream().allMatch(peer -> needsNothing(peer, last));
   }
 
+  private boolean needsNothing(P peer, long last) {
+    return node.configuration().isMember(peer.id())
+        && (peer.knowsCommitted(last) || !liveness.isAlive(peer.id()));
+  }
+
+  /// A member needs heartbeats, or the leader needs their answers.
   @Override
   public void wake() {
-    active = true;
+    if (quiescent) {
+      wakeForRequest();
+      sendRegularHeartbeat();
+    }
+    awakeUntil = node.now() + node.options().electionTimeout().toNanos();
+  }
+
+  /// A command or a read has arrived. Its own messages wake the followers, so it needs no
+  /// heartbeat. If all is done when the first one is due, the leader becomes quiescent instead: a
+  /// group with a few requests now and then sends no regular heartbeats at all.
+  protected final void wakeForRequest() {
+    justWoken |= quiescent;
+    active |= !justWoken;
     if (quiescent) {
       quiescent = false;
-      sendRegularHeartbeat();
+      node.effects().timer(node.timeouts().heartbeat());
       node.effects().timer(node.timeouts().quorumCheckAfterWake());
     }
   }
@@ -268,7 +309,7 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
   /// A member that was away may have missed something.
   @Override
   public void connected(NodeId peer) {
-    if (liveness.connected(peer) && quiescent) {
+    if (liveness.connected(peer)) {
       wake();
     }
   }
@@ -296,7 +337,8 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
 
   /// @param holdsLease whether no other node can lead now
   protected final void addRead(NodeId from, long number, boolean holdsLease) {
-    wake();
+    wakeForRequest();
+    active |= holdsLease; // heartbeats extend the lease
     reads.add(from, number, holdsLease);
   }
 

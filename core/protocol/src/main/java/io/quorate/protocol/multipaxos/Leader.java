@@ -145,7 +145,7 @@ final class Leader extends LeaderRole<MultiPaxosMessage, Peer> implements Propos
 
   @Override
   public void propose(List<Content> contents) {
-    wake();
+    wakeForRequest();
     if (isTransferring() || configurationSlot != NONE) {
       paxos.effects().emit(new Event.Refused(contents));
       return;

@@ -112,7 +112,7 @@ final class Leader extends LeaderRole<RaftMessage, Peer> implements Role {
 
   @Override
   public void propose(List<Content> contents) {
-    wake();
+    wakeForRequest();
     if (isTransferring()) {
       raft.effects().emit(new Event.Refused(contents));
       return;

@@ -35,12 +35,13 @@ class QuiescenceTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("engines")
-  void a_group_that_is_idle_for_an_election_timeout_stops_all_timers(String name, Protocol engine) {
+  void a_group_that_is_idle_for_a_heartbeat_interval_stops_all_timers(
+      String name, Protocol engine) {
     Group group = led(engine);
     group.input(ONE, group.propose("a"));
-    checkQuorum(group);
+    heartbeat(group, ONE);
     assertThat(group.running(ONE)).as("just now something was wanted").isNotEmpty();
-    checkQuorum(group);
+    heartbeat(group, ONE);
     for (NodeId each : ALL) {
       assertThat(group.running(each)).isEmpty();
       assertThat(group.commands(each)).containsExactly("a");
@@ -87,6 +88,62 @@ class QuiescenceTest {
         assertThat(group.running(each)).isNotEmpty();
       }
     }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_few_commands_cost_no_heartbeat(String name, Protocol engine) {
+    Group awake = new Group(engine, 3, 0);
+    lead(awake, ONE);
+    long ofCommand = messages(awake, () -> awake.input(ONE, awake.propose("a")));
+    Group group = quiescent(engine);
+    assertThat(messages(group, () -> group.input(ONE, group.propose("a")))).isEqualTo(ofCommand);
+    group.input(ONE, group.propose("b"));
+    assertThat(messages(group, () -> heartbeat(group, ONE))).as("Quiesce to each").isEqualTo(2);
+    ALL.forEach(each -> assertThat(group.running(each)).isEmpty());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_single_read_at_a_follower_costs_one_round_of_heartbeats(String name, Protocol engine) {
+    Group group = quiescent(engine);
+    assertThat(messages(group, () -> group.input(TWO, new Input.Read(7))))
+        .as("the question, two heartbeats, their replies and the answer")
+        .isEqualTo(6);
+    heartbeat(group, ONE);
+    ALL.forEach(each -> assertThat(group.running(each)).isEmpty());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_lost_command_is_sent_again_after_a_heartbeat(String name, Protocol engine) {
+    Group group = quiescent(engine);
+    group.cutOff(ONE);
+    group.input(ONE, group.propose("a"));
+    group.joinAgain(ONE);
+    heartbeats(group);
+    ALL.forEach(each -> assertThat(group.commands(each)).containsExactly("a"));
+  }
+
+  /// The member may need longer than a heartbeat interval to answer.
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_leader_stays_awake_for_a_member_that_has_returned(String name, Protocol engine) {
+    Group group = quiescent(engine);
+    group.input(ONE, new Input.Unresponsive(THREE));
+    group.pass(2 * SECOND);
+    group.input(ONE, group.propose("a"));
+    group.input(ONE, new Input.Connected(THREE));
+    heartbeats(group);
+    assertThat(group.running(ONE)).contains(Timer.HEARTBEAT);
+    heartbeats(group);
+    assertThat(group.running(ONE)).doesNotContain(Timer.HEARTBEAT);
+  }
+
+  private static long messages(Group group, Runnable action) {
+    long before = group.messages();
+    action.run();
+    return group.messages() - before;
   }
 
   /// The engines have sent nothing for an hour, but their nodes have.
@@ -200,7 +257,6 @@ class QuiescenceTest {
     group.cutOff(THREE);
     group.input(ONE, group.propose("a"));
     checkQuorum(group);
-    checkQuorum(group);
     assertThat(group.running(ONE)).as("not long enough not heard of").isNotEmpty();
     group.joinAgain(THREE);
     heartbeats(group);
@@ -215,11 +271,11 @@ class QuiescenceTest {
   void a_follower_that_missed_the_quiesce_message_asks_for_its_leader(
       String name, Protocol engine) {
     Group group = led(engine);
-    checkQuorum(group);
+    heartbeat(group, ONE);
     group.cutOff(THREE);
-    group.pass(SECOND / 2);
-    group.expire(ONE, Timer.CHECK_QUORUM);
+    heartbeat(group, ONE);
     assertThat(group.running(TWO)).isEmpty();
+    assertThat(group.running(THREE)).containsExactly(Timer.ELECTION);
     group.joinAgain(THREE);
     group.expire(THREE, Timer.ELECTION);
     assertThat(group.status(ONE).leads()).isTrue();
@@ -289,10 +345,9 @@ class QuiescenceTest {
     for (NodeId each : List.of(FOUR, THREE)) {
       Group group = withLearner(engine);
       group.input(ONE, group.propose("a"));
-      checkQuorum(group);
-      heartbeats(group);
+      assertThat(group.running(each)).containsExactly(Timer.ELECTION);
       group.pause(each);
-      group.expire(ONE, Timer.CHECK_QUORUM);
+      heartbeat(group, ONE);
       group.pass(SECOND);
       group.goOn(each, Timer.ELECTION);
       assertThat(group.engine(each).livenessDependencies()).containsExactly(ONE);
@@ -352,7 +407,14 @@ class QuiescenceTest {
 
   private static void heartbeats(Group group, NodeId leader) {
     for (int i = 0; i < 5; i++) {
-      group.pass(SECOND / 10);
+      heartbeat(group, leader);
+    }
+  }
+
+  /// A heartbeat interval passes.
+  private static void heartbeat(Group group, NodeId leader) {
+    group.pass(SECOND / 10);
+    if (group.running(leader).contains(Timer.HEARTBEAT)) {
       group.expire(leader, Timer.HEARTBEAT);
     }
   }

@@ -61,6 +61,12 @@ public final class NodeHeartbeats {
     this.outbox = outbox;
   }
 
+  /// When the next heartbeat is due if the last one left now: at the multiple of the interval that
+  /// is nearest to one interval later.
+  public static long nextTick(long now, long intervalNanos) {
+    return (now + intervalNanos + intervalNanos / 2) / intervalNanos * intervalNanos;
+  }
+
   /// A heartbeat has arrived from a peer. That is noted for all peers: a group may begin to depend
   /// on one that has been silent for some time.
   public void heard(NodeId peer) {
@@ -98,7 +104,7 @@ public final class NodeHeartbeats {
   public void run(long now) {
     boolean due = nextDeadline() <= now;
     if (due) {
-      nextAt = now + intervalNanos;
+      nextAt = nextTick(now, intervalNanos);
     } else if (!hasHeard) {
       return;
     }

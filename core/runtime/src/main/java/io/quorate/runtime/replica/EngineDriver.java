@@ -272,15 +272,23 @@ final class EngineDriver {
         case Effect.Send(var to, var message) -> send(to, message);
         case Effect.Persist persist -> persist(persist);
         case Effect.Emit(var event) -> on(now, event);
-        case Effect.Arm(var timer, var atLeast, var atMost) -> {
-          timers.arm(timer, now, atLeast, atMost);
-          cancelExpiry(timer);
+        case Effect.Arm arm -> {
+          arm(now, arm);
+          cancelExpiry(arm.timer());
         }
         case Effect.Disarm(var timer) -> {
           timers.disarm(timer);
           cancelExpiry(timer);
         }
       }
+    }
+  }
+
+  private void arm(long now, Effect.Arm arm) {
+    if (arm.timer() == Timer.HEARTBEAT && context.options().engineOptions().quiesces()) {
+      timers.armInStep(Timer.HEARTBEAT, now, arm.atMost());
+    } else {
+      timers.arm(arm.timer(), now, arm.atLeast(), arm.atMost());
     }
   }
 
@@ -331,6 +339,7 @@ final class EngineDriver {
       case Event.MembersInForce(var index, var configuration) -> {
         context.report(new NodeEvent.MembersChanged(group, index, configuration));
         members.inForce(configuration.members());
+        quiescence.membersChanged(members.members(), now);
         knownPeers.membersChanged(group, members.members());
       }
       case Event.ChangeRefused refusal -> requests.leaderRequests().refused(refusal);
@@ -354,6 +363,7 @@ final class EngineDriver {
 
   /// Another epoch has begun, or its leader has become known.
   private void follow(Event.Leadership current, long now) {
+    quiescence.end(now);
     leader.changes(current, now);
     if (leader.isSelf()) {
       state.clock().leadershipBegins(now);

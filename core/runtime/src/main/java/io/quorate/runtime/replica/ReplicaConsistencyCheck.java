@@ -81,6 +81,10 @@ public final class ReplicaConsistencyCheck {
   /// For how many entries the checksums of other members are kept.
   private static final int MAX_RECEIVED = 64;
 
+  /// The same for both when the group becomes quiescent, so that no live member lacks entries. A
+  /// group may do that after each of its commands.
+  private static final int MAX_WHEN_QUIESCENT = 4;
+
   private final NodeContext context;
   private final PeerVersions versions;
   private final Outbox outbox;
@@ -167,6 +171,10 @@ public final class ReplicaConsistencyCheck {
   void becameQuiescentAt(long index, long now) {
     sentIndexes.clear();
     keepAt(index, now);
+    if (divergence.isEmpty()) {
+      dropOldest(ownChecksums, MAX_WHEN_QUIESCENT);
+      dropOldest(receivedChecksums, MAX_WHEN_QUIESCENT);
+    }
   }
 
   private void keepAt(long index, long now) {
@@ -178,6 +186,10 @@ public final class ReplicaConsistencyCheck {
 
   private static <V> void keep(NavigableMap<Long, V> kept, long index, V value, int max) {
     kept.put(index, value);
+    dropOldest(kept, max);
+  }
+
+  private static void dropOldest(NavigableMap<Long, ?> kept, int max) {
     while (kept.size() > max) {
       kept.pollFirstEntry();
     }

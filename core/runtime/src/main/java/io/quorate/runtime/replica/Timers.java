@@ -1,6 +1,7 @@
 package io.quorate.runtime.replica;
 
 import io.quorate.protocol.Timer;
+import io.quorate.runtime.peer.NodeHeartbeats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -41,6 +42,12 @@ public final class Timers {
     long shortest = atLeast.toNanos();
     long spread = atMost.toNanos() - shortest;
     set(timer, now + shortest + (spread == 0 ? 0 : random.nextLong(spread + 1)));
+  }
+
+  /// Arms a timer for the multiple of `period` that is nearest to one period from now. The timers
+  /// of all groups then expire in the same run of the node, and their messages share a frame.
+  void armInStep(Timer timer, long now, Duration period) {
+    set(timer, NodeHeartbeats.nextTick(now, period.toNanos()));
   }
 
   void disarm(Timer timer) {
