@@ -108,6 +108,7 @@ final class NodeDriver {
             task::wakeUp,
             this::report);
     this.node = new Node(settings.self(), settings.options(), memory, ports, found.recovery());
+    node.setOwner(loop.call(Thread::currentThread));
     node.useWriteFilter(directory.writeFilter());
     node.recordStart(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
@@ -376,6 +377,11 @@ final class NodeDriver {
       if (!log.submit(ticket, records)) {
         throw new IllegalStateException("the log has failed and accepts no more writes");
       }
+    }
+
+    @Override
+    public long segmentBytes() {
+      return directory.content().wal().segmentBytes();
     }
 
     @Override

@@ -76,6 +76,10 @@ public interface StateFiles {
   @API(status = API.Status.INTERNAL)
   default void retryLater(Runnable action) {}
 
+  /// Asserts that the caller runs on the node's thread.
+  @API(status = API.Status.INTERNAL)
+  default void requireNodeThread() {}
+
   /// A file cannot be read. If it is damaged, this logs the error, and
   /// [StateMachine#runMaintenance] is called soon: the state machine should [fetch][#fetch] what it
   /// needs of the damaged part, and keep the file until that is in another one. This node stops if

@@ -1,8 +1,10 @@
 package io.quorate.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.net.HostPort;
 import io.quorate.protocol.EngineOptions;
 import io.quorate.protocol.NodeId;
@@ -73,6 +75,17 @@ class LiveStateFilesTest {
     }
 
     return notes;
+  }
+
+  @Test
+  void only_the_thread_of_its_node_may_use_the_state_of_a_replica() throws Exception {
+    var _ = startWithNotes();
+    var group = group(DAMAGED);
+    assertThatThrownBy(group::shortenLog)
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("belongs to the thread");
+    assertThatThrownBy(group::transferCandidates).isInstanceOf(InvariantViolation.class);
+    assertThat(read(DAMAGED, Consistency.LINEARIZABLE)).contains("note 1");
   }
 
   @Test

@@ -171,6 +171,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   /// To be used on the node's thread. Each loaded state has another one.
   public KvStore store() {
+    files.requireNodeThread();
     return store;
   }
 

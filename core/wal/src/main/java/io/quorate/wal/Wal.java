@@ -304,6 +304,11 @@ public final class Wal implements AutoCloseable {
     segments.dropBefore(segment);
   }
 
+  /// The length of a segment, which the log keeps from its creation on.
+  public int segmentBytes() {
+    return segments.segmentBytes();
+  }
+
   /// Whether a segment has room for this record.
   public boolean fits(LogRecord record) {
     return record.storedLength() <= recordBytesMax();

@@ -1,5 +1,6 @@
 package io.quorate.runtime.group;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.UnavailableStateException;
 import io.quorate.runtime.port.NodeContext;
@@ -108,12 +109,19 @@ public final class ApplyQueue {
 
   // ---- entries
 
+  private void requireNotBusy(String deed) {
+    InvariantViolation.unless(
+        !isBusy(), "the node's thread %s while a long command owns the state machine", deed);
+  }
+
   public void applied(long index) {
+    requireNotBusy("applies an entry");
     appliedIndex = index;
   }
 
   /// The state is now that of a snapshot, which includes a postponed command.
   public void restored(long index) {
+    requireNotBusy("installs a snapshot");
     appliedIndex = index;
     stage = IDLE;
   }
@@ -130,6 +138,7 @@ public final class ApplyQueue {
 
   /// Runs the long part of a command on another thread. `completion` gets its result in a step.
   public <T> void executeInBackground(Callable<T> work, Consumer<T> completion) {
+    requireNotBusy("begins another command");
     stage = new Executing();
     background.runPausable(
         work,

@@ -39,7 +39,7 @@ public final class Mailbox {
     return isOpen;
   }
 
-  /// The replica has work or a new deadline. The node does not look at inactive replicas.
+  /// The replica has work or a new deadline. A run of the node looks at no others.
   public void activate() {
     onActivation.run();
   }

@@ -51,6 +51,11 @@ final class CommitIndexes {
     }
   }
 
+  /// A replica's entries were added to the batch once more, so that older segments can go.
+  void writtenAgain(Replica<?, ?> replica) {
+    unwritten.add(replica);
+  }
+
   void dropped(Replica<?, ?> replica) {
     unwritten.remove(replica);
   }

@@ -14,13 +14,17 @@ import io.quorate.wal.LogRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 /// Limits the length of a node's log, on the disk and in memory. All groups write into one log, so
 /// the group that needs the oldest segment decides which segments stay.
 ///
 /// Groups make the log shorter by taking snapshots
-/// ([io.quorate.runtime.snapshot.Snapshots#shortenLog]).
+/// ([io.quorate.runtime.snapshot.Snapshots#shortenLog]). A group with a short log is spared that
+/// when others have filled the segments: its entries are written once more, at the end. The more of
+/// these copies there may be, the more segments the log keeps, so they are a small part of it.
 ///
 /// Owned by the node's thread.
 final class LogCompaction {
@@ -30,6 +34,16 @@ final class LogCompaction {
   /// How often groups are asked for snapshots while the disk is full. An attempt that finds no room
   /// may make some for the next one.
   private static final Duration RELIEF_AGAIN = Duration.ofMinutes(1);
+
+  /// A longer log costs more to copy than a snapshot, and it is the group's own doing.
+  private static final long SHORT_LOG_BYTES = 256 << 10;
+
+  /// Copies take at most one in so many bytes of the log. If they could fill it, they would cause
+  /// further copies for ever.
+  private static final int COPIES_SHARE = 4;
+
+  /// The copies that are on their way to the disk at one time. Commands wait behind them.
+  private static final long COPIED_BYTES_PER_BATCH = 1 << 20;
 
   private final Writes writes;
   private final RecordCodec codec;
@@ -41,7 +55,13 @@ final class LogCompaction {
   private final Ports.Log port;
   private final RecoveredState recovery;
   private final Replicas replicas;
+  private final CommitIndexes commitIndexes;
   private final int segmentsMax;
+
+  /// The replicas that need too old a segment, and whose logs are to be copied.
+  private final SequencedSet<Replica<?, ?>> toCopy = new LinkedHashSet<>();
+
+  private boolean areCopiesUnderWay;
 
   /// The log's segment when its length was last checked.
   private long segmentSeen;
@@ -60,7 +80,9 @@ final class LogCompaction {
       ClusterUpgrade upgrade,
       Replicas replicas,
       RegisterGroups registers,
-      Introductions introductions) {
+      Introductions introductions,
+      CommitIndexes commitIndexes) {
+    this.commitIndexes = commitIndexes;
     this.port = port;
     this.recovery = recovery;
     this.writes = log.writes();
@@ -75,22 +97,34 @@ final class LogCompaction {
   }
 
   /// Checks the limits.
-  ///
-  /// @return whether a group was asked for a snapshot
-  boolean run(long now) {
-    boolean isSnapshotRequested = entryMemory.run() && limitMemory();
-    return limitSegments(now) || isSnapshotRequested;
+  void run(long now) {
+    if (entryMemory.run()) {
+      limitMemory();
+    }
+    if (!disk.isFull()) {
+      relieveAt = now;
+    } else if (relieveAt - now <= 0) {
+      relieveAt = now + RELIEF_AGAIN.toNanos();
+      relieve();
+    }
+    if (port.segment() != segmentSeen) {
+      segmentSeen = port.segment();
+      limitSegments(segmentSeen);
+    }
+    if (!toCopy.isEmpty() && !areCopiesUnderWay) {
+      copyNextLogs();
+    }
   }
 
   /// Asks the groups with most applied entries for snapshots, if these entries take too much
   /// memory.
-  private boolean limitMemory() {
+  private void limitMemory() {
     long bytesMax =
         entryMemory.appliedBytesMax(
             replicas.all().stream().mapToLong(Replica::unappliedBytes).sum());
     long appliedBytes = replicas.all().stream().mapToLong(Replica::replaceableBytes).sum();
     if (appliedBytes <= bytesMax) {
-      return false;
+      return;
     }
     List<Replica<?, ?>> largestFirst = new ArrayList<>(replicas.all());
     largestFirst.sort(
@@ -102,66 +136,87 @@ final class LogCompaction {
       appliedBytes -= replica.replaceableBytes();
       replica.shortenLog();
     }
-    return true;
   }
 
-  /// Checks the length after each new segment, and whether the disk is full.
-  private boolean limitSegments(long now) {
-    long segment = port.segment();
-    boolean isSnapshotRequested = false;
-    if (!disk.isFull()) {
-      relieveAt = now;
-    } else if (relieveAt - now <= 0) {
-      relieveAt = now + RELIEF_AGAIN.toNanos();
-      isSnapshotRequested = relieve(segment);
-    }
-    if (segment == segmentSeen) {
-      return isSnapshotRequested;
-    }
-    segmentSeen = segment;
-    boolean isWrittenAgain = !registers.isEmpty() || !recovery.coordinator().isEmpty();
+  /// Checks the length after each new segment.
+  private void limitSegments(long segment) {
+    long shortLogBytes =
+        replicas.all().stream().filter(this::mayCopy).mapToLong(Replica::logBytes).sum();
+    long limit = segmentsMax + COPIES_SHARE * shortLogBytes / port.segmentBytes();
     for (Replica<?, ?> replica : replicas.all()) {
       replica.segmentBegins(segment);
-      long max = replica.isBeingFetched() ? (long) WHILE_FETCHED * segmentsMax : segmentsMax;
+      long max =
+          replica.isBeingFetched() ? Math.max(limit, WHILE_FETCHED * (long) segmentsMax) : limit;
       if (segment - replica.firstNeededSegment() >= max) {
-        if (replica.isSettled()) {
-          isWrittenAgain |= writeAgain(replica, segment);
+        if (mayCopy(replica)) {
+          toCopy.add(replica);
         } else {
           replica.shortenLog();
-          isSnapshotRequested = true;
         }
       }
     }
-    if (isWrittenAgain && segment - droppedBefore >= segmentsMax) {
+    boolean hasOtherRecords = !registers.isEmpty() || !recovery.coordinator().isEmpty();
+    if (hasOtherRecords && segment - droppedBefore >= segmentsMax) {
       dropUnneededSegments(); // no snapshot will lead to it
     }
-    return isSnapshotRequested;
+  }
+
+  /// A log without a snapshot begins with the founding of its group, which cannot be repeated. A
+  /// full disk has room only for the copy of what no snapshot can replace.
+  private boolean mayCopy(Replica<?, ?> replica) {
+    long bytesMax = Math.min(SHORT_LOG_BYTES, port.segmentBytes() / COPIES_SHARE);
+    return replica.isSettled()
+        || (replica.hasSnapshot() && replica.logBytes() <= bytesMax && !disk.isFull());
   }
 
   /// Asks all groups for snapshots because the disk is full. A snapshot is mostly smaller than the
   /// segments that it replaces. While the disk is full the log takes no commands, so nothing else
   /// would make it shorter.
-  private boolean relieve(long segment) {
-    boolean isSnapshotRequested = false;
+  private void relieve() {
     for (Replica<?, ?> replica : replicas.all()) {
-      isSnapshotRequested |= replica.freeSpace();
-      if (replica.firstNeededSegment() < segment && !replica.isSettled()) {
+      replica.freeSpace();
+      if (replica.firstNeededSegment() < port.segment() && !replica.isSettled()) {
         replica.shortenLog();
-        isSnapshotRequested = true;
       }
     }
-    return isSnapshotRequested;
+  }
+
+  private void copyNextLogs() {
+    long bytes = 0;
+    while (!toCopy.isEmpty() && bytes < COPIED_BYTES_PER_BATCH) {
+      Replica<?, ?> replica = toCopy.removeFirst();
+      if (replica.isHosted()) {
+        bytes += replica.logBytes();
+        if (!mayCopy(replica) || !writeAgain(replica)) {
+          shortenUnlessSettled(replica);
+        }
+      }
+    }
+    dropUnneededSegments();
+    if (!toCopy.isEmpty() && writes.hasBatch()) {
+      areCopiesUnderWay = true;
+      writes.whenDurable(() -> areCopiesUnderWay = false);
+    }
+  }
+
+  private static void shortenUnlessSettled(Replica<?, ?> replica) {
+    if (!replica.isSettled()) {
+      replica.shortenLog();
+    }
   }
 
   /// Writes what is left of a replica's log once more, so that it needs no old segment. This must
   /// be one record: after a crash the first of several records might be there alone, and would
   /// replace all entries that had followed it.
-  private boolean writeAgain(Replica<?, ?> replica, long segment) {
+  private boolean writeAgain(Replica<?, ?> replica) {
     List<LogRecord> rest = codec.encodeWhole(replica.group(), replica.retainedLog());
     boolean isShort = rest.isEmpty() || (rest.size() == 1 && port.fits(rest.getFirst()));
     if (isShort) {
       writes.addAll(rest);
-      replica.writtenAgain(segment);
+      replica.writtenAgain(port.segment());
+      if (!replica.isSettled()) {
+        commitIndexes.writtenAgain(replica);
+      }
     }
     return isShort;
   }
@@ -171,6 +226,9 @@ final class LogCompaction {
   void dropUnneededSegments() {
     long needed = Math.min(port.segment(), recovery.firstNeededSegment());
     for (Replica<?, ?> replica : replicas.all()) {
+      if (needed <= droppedBefore) {
+        break;
+      }
       needed = Math.min(needed, replica.firstNeededSegment());
     }
     if (needed <= droppedBefore) {

@@ -65,10 +65,6 @@ import java.util.function.LongSupplier;
 /// thread only, unless they say otherwise.
 @SuppressWarnings("deprecation") // LogNames is deprecated for users only
 public final class Node {
-  /// Between two steps of the state machines' maintenance. A step takes a fraction of that, so that
-  /// the requests on all nodes of a machine hardly wait for it.
-  private static final long MAINTENANCE_PAUSE_NANOS = 1_000_000;
-
   public final NodeId self;
   public final NodeOptions options;
 
@@ -84,6 +80,7 @@ public final class Node {
   private final RequestQueue requests;
   private final SharedParts sharedParts;
   private final Replicas replicas = new Replicas();
+  private final Scheduler scheduler = new Scheduler();
   private final FileChecks fileChecks = new FileChecks(replicas);
   private final RegisterGroups registers;
   private final Introductions introductions;
@@ -140,7 +137,8 @@ public final class Node {
             peers.upgrade(),
             replicas,
             registers,
-            introductions);
+            introductions,
+            commitIndexes);
     this.transfers = new LeaderTransfers(context, peers.placement(), replicas);
     this.coordinatorLog = new NodeCoordinatorLog(context, log, recovery.coordinator());
     this.releasedFiles = new ReleasedFiles(context, writes, ports.snapshots());
@@ -160,6 +158,11 @@ public final class Node {
         MemoryTable.ofHeap(Long.MAX_VALUE)
             .with(Share.COMMANDS, options.requestBytesMax() + options.requestBytesMax() / 4)
             .with(Share.LOG, options.snapshots().memoryBytesMax()));
+  }
+
+  /// Names the driving thread. Any other thread that then uses a replica's state gets an error.
+  public void setOwner(Thread thread) {
+    context.setOwner(thread);
   }
 
   /// When this run of the node began.
@@ -208,7 +211,7 @@ public final class Node {
                 Replica.Start.founded(group, kind, engine, firstMembers, ports.log().segment()));
     NodeContext replicaContext = context.forReplica(isReturning);
     Replica<S, R> replica =
-        new Replica<>(sharedParts.with(replicaContext), start, stateMachine, replicas::activate);
+        new Replica<>(sharedParts.with(replicaContext), start, stateMachine, scheduler::activate);
     recovery.hosted(group);
     if (isReturning) {
       replica.setWaiting(true);
@@ -217,6 +220,7 @@ public final class Node {
       writes.addAll(beginning);
     }
     replicas.add(replica);
+    scheduler.add(replica);
     replica.begin();
     context.report(new NodeEvent.GroupHosted(group));
     Engine.Status begun = engine.status();
@@ -339,6 +343,7 @@ public final class Node {
 
   /// The record that drops or releases the group was added.
   private void left(long group, Optional<Replica<?, ?>> replica) {
+    replica.ifPresent(scheduler::remove);
     replica.ifPresent(commitIndexes::dropped);
     replica.ifPresent(dropped -> dropped.leave(now()));
     context.report(new NodeEvent.GroupDropped(group));
@@ -385,6 +390,7 @@ public final class Node {
   }
 
   private void requireNew(long group) {
+    context.requireNodeThread();
     if (replicas.get(group).isPresent() || registers.hosts(group)) {
       throw new IllegalArgumentException("group %d is hosted already".formatted(group));
     }
@@ -412,6 +418,7 @@ public final class Node {
   }
 
   private long runOnce(LongSupplier clock) {
+    context.requireNodeThread();
     requests.take();
     long now = clock.getAsLong();
     context.beginRun(now);
@@ -422,7 +429,7 @@ public final class Node {
     long deletionDeadline = releasedFiles.run(now);
     requests.enter(now);
     peers.heartbeats().run(now);
-    replicas.active().forEach(replica -> replica.expireTimers(now));
+    scheduler.expireTimers(now);
     log.disk().run(now);
     boolean hasRoomChanged = peers.placement().updateOwnHealth(now, log.disk().room());
     transfers.run(now);
@@ -430,37 +437,25 @@ public final class Node {
       replicas.all().forEach(Replica::roomChanged);
     }
     do {
-      stepAll();
+      scheduler.forEachReady(this::step);
     } while (writes.passBarriers() || sharedParts.elections().run(now));
     long deadline =
         Math.min(
             fileChecks.run(now),
             Math.min(peers.heartbeats().nextDeadline(), peers.placement().nextDeadline()));
-    boolean runsAgain = false;
-    for (Replica<?, ?> replica : replicas.active()) {
-      boolean hasMore = replica.runMaintenance();
-      runsAgain |= hasMore;
-      deadline = Math.min(deadline, replica.nextDeadline());
-      if (replica.isDue()) {
-        context.wakeUp(); // a replica that was stepped after it has asked for that
-      } else if (!hasMore && replica.nextDeadline() == Long.MAX_VALUE) {
-        replicas.deactivate(replica);
-      }
-    }
+    scheduler.runMaintenance();
     deadline = Math.min(deadline, Math.min(registers.run(now), upgradeDeadline));
     deadline = Math.min(deadline, sharedParts.elections().nextDeadline());
-    if (compaction.run(now)) {
-      context.wakeUp();
-    }
+    compaction.run(now);
     peers.outbox().flush(now);
     deadline = Math.min(deadline, Math.min(commitIndexes.run(now), deletionDeadline));
     // A stall counts from here. From the start of the run, it would include the node's own work.
     submitBatch(writes.hasBatch() ? clock.getAsLong() : now);
-    if (runsAgain) {
-      deadline = Math.min(deadline, now + MAINTENANCE_PAUSE_NANOS);
+    if (scheduler.isStepDue()) {
+      context.wakeUp();
     }
     requests.throwWhatCallbacksHaveThrown();
-    return deadline;
+    return Math.min(deadline, scheduler.nextDeadline(now));
   }
 
   private void submitBatch(long now) {
@@ -470,17 +465,21 @@ public final class Node {
     writes.submit(now);
   }
 
-  private void stepAll() {
-    for (Replica<?, ?> replica : replicas.active()) {
-      while (replica.isDue() && replica.isHosted()) {
-        Engine.Status before = replica.status().engine();
-        Engine.Status after = replica.step(now());
-        commitIndexes.stepped(replica, before, after);
-        if (after.baseIndex() > before.baseIndex()) {
-          compaction.dropUnneededSegments();
-        }
+  private void step(Replica<?, ?> replica) {
+    while (replica.isDue() && replica.isHosted()) {
+      Engine.Status before = replica.status().engine();
+      Engine.Status after = replica.step(now());
+      commitIndexes.stepped(replica, before, after);
+      if (after.baseIndex() > before.baseIndex()) {
+        compaction.dropUnneededSegments();
       }
     }
+  }
+
+  /// A group that has work or a deadline of which this node does not know. There must be none. This
+  /// looks at all groups, so it is for the simulator.
+  public Optional<Long> findUnqueuedGroup() {
+    return scheduler.findUnqueued();
   }
 
   /// All records up to this ticket are durable. May be called by any thread.

@@ -4,11 +4,11 @@ import io.quorate.protocol.RequestId;
 import io.quorate.runtime.replica.Replica;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The replicas of a node, in the order of their groups' numbers.
 ///
@@ -16,15 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Replicas {
   private final Map<Long, Replica<?, ?>> all = new TreeMap<>();
 
-  /// The replicas that have something to do, or a deadline. The groups of the others are quiescent,
-  /// and a run of the node does not even look at them.
-  private final Map<Long, Replica<?, ?>> active = new TreeMap<>();
-
-  /// A copy of the active replicas, which each run of the node needs. It is null after a change.
-  private @Nullable List<Replica<?, ?>> copyOfActive;
-
-  /// A hosted and active replica. Each message of a busy group asks for its replica several times.
-  private @Nullable Replica<?, ?> lastActivated;
+  /// The same replicas. Each message asks for one of them.
+  private final Map<Long, Replica<?, ?>> byGroup = new HashMap<>();
 
   /// The same collection at all times.
   Collection<Replica<?, ?>> all() {
@@ -32,47 +25,17 @@ final class Replicas {
   }
 
   Optional<Replica<?, ?>> get(long group) {
-    Replica<?, ?> last = lastActivated;
-    return Optional.ofNullable(last != null && last.group() == group ? last : all.get(group));
+    return Optional.ofNullable(byGroup.get(group));
   }
 
   void add(Replica<?, ?> replica) {
     all.put(replica.group(), replica);
-    activate(replica);
+    byGroup.put(replica.group(), replica);
   }
 
   Optional<Replica<?, ?>> remove(long group) {
-    deactivate(group);
+    byGroup.remove(group);
     return Optional.ofNullable(all.remove(group));
-  }
-
-  /// A hosted replica has something to do, or a deadline.
-  void activate(Replica<?, ?> replica) {
-    if (replica != lastActivated) {
-      lastActivated = replica;
-      if (active.put(replica.group(), replica) != replica) {
-        copyOfActive = null;
-      }
-    }
-  }
-
-  /// The replicas that are active now. The list does not change when others become active.
-  List<Replica<?, ?>> active() {
-    if (copyOfActive == null) {
-      copyOfActive = List.copyOf(active.values());
-    }
-    return copyOfActive;
-  }
-
-  void deactivate(Replica<?, ?> replica) {
-    deactivate(replica.group());
-  }
-
-  private void deactivate(long group) {
-    lastActivated = null;
-    if (active.remove(group) != null) {
-      copyOfActive = null;
-    }
   }
 
   boolean haveRemovedThisNode() {

@@ -1,5 +1,6 @@
 package io.quorate.runtime.port;
 
+import io.quorate.bytes.InvariantViolation;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.RequestId;
 import io.quorate.runtime.NodeOptions;
@@ -31,6 +32,9 @@ public final class NodeContext {
   private final AtomicInteger backgroundTasks = new AtomicInteger();
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
   private long now;
+
+  /// Null if the node's driver has no thread of its own, as in the simulator.
+  private @Nullable Thread owner;
 
   public NodeContext(NodeId self, NodeOptions options, Ports ports) {
     this.self = self;
@@ -144,6 +148,21 @@ public final class NodeContext {
   /// When the present run of the node began.
   public long now() {
     return root.now;
+  }
+
+  /// Makes this the node's thread. To be called before other threads learn of the node.
+  public void setOwner(Thread thread) {
+    root.owner = thread;
+  }
+
+  /// Asserts that the caller may use the state of the node and its replicas.
+  public void requireNodeThread() {
+    Thread expected = root.owner;
+    if (expected != null && expected != Thread.currentThread()) {
+      throw new InvariantViolation(
+          "the thread %s uses the state of a replica, which belongs to the thread %s"
+              .formatted(Thread.currentThread().getName(), expected.getName()));
+    }
   }
 
   /// Makes the node run soon.

@@ -68,6 +68,11 @@ public record Ports(
     /// with this ticket or a later one. Tickets increase. If a write fails, the node stops.
     void write(long ticket, List<LogRecord> records);
 
+    /// The length of a segment.
+    default long segmentBytes() {
+      return Integer.MAX_VALUE;
+    }
+
     /// Whether a segment has room for this record. [#write] fails otherwise.
     default boolean fits(LogRecord record) {
       return true;

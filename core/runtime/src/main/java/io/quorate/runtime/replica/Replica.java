@@ -235,6 +235,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   public void setWaiting(boolean waits) {
     isWaiting = waits;
     wakeRequests.restart(); // it has ignored the responses to earlier ones
+    onActivation.accept(this);
   }
 
   public boolean isWaiting() {
@@ -269,6 +270,7 @@ public final class Replica<S extends StateMachine<R>, R> {
 
   /// A replica that is not hosted gets no step, so it ends the requests that still reach it.
   private void activate() {
+    context.requireNodeThread();
     if (isHosted()) {
       onActivation.accept(this);
     } else {
@@ -282,6 +284,7 @@ public final class Replica<S extends StateMachine<R>, R> {
     if (isWaiting) {
       return;
     }
+    mailbox.activate();
     switch (message) {
       case PeerMessage.Protocol(_, var inner) -> driver.deliver(from, inner);
       case PeerMessage.Forward forward -> requests.commands().forwarded(from, forward);
@@ -428,10 +431,12 @@ public final class Replica<S extends StateMachine<R>, R> {
   }
 
   public void tell(Bytes notice) {
+    context.requireNodeThread();
     notices.send(notice);
   }
 
   public void tell(NodeId member, Bytes notice) {
+    context.requireNodeThread();
     notices.send(member, notice);
   }
 
@@ -478,6 +483,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   }
 
   public Engine.Status engineStatus() {
+    context.requireNodeThread();
     return engine.status();
   }
 
@@ -505,6 +511,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   }
 
   public List<NodeId> transferCandidates() {
+    context.requireNodeThread();
     return engine.transferCandidates();
   }
 
@@ -574,12 +581,22 @@ public final class Replica<S extends StateMachine<R>, R> {
     return engine.checkpoint();
   }
 
+  public boolean hasSnapshot() {
+    return snapshots.index() > 0;
+  }
+
+  /// The memory of the committed entries in the log.
+  public long logBytes() {
+    return heldEntries.bytesAfter(0);
+  }
+
   public long unappliedBytes() {
     return heldEntries.unappliedBytes();
   }
 
   /// The memory of the applied entries that no snapshot under way will free.
   public long replaceableBytes() {
+    context.requireNodeThread();
     return heldEntries.bytesAfter(snapshots.indexBeingTaken()) - unappliedBytes();
   }
 
@@ -592,11 +609,12 @@ public final class Replica<S extends StateMachine<R>, R> {
   }
 
   public void shortenLog() {
+    context.requireNodeThread();
     snapshots.shortenLog();
   }
 
-  public boolean freeSpace() {
-    return snapshots.freeSpace();
+  public void freeSpace() {
+    snapshots.freeSpace();
   }
 
   public boolean hasStateFiles() {

@@ -103,6 +103,11 @@ public final class GroupStateFiles implements StateFiles {
   }
 
   @Override
+  public void requireNodeThread() {
+    context.requireNodeThread();
+  }
+
+  @Override
   public void retryLater(Runnable action) {
     applyQueue.retryLater(action);
   }

@@ -19,6 +19,7 @@ import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.PeerVersions;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import io.quorate.runtime.port.Ports;
 import io.quorate.runtime.recovery.SnapshotContent;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Reason;
@@ -34,6 +35,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +115,17 @@ public final class Snapshots {
         new SnapshotFiles(group, store, transfers.background(), newest, this::isBeingWritten);
     this.sender =
         new SnapshotSender(transfers, files, () -> Optional.of(engine.epoch()), this::sendEnded);
-    this.fetcher = new SnapshotFetcher(transfers);
+    this.fetcher = new SnapshotFetcher(transfers.with(activating(transfers.background())));
+  }
+
+  /// A fetch that has stored a block has a new deadline.
+  private Ports.Background activating(Ports.Background background) {
+    return new Ports.Background() {
+      @Override
+      public <T> void run(Callable<T> work, Consumer<T> done) {
+        background.run(work, done.andThen(_ -> mailbox.activate()));
+      }
+    };
   }
 
   private boolean isBeingWritten() {
@@ -310,18 +323,14 @@ public final class Snapshots {
 
   /// The disk is full: frees the state files that only snapshots keep. Only other members may need
   /// the older one.
-  ///
-  /// @return whether a snapshot is due for that
-  public boolean freeSpace() {
+  public void freeSpace() {
     if (files.bytesOfPrevious() > 0) {
       files.makeRoom();
     }
     policy.retryNow(context.now());
-    boolean isDue = policy.applies(Reason.DISK_SPACE, situation);
-    if (isDue) {
+    if (policy.applies(Reason.DISK_SPACE, situation)) {
       mailbox.requestStep();
     }
-    return isDue;
   }
 
   /// Whether a member may need the log that follows the last snapshot: it is fetching that snapshot

@@ -46,6 +46,7 @@ import java.util.random.RandomGenerator;
 /// arrived and when its deadline has come.
 public final class NodeProcess implements SimulatedProcess, GroupHost {
   private static final Rule DOES_NOT_SPIN = new Rule("NodesDoNotSpin");
+  private static final Rule WORK_IS_QUEUED = new Rule("GroupsWithWorkAreQueued");
 
   /// The maximum number of consecutive runs that ask to run again at once. A node that never stops
   /// to do so would stop the virtual time.
@@ -488,8 +489,18 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     if (immediateRuns > IMMEDIATE_RUNS_MAX) {
       throw DOES_NOT_SPIN.broken("node %s runs forever at the same time %d".formatted(id(), now));
     }
+    requireWorkIsQueued();
     hosted.values().forEach(HostedReplica::checkStatus);
     alarm.set(deadline);
+  }
+
+  private void requireWorkIsQueued() {
+    Optional<Long> group = node.findUnqueuedGroup();
+    if (group.isPresent()) {
+      throw WORK_IS_QUEUED.broken(
+          "node %s has neither queued group %d, which has work, nor set its timer"
+              .formatted(id(), group.get()));
+    }
   }
 
   /// The members of all hosted groups.

@@ -58,6 +58,11 @@ final class SimulatedLog implements Ports.Log {
   }
 
   @Override
+  public long segmentBytes() {
+    return wal.segmentBytes();
+  }
+
+  @Override
   public boolean fits(LogRecord record) {
     return wal.fits(record);
   }
