@@ -16,6 +16,12 @@ public interface Disk extends AutoCloseable {
   /// The names of the files, sorted.
   List<String> list() throws IOException;
 
+  /// Whether [#list] has this name. A real disk answers without reading the whole directory, which
+  /// has several files for each group.
+  default boolean contains(String name) throws IOException {
+    return list().contains(name);
+  }
+
   /// Opens an existing file for reading and writing.
   DiskFile open(String name) throws IOException;
 

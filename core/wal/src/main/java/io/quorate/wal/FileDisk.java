@@ -9,9 +9,12 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -195,6 +198,19 @@ public final class FileDisk implements Disk {
       return entries.map(entry -> directory.relativize(entry).toString()).sorted().toList();
     } catch (IOException e) {
       throw fullOr(e, 0);
+    }
+  }
+
+  /// [Files#exists] would take an I/O error for a missing file.
+  @Override
+  public boolean contains(String name) throws IOException {
+    try {
+      var _ =
+          Files.readAttributes(
+              directory.resolve(name), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      return true;
+    } catch (NoSuchFileException _) {
+      return false;
     }
   }
 

@@ -181,6 +181,17 @@ class FileDiskTest {
     wal.close();
   }
 
+  @Test
+  void a_file_is_missing_only_if_the_system_says_so() throws IOException {
+    try (FileDisk disk = FileDisk.open(parent)) {
+      disk.create("file").close();
+      assertThat(disk.contains("file")).isTrue();
+      assertThatThrownBy(() -> disk.contains("x".repeat(5000))).isInstanceOf(IOException.class);
+      disk.delete("file");
+      assertThat(disk.contains("file")).isFalse();
+    }
+  }
+
   /// As clients may cause it. If their server stopped they would go to the next one.
   @SystemTest
   @Test

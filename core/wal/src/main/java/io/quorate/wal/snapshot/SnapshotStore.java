@@ -351,7 +351,7 @@ public final class SnapshotStore {
   /// Another snapshot is about to take the place of this one, if it exists. The copy must not
   /// return after that. But if only the copy is intact, it stays as the snapshot until then.
   void endCopy(Snapshot replaced) throws IOException {
-    if (disk.list().contains(replaced.name() + COPY)) {
+    if (disk.contains(replaced.name() + COPY)) {
       try {
         verify(replaced);
       } catch (DamagedSnapshotException | NoSuchFileException _) {
@@ -362,7 +362,7 @@ public final class SnapshotStore {
   }
 
   private void deleteCopy(String name) throws IOException {
-    if (disk.list().contains(name + COPY)) {
+    if (disk.contains(name + COPY)) {
       deleteIfPresent(disk, name + COPY);
       disk.sync();
     }
@@ -479,7 +479,7 @@ public final class SnapshotStore {
   public void delete(Snapshot snapshot) throws IOException {
     try {
       deleteCopy(snapshot.name()); // first, or it would restore the snapshot
-      if (disk.list().contains(snapshot.name())) {
+      if (disk.contains(snapshot.name())) {
         deleteIfPresent(disk, snapshot.name());
         disk.sync();
       }

@@ -181,7 +181,7 @@ public final class StateFile {
 
   /// Opens a part of a file for reading. If the file is missing, all its pages are damaged.
   static Part open(Disk disk, FileReference part) throws IOException {
-    DiskFile file = disk.list().contains(part.name()) ? disk.open(part.name()) : new MissingFile();
+    DiskFile file = disk.contains(part.name()) ? disk.open(part.name()) : new MissingFile();
     StateFile opened =
         new StateFile(
             disk, part.group(), part.number(), file, Long.MAX_VALUE, false, new WriteMeter());

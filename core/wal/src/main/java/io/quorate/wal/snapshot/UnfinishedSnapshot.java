@@ -265,7 +265,7 @@ public final class UnfinishedSnapshot {
     }
     file.sync();
     file.close();
-    boolean replaces = disk.list().contains(name);
+    boolean replaces = disk.contains(name);
     Snapshot finished = new Snapshot(group, index, length, needed);
     store.endCopy(finished);
     String unfinished = present;
