@@ -55,6 +55,7 @@ import io.quorate.server.tenant.TenantPages;
 import io.quorate.store.StoreOptions;
 import io.quorate.transaction.LegacyCoordinatorLog;
 import io.quorate.transaction.NodeScheduler;
+import io.quorate.wal.DiskFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -573,13 +574,20 @@ public final class EtcdServer implements AutoCloseable {
             });
   }
 
-  /// Returns whether the task has succeeded; otherwise the server stops.
+  /// Returns whether the task has succeeded; otherwise the server stops. No task runs after a
+  /// failure, because its errors would hide the cause.
   private boolean runOrFail(Runnable task) {
+    if (failure.isDone()) {
+      return false;
+    }
     try {
       task.run();
       return true;
     } catch (RuntimeException | Error e) {
-      LOG.error("stopping the server: {}", e.getMessage(), e);
+      // A lack of space or of file descriptors is no defect, so it has no stack trace.
+      LOG.atError()
+          .setCause(e.getCause() instanceof DiskFullException ? null : e)
+          .log("stopping the server: {}", e.getMessage());
       failure.complete(e);
       return false;
     }

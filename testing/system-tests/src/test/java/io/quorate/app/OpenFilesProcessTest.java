@@ -7,6 +7,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.Outcome;
+import io.quorate.client.ReadLevel;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.SystemTest;
@@ -50,11 +51,7 @@ class OpenFilesProcessTest {
 
   @Test
   void a_growing_store_takes_descriptors_from_connections() throws Exception {
-    List<String> command =
-        new ArrayList<>(List.of("sh", "-c", "ulimit -n " + FILES_MAX + " && exec \"$0\" \"$@\""));
-    command.addAll(Quorate.java(Main.class.getName(), "-Dquorate.store.smallFiles=true"));
-    command.add(ServerCommand.NAME);
-    try (LocalCluster cluster = new LocalCluster(folder, 1, command, List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, command(FILES_MAX), List.of())) {
       cluster.start();
       ServerProcess server = cluster.nodes().getFirst();
       try (EtcdClient client = EtcdClient.of(List.of(server.endpoint()), Duration.ofSeconds(60))) {
@@ -74,6 +71,41 @@ class OpenFilesProcessTest {
           .containsPattern("of the 400 files that it may open.* with a limit of \\d+ or more")
           .doesNotContain("Too many open files");
     }
+  }
+
+  @Test
+  void a_start_with_too_low_a_limit_says_what_to_do_and_harms_nothing() throws Exception {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, command(4096), List.of())) {
+      cluster.start();
+      ServerProcess server = cluster.nodes().getFirst();
+      try (EtcdClient client = EtcdClient.of(server.endpoint(), Duration.ofSeconds(60))) {
+        for (int i = 0; stateFiles(server) < STATE_FILES; i++) {
+          put(client, i);
+        }
+      }
+      server.kill();
+
+      ServerProcess limited = cluster.withCommand(server, command(STATE_FILES));
+      limited.start();
+      assertThat(limited.exitCode()).isEqualTo(1);
+      assertThat(limited.lastLogLines())
+          .contains("raise its limit of open files (ulimit -n")
+          .doesNotContain("stacktrace", "hosted already");
+
+      ServerProcess raised = cluster.withCommand(limited, command(4096));
+      cluster.start();
+      try (EtcdClient client = EtcdClient.of(raised.endpoint(), Duration.ofSeconds(60))) {
+        assertThat(client.get(Bytes.utf8("key0"), ReadLevel.LINEARIZABLE).keyValues()).hasSize(1);
+      }
+    }
+  }
+
+  private static List<String> command(int filesMax) {
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", "ulimit -n " + filesMax + " && exec \"$0\" \"$@\""));
+    command.addAll(Quorate.java(Main.class.getName(), "-Dquorate.store.smallFiles=true"));
+    command.add(ServerCommand.NAME);
+    return command;
   }
 
   private static void put(EtcdClient client, int number) {
