@@ -9,9 +9,8 @@ import io.quorate.runtime.group.Mailbox;
 import io.quorate.runtime.port.NodeContext;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,9 +20,9 @@ import java.util.TreeSet;
 /// After a restart or the failure of a peer, hundreds of election timers expire together. If all
 /// these groups campaigned at once, slow nodes would need longer than an election timeout for the
 /// requests, and the groups would start over without end. So a group whose timer has expired waits
-/// for its turn. It gets it when a quorum of its voters has fewer than [#WINDOW] unanswered
-/// requests of this node. Elections thus begin as fast as the peers answer. A failed peer delays
-/// only the groups that have no quorum without it.
+/// for its turn. It gets it when a quorum of its voters has room in its [RequestWindow]. Elections
+/// thus begin as fast as the peers answer. A failed peer delays only the groups that have no quorum
+/// without it.
 ///
 /// The engine learns of the expiry only with its turn, and after the messages that have arrived
 /// until then. If one of them restarts the timer, the expiry is void. Meanwhile the replica votes,
@@ -31,9 +30,6 @@ import java.util.TreeSet;
 ///
 /// Owned by the node's thread.
 public final class ElectionTurns {
-  /// The number of groups whose request a peer may not have answered.
-  static final int WINDOW = 64;
-
   private final NodeId self;
   private final long timeoutNanos;
 
@@ -43,10 +39,9 @@ public final class ElectionTurns {
           Comparator.<Turn>comparingLong(turn -> turn.expiredAt)
               .thenComparingLong(turn -> turn.rank));
 
-  /// By peer, the groups whose request it has not answered, and when each request counts as lost.
-  private final Map<NodeId, SequencedMap<Turn, Long>> unanswered = new TreeMap<>();
+  private final Map<NodeId, RequestWindow<Turn>> windows = new TreeMap<>();
 
-  /// Whether a group has begun to wait, or a full window has got room, since the last run.
+  /// Whether a group has begun to wait, or a window has got room, since the last run.
   private boolean hasChanged;
 
   ElectionTurns(NodeContext context) {
@@ -66,7 +61,7 @@ public final class ElectionTurns {
     if (waiting.isEmpty()) {
       return false;
     }
-    unanswered.values().forEach(window -> forgetLost(window, now));
+    windows.values().forEach(window -> hasChanged |= window.forgetLost(now));
     if (!hasChanged) {
       return false;
     }
@@ -87,30 +82,24 @@ public final class ElectionTurns {
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    return unanswered.values().stream()
-        .filter(window -> !window.isEmpty())
-        .mapToLong(window -> window.firstEntry().getValue())
+    return windows.values().stream()
+        .mapToLong(RequestWindow::nextLoss)
         .min()
         .orElse(Long.MAX_VALUE);
   }
 
   /// There is a new connection to a peer, so the peer will not answer earlier requests.
   public void connected(NodeId peer) {
-    forgetLost(windowOf(peer), Long.MAX_VALUE);
+    windows.remove(peer);
+    hasChanged = true;
   }
 
-  private void forgetLost(SequencedMap<Turn, Long> window, long now) {
-    while (!window.isEmpty() && window.firstEntry().getValue() <= now) {
-      window.firstEntry().getKey().leave(window);
-    }
-  }
-
-  private SequencedMap<Turn, Long> windowOf(NodeId peer) {
-    return unanswered.computeIfAbsent(peer, _ -> new LinkedHashMap<>());
+  private RequestWindow<Turn> windowOf(NodeId peer) {
+    return windows.computeIfAbsent(peer, _ -> new RequestWindow<>(timeoutNanos));
   }
 
   private boolean hasRoom(NodeId voter) {
-    return voter.equals(self) || windowOf(voter).size() < WINDOW;
+    return voter.equals(self) || windowOf(voter).hasRoom();
   }
 
   /// The place of one group in the queue and in the windows.
@@ -126,8 +115,13 @@ public final class ElectionTurns {
     private long expiredAt;
     private Configuration members = Configuration.UNKNOWN;
 
-    /// The number of windows that contain this group.
-    private int windows;
+    /// Whether the group has gone to the end of the queue since its timer expired.
+    private boolean hasGivenWay;
+
+    /// The peers that were asked, and of which the engine has not got a message since.
+    private final Set<NodeId> asked = new TreeSet<>();
+
+    private final SortedSet<NodeId> heard = new TreeSet<>();
 
     private Turn(long group, Engine engine, Mailbox mailbox) {
       this.engine = engine;
@@ -139,6 +133,7 @@ public final class ElectionTurns {
     void request(long now) {
       if (!isWaiting) {
         isWaiting = true;
+        hasGivenWay = false;
         expiredAt = now;
         members = engine.status().configuration();
         waiting.add(this);
@@ -156,8 +151,23 @@ public final class ElectionTurns {
 
     /// A message of this group has arrived from a peer.
     void heardFrom(NodeId peer) {
-      if (windows > 0) {
-        leave(windowOf(peer));
+      if (isWaiting || asked.contains(peer)) {
+        heard.add(peer);
+      }
+    }
+
+    /// The replica takes its messages. One that is no answer is most likely a rival's request. Then
+    /// a waiting group goes to the end of the queue, once, since the rival will have won by then.
+    void step(long now) {
+      while (!heard.isEmpty()) {
+        NodeId peer = heard.removeFirst();
+        if (asked.remove(peer)) {
+          hasChanged |= windowOf(peer).answered(this, now);
+        } else if (isWaiting && !hasGivenWay) {
+          withdraw();
+          request(now);
+          hasGivenWay = true;
+        }
       }
     }
 
@@ -167,27 +177,16 @@ public final class ElectionTurns {
         if (!members.isQuorum(ElectionTurns.this::hasRoom)) {
           return false;
         }
+        asked.retainAll(members.allVoters());
         for (NodeId voter : members.allVoters()) {
           if (!voter.equals(self) && hasRoom(voter)) {
-            enter(windowOf(voter), now);
+            windowOf(voter).sent(this, now);
+            asked.add(voter);
           }
         }
       }
       mailbox.add(new Input.Expired(Timer.ELECTION));
       return true;
-    }
-
-    private void enter(SequencedMap<Turn, Long> window, long now) {
-      if (window.putLast(this, now + timeoutNanos) == null) {
-        windows++;
-      }
-    }
-
-    private void leave(SequencedMap<Turn, Long> window) {
-      if (window.remove(this) != null) {
-        windows--;
-        hasChanged |= window.size() == WINDOW - 1;
-      }
     }
   }
 

@@ -207,6 +207,7 @@ final class EngineDriver {
       requests.reads().nextBatch(now).ifPresent(mailbox::read);
     }
     leader.step(now);
+    election.step(now);
     monitor.stepBegins(now);
 
     long appliedBefore = applyQueue.appliedIndex();

@@ -1,5 +1,6 @@
 package io.quorate.simulator.defect;
 
+import io.quorate.protocol.EngineName;
 import io.quorate.protocol.zab.ZabProtocol;
 import io.quorate.simulator.Failure;
 import io.quorate.simulator.Simulation;
@@ -11,6 +12,7 @@ import io.quorate.simulator.commit.CommitScenario;
 import io.quorate.simulator.commit.CommitSimulation;
 import io.quorate.simulator.commit.CommitSwarm;
 import io.quorate.simulator.commit.CommitVerdict;
+import io.quorate.simulator.scaling.SlowElections;
 import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.world.LastCopyIsKept;
 import io.quorate.simulator.world.LostValues;
@@ -48,6 +50,8 @@ public final class DefectRun implements DefectSimulation {
       return seed -> broadcast(seed, focus);
     } else if (numbers.is("restored")) {
       return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterator().next());
+    } else if (numbers.get("slow") > 0) {
+      return seed -> elect(seed, numbers);
     } else if (numbers.is("lost")) {
       return seed ->
           describe(LostValues.run(seed, faults(defect, LostValues.Trouble.class)).failure());
@@ -96,6 +100,16 @@ public final class DefectRun implements DefectSimulation {
         .findFirst()
         .map(BroadcastRule::name)
         .orElse("");
+  }
+
+  private static String elect(long seed, DefectSettings numbers) {
+    EngineName engine = numbers.is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT;
+    try {
+      SlowElections.run(engine, seed, numbers.get("groups"), numbers.get("slow"));
+      return "";
+    } catch (Violation e) {
+      return e.rule() + ": " + e.getMessage();
+    }
   }
 
   private static String restore(long seed, RestoredVolumes.Story story) {

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 /// | `quiesces` | 1 to let idle groups quiesce | 0 |
 /// | `restored` | 1 to simulate disks that are replaced by older copies; the fault is a `RestoredVolumes.Story` | 0 |
 /// | `sessions` | 1 for clients that all read at the consistency level whose rule has to find the defect | 0 |
+/// | `slow` | the microseconds of processor time for a message, to simulate only the elections of the `groups` on three such nodes | 0 |
 /// | `tree` | 1 for clients with ZooKeeper's sessions and nodes | 0 |
 /// | `upgrade` | 1 to raise the cluster version | 0 |
 /// | `zab` | 1 to simulate processes that broadcast by that protocol instead of a cluster; the fault is a `BroadcastSimulation.Focus` | 0 |
@@ -72,6 +73,7 @@ public record DefectSettings(Map<String, Integer> changed, String servers) {
           Map.entry("quiesces", 0),
           Map.entry("restored", 0),
           Map.entry("sessions", 0),
+          Map.entry("slow", 0),
           Map.entry("tree", 0),
           Map.entry("upgrade", 0),
           Map.entry("zab", 0));
