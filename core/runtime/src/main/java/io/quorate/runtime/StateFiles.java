@@ -76,6 +76,12 @@ public interface StateFiles {
   @API(status = API.Status.INTERNAL)
   default void retryLater(Runnable action) {}
 
+  /// As [#write], for a short write that need not begin at once. The groups of a node take turns.
+  @API(status = API.Status.INTERNAL)
+  default <T> void writeInTurn(Callable<T> work, Consumer<T> done) {
+    write(work, done);
+  }
+
   /// Asserts that the caller runs on the node's thread.
   @API(status = API.Status.INTERNAL)
   default void requireNodeThread() {}

@@ -119,6 +119,7 @@ public final class PageMemory {
   }
 
   /// Trims the caches, and lets keyspaces write if all together have changed much, also idle ones.
+  /// Only the largest write, and only until a little is free: each write then frees much.
   void reclaim() {
     trimCaches();
     long threshold = Math.min(UNWRITTEN_BYTES_MAX, changed.bytesMax() / 2);
@@ -130,7 +131,7 @@ public final class PageMemory {
     reclaimedAt = bytes;
     List<ChangedPages> largestFirst = new ArrayList<>(holders);
     largestFirst.sort(Comparator.comparingLong(ChangedPages::reportedBytes).reversed());
-    for (int i = 0; i < largestFirst.size() && bytes > threshold / 2; i++) {
+    for (int i = 0; i < largestFirst.size() && bytes > threshold - threshold / 8; i++) {
       bytes -= largestFirst.get(i).reportedBytes();
       largestFirst.get(i).writeSoon();
     }

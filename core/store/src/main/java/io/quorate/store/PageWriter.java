@@ -9,10 +9,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the pages of a log to files, in order. While one write is under way, the pages for the
 /// next one gather.
+///
+/// Hundreds of keyspaces may be asked to write their few pages at the same moment. Such writes take
+/// turns, or the syncs of the log would wait behind all of them.
 ///
 /// If the disk is full, the pages stay in memory until some more have come. Then they are written
 /// to another file: what the failed write has left in the first one is not known.
@@ -100,7 +105,13 @@ final class PageWriter {
     List<Page> pages = segment.unwritten().stream().map(BufferedPage::unwritten).toList();
     Optional<PageIndex> index =
         isComplete ? Optional.of(segment.index().range(0, segment.count())) : Optional.empty();
-    files.write(() -> write(before, pages, index), written -> written(segment, pages, written));
+    Callable<Written> work = () -> write(before, pages, index);
+    Consumer<Written> done = written -> written(segment, pages, written);
+    if (unwrittenBytes < options.writeBytes() && !isComplete) {
+      files.writeInTurn(work, done);
+    } else {
+      files.write(work, done);
+    }
   }
 
   private Written write(@Nullable Stored before, List<Page> pages, Optional<PageIndex> index)

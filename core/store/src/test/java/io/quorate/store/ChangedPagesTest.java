@@ -273,6 +273,20 @@ class ChangedPagesTest {
   }
 
   @Test
+  void only_a_write_of_few_pages_waits_for_its_turn() {
+    apply(new Command.Put(key(0), Bytes.wrap(new byte[8192])));
+    apply(put(key(1), 0));
+    var _ = state.runMaintenance();
+    files.finish();
+    assertThat(files.created).hasSize(1);
+    assertThat(files.writesInTurn).isZero();
+
+    state.writePagesSoon();
+    files.finish();
+    assertThat(files.writesInTurn).isOne();
+  }
+
+  @Test
   void an_idle_keyspace_writes_its_pages_when_others_need_the_room() {
     KvStateMachine idle = newState();
     idle.apply(0, KvCodec.encode(new Command.Put(key(0), Bytes.wrap(new byte[ACCOUNT_BYTES / 2]))));

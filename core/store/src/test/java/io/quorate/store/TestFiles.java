@@ -26,6 +26,7 @@ final class TestFiles implements StateFiles {
   final List<StateFile> created = new ArrayList<>();
   final List<StateFile> released = new ArrayList<>();
   final List<String> damage = new ArrayList<>();
+  int writesInTurn;
 
   int requestedSnapshots;
   boolean isTakingSnapshot;
@@ -70,6 +71,12 @@ final class TestFiles implements StateFiles {
   @Override
   public void release(StateFile file) {
     released.add(file);
+  }
+
+  @Override
+  public <T> void writeInTurn(Callable<T> work, Consumer<T> done) {
+    writesInTurn++;
+    write(work, done);
   }
 
   @Override

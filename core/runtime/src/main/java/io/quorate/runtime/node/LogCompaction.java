@@ -117,7 +117,8 @@ final class LogCompaction {
   }
 
   /// Asks the groups with most applied entries for snapshots, if these entries take too much
-  /// memory.
+  /// memory. It frees only a quarter, so that the logs of the others grow until their snapshots
+  /// free as much.
   private void limitMemory() {
     long bytesMax =
         entryMemory.appliedBytesMax(
@@ -130,7 +131,7 @@ final class LogCompaction {
     largestFirst.sort(
         Comparator.<Replica<?, ?>>comparingLong(Replica::replaceableBytes).reversed());
     for (Replica<?, ?> replica : largestFirst) {
-      if (appliedBytes <= bytesMax / 2) {
+      if (appliedBytes <= bytesMax - bytesMax / 4) {
         break;
       }
       appliedBytes -= replica.replaceableBytes();

@@ -6,6 +6,8 @@ import io.quorate.protocol.RequestId;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.event.LogNames;
 import io.quorate.runtime.event.NodeEvent;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,6 +33,10 @@ public final class NodeContext {
 
   private final AtomicInteger backgroundTasks = new AtomicInteger();
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+
+  /// See [#backgroundInTurn]. The first one has begun.
+  private final Queue<Runnable> turns = new ArrayDeque<>(0);
+
   private long now;
 
   /// Null if the node's driver has no thread of its own, as in the simulator.
@@ -123,6 +129,33 @@ public final class NodeContext {
               done.accept(result);
               wakeUp();
             });
+  }
+
+  /// As [#background], but after all work that any replica has given to this method before. It is
+  /// for short work that many replicas may have at once, which would start a thread for each.
+  public <T> void backgroundInTurn(Callable<T> work, Consumer<T> done) {
+    backgroundTasks.incrementAndGet();
+    Runnable begin =
+        () -> {
+          backgroundTasks.decrementAndGet();
+          background(
+              work,
+              result -> {
+                endTurn();
+                done.accept(result);
+              });
+        };
+    root.turns.add(begin);
+    if (root.turns.size() == 1) {
+      begin.run();
+    }
+  }
+
+  private void endTurn() {
+    root.turns.remove();
+    if (!root.turns.isEmpty()) {
+      root.turns.element().run();
+    }
   }
 
   /// Whether work that was begun with this context has not ended.

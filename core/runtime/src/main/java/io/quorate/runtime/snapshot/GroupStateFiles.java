@@ -93,6 +93,11 @@ public final class GroupStateFiles implements StateFiles {
   }
 
   @Override
+  public <T> void writeInTurn(Callable<T> work, Consumer<T> done) {
+    context.backgroundInTurn(work, result -> applyQueue.betweenChanges(() -> done.accept(result)));
+  }
+
+  @Override
   public void pause(BooleanSupplier isDone) {
     applyQueue.pause(isDone);
   }

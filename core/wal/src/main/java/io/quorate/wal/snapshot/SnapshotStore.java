@@ -478,8 +478,10 @@ public final class SnapshotStore {
   /// same name at the same time.
   public void delete(Snapshot snapshot) throws IOException {
     try {
-      deleteCopy(snapshot.name()); // first, or it would restore the snapshot
-      if (disk.contains(snapshot.name())) {
+      // A crash before the sync may keep the copy alone. It restores the snapshot, as if this had
+      // not begun.
+      if (disk.contains(snapshot.name()) || disk.contains(snapshot.name() + COPY)) {
+        deleteIfPresent(disk, snapshot.name() + COPY);
         deleteIfPresent(disk, snapshot.name());
         disk.sync();
       }

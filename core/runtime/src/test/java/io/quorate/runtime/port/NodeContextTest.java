@@ -1,0 +1,66 @@
+package io.quorate.runtime.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.protocol.NodeId;
+import io.quorate.runtime.NodeOptions;
+import io.quorate.wal.memory.MemoryDisk;
+import io.quorate.wal.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class NodeContextTest {
+  private final Queue<Runnable> running = new ArrayDeque<>();
+
+  private final class QueuedBackground implements Ports.Background {
+    @Override
+    public <T> void run(Callable<T> work, Consumer<T> done) {
+      running.add(() -> {
+        FutureTask<T> task = new FutureTask<>(work);
+        task.run();
+        done.accept(task.resultNow());
+      });
+    }
+  }
+
+  @Test
+  void the_work_of_all_replicas_takes_turns_and_counts_while_it_waits() throws IOException {
+    Ports ports =
+        new Ports(
+            (_, _) -> false,
+            (_, _) -> {},
+            SnapshotStore.open(new MemoryDisk()),
+            new QueuedBackground(),
+            new SplittableRandom(1),
+            () -> {});
+    NodeContext node = new NodeContext(new NodeId(1), NodeOptions.DEFAULT, ports);
+    NodeContext first = node.forReplica(false);
+    NodeContext second = node.forReplica(false);
+    List<String> done = new ArrayList<>();
+
+    first.backgroundInTurn(
+        () -> "a",
+        result -> {
+          done.add(result);
+          first.backgroundInTurn(() -> "c", done::add);
+        });
+    second.backgroundInTurn(() -> "b", done::add);
+
+    assertThat(second.hasBackgroundWork()).isTrue();
+    for (int i = 0; i < 3; i++) {
+      assertThat(running).hasSize(1);
+      running.remove().run();
+    }
+    assertThat(done).containsExactly("a", "b", "c");
+    assertThat(running).isEmpty();
+    assertThat(first.hasBackgroundWork() || second.hasBackgroundWork()).isFalse();
+  }
+}
