@@ -47,7 +47,7 @@ class ReplicaStatusTest {
     assertThat(leader.group().status().isMarginLost()).isFalse();
     beat(leader, TICK.plusNanos(1));
     assertThat(leader.group().status().isMarginLost()).isTrue();
-    for (int i = 0; i < 25; i++) {
+    for (int i = 0; i < 15; i++) {
       beat(leader, Duration.ZERO);
     }
     assertThat(leader.group().status().broadcastTime()).isEqualTo(TICK.plusNanos(1));

@@ -631,6 +631,12 @@ final class TestNode {
       writing.add(new Write(ticket, List.copyOf(records)));
     }
 
+    /// The records of most tests have a few bytes.
+    @Override
+    public long segmentBytes() {
+      return 32L * recordsPerSegment;
+    }
+
     @Override
     public boolean fits(LogRecord record) {
       return record.content().encodedLength() <= recordBytesMax;

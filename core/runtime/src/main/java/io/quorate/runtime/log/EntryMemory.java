@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// | applied | the groups that hold most take a snapshot and keep no entries |
 /// | committed, and not applied yet | their replica [takes no more][#isFullFor] |
 ///
-/// The account is overdrawn while these snapshots are written, and by up to twice its size while a
+/// The account is overdrawn by up to twice its size while these snapshots are written, and while a
 /// member fetches a snapshot: that member needs the entries that follow. The caches and the views
 /// lend the memory: each of their accounts is charged half of the overdraft.
 ///
@@ -27,6 +27,7 @@ public final class EntryMemory {
   private static final int LITTLE = 16;
 
   private final BooleanSupplier isAnyFetched;
+  private final BooleanSupplier areSnapshotsQueued;
   private final Account account;
   private final Account loanOfCaches;
   private final Account loanOfViews;
@@ -35,7 +36,10 @@ public final class EntryMemory {
   private long changedBytes;
 
   /// @param isAnyFetched whether a member fetches a snapshot of any group of the node
-  public EntryMemory(MemoryAccounts memory, BooleanSupplier isAnyFetched) {
+  /// @param areSnapshotsQueued whether a group waits for its turn to take a snapshot
+  public EntryMemory(
+      MemoryAccounts memory, BooleanSupplier isAnyFetched, BooleanSupplier areSnapshotsQueued) {
+    this.areSnapshotsQueued = areSnapshotsQueued;
     this.isAnyFetched = isAnyFetched;
     this.account = memory.of(Share.LOG);
     this.loanOfCaches = memory.of(Share.CACHES).part();
@@ -56,17 +60,23 @@ public final class EntryMemory {
     changedBytes += bytes;
   }
 
-  /// Whether a replica must take no more entries or commands. One that has applied all its entries
-  /// always takes more: they may be needed to free space for a snapshot. One with little to apply
-  /// may use the overdraft, so that a group that cannot apply does not stop the others.
+  /// Whether a replica must take no more entries or commands. One with little to apply may use the
+  /// overdraft, so that a group that cannot apply does not stop the others.
+  ///
+  /// One that has applied all its entries takes more even beyond the overdraft: they may be needed
+  /// to free space for a snapshot. But it waits for snapshots that are queued. Many groups can fill
+  /// their logs faster than they take turns to replace them.
   public boolean isFullFor(long unappliedBytes) {
     if (hasRoom()) {
       return false;
     }
+    boolean isOverdraftUsed = -account.room() / OVERDRAFT_MAX >= account.bytesMax();
+    if (unappliedBytes == 0) {
+      return isOverdraftUsed && areSnapshotsQueued.getAsBoolean();
+    }
     boolean mayOverdraw =
         unappliedBytes < account.bytesMax() / LITTLE || isAnyFetched.getAsBoolean();
-    return unappliedBytes > 0
-        && (!mayOverdraw || -account.room() / OVERDRAFT_MAX >= account.bytesMax());
+    return !mayOverdraw || isOverdraftUsed;
   }
 
   /// Charges the overdraft to the accounts that lend it.

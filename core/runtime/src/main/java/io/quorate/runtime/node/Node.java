@@ -113,7 +113,10 @@ public final class Node {
     this.recovery = recovery;
     this.context = new NodeContext(self, options, ports);
     this.log =
-        NodeLog.create(context, ports.log(), new EntryMemory(memory, replicas::isAnyFetched));
+        NodeLog.create(
+            context,
+            ports.log(),
+            new EntryMemory(memory, replicas::isAnyFetched, this::areSnapshotsQueued));
     this.writes = log.writes();
     this.peers = Peers.create(context, ports.network(), recovery, log, replicas::notSent);
     this.requests =
@@ -148,6 +151,10 @@ public final class Node {
     if (!recovery.dropped().isEmpty()) {
       writes.whenDurable(this::deleteSnapshotsOfDroppedGroups);
     }
+  }
+
+  private boolean areSnapshotsQueued() {
+    return sharedParts.turns().hasQueue();
   }
 
   /// The accounts of a node that is not part of a server. Its options limit commands and the log;

@@ -35,6 +35,11 @@ public final class SnapshotTurns {
     return false;
   }
 
+  /// Whether a group waits for its turn.
+  public boolean hasQueue() {
+    return !waitingGroups.isEmpty();
+  }
+
   private boolean isTurnOf(Mailbox group) {
     return underWay == 0 && !waitingGroups.isEmpty() && waitingGroups.getFirst() == group;
   }

@@ -69,7 +69,8 @@ class ReplicaTest {
             () -> {});
     MemoryAccounts memory = new MemoryAccounts(MemoryTable.ofHeap(1L << 30));
     NodeContext context = new NodeContext(SELF, OPTIONS, ports);
-    NodeLog log = NodeLog.create(context, ports.log(), new EntryMemory(memory, () -> false));
+    NodeLog log =
+        NodeLog.create(context, ports.log(), new EntryMemory(memory, () -> false, () -> false));
     Peers peers = Peers.create(context, ports.network(), new RecoveredState(), log, (_, _) -> {});
     RequestQueue queue = new RequestQueue(100, memory.of(Share.COMMANDS), 1 << 20, () -> {});
     shared = SharedParts.create(context, ports, log, peers, queue);

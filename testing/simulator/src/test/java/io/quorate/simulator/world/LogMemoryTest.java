@@ -98,6 +98,21 @@ class LogMemoryTest {
   }
 
   @Test
+  void a_follower_takes_no_more_entries_while_snapshots_queue_and_the_overdraft_is_used() {
+    var _ = nodes.groups(leader).getLast().transferLeadership(leader);
+    nodes.pass(TIMEOUT);
+    nodes.pace(follower).stallBackground(UNTIL_HEALED);
+    for (int i = 0; i < 10; i++) {
+      assertThat(write(leader, 1 + i % 2, 60)).allMatch(LogMemoryTest::isDone);
+    }
+    assertThat(logBytes(follower)).isBetween(3 * ACCOUNT, 3 * ACCOUNT + 5 * ENTRY_BYTES);
+
+    resumeApplying(follower);
+    assertThat(applied(follower)).isEqualTo(applied(leader));
+    assertThat(logBytes(follower)).isLessThanOrEqualTo(ACCOUNT);
+  }
+
+  @Test
   void caches_and_views_lend_the_memory_for_a_member_that_fetches_a_snapshot() {
     nodes.isolate(follower);
     write(leader, 1, 120);

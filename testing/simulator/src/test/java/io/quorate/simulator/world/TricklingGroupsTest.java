@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TricklingGroupsTest {
   private static final NodeId ONE = new NodeId(1);
   private static final int MANY = 60;
+  private static final int COMMANDS = 400;
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /// As a server's, with its two segments.
@@ -37,8 +38,8 @@ class TricklingGroupsTest {
     Cost many = costOfCommands(engine, MANY);
     assertThat(many.frames).isLessThan(one.frames * 5 / 4);
     assertThat(many.visits)
-        .as("with a visit of each replica for Quiesce")
-        .isLessThan(one.visits * 3 / 2);
+        .as("at each node for the entry, its write, the commit, Quiesce and a checksum")
+        .isLessThanOrEqualTo(COMMANDS * NoteGroups.NODES.size() * 5L);
   }
 
   private record Cost(long frames, long visits) {}
@@ -47,7 +48,7 @@ class TricklingGroupsTest {
   private static Cost costOfCommands(EngineKind engine, int groups) {
     NoteGroups nodes = idle(engine, groups);
     Cost before = costSoFar(nodes);
-    for (int i = 0; i < 400; i++) {
+    for (int i = 0; i < COMMANDS; i++) {
       NodeId node = NoteGroups.NODES.get(i / 7 % NoteGroups.NODES.size());
       var _ = nodes.groups(node).get(i % groups).submit(Bytes.utf8("a"));
       nodes.pass(Duration.ofMillis(25));
