@@ -99,7 +99,7 @@ class LogMemoryTest {
 
   @Test
   void a_follower_takes_no_more_entries_while_snapshots_queue_and_the_overdraft_is_used() {
-    var _ = nodes.groups(leader).getLast().transferLeadership(leader);
+    var _ = nodes.groups(nodes.leader(2).orElseThrow()).getLast().transferLeadership(leader);
     nodes.pass(TIMEOUT);
     nodes.pace(follower).stallBackground(UNTIL_HEALED);
     for (int i = 0; i < 10; i++) {

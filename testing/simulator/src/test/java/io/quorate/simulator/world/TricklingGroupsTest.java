@@ -36,13 +36,15 @@ class TricklingGroupsTest {
   void commands_cost_hardly_more_in_many_groups_than_in_one(EngineKind engine) {
     Cost one = costOfCommands(engine, 1);
     Cost many = costOfCommands(engine, MANY);
-    assertThat(many.frames).isLessThan(one.frames * 5 / 4);
+    assertThat(many.messages - one.messages)
+        .as("for each follower Quiesce, and a checksum in both directions")
+        .isLessThanOrEqualTo(COMMANDS * 6L);
     assertThat(many.visits)
         .as("at each node for the entry, its write, the commit, Quiesce and a checksum")
         .isLessThanOrEqualTo(COMMANDS * NoteGroups.NODES.size() * 5L);
   }
 
-  private record Cost(long frames, long visits) {}
+  private record Cost(long messages, long visits) {}
 
   /// Forty commands a second, given to the nodes and the groups in turns.
   private static Cost costOfCommands(EngineKind engine, int groups) {
@@ -54,7 +56,7 @@ class TricklingGroupsTest {
       nodes.pass(Duration.ofMillis(25));
     }
     Cost after = costSoFar(nodes);
-    return new Cost(after.frames - before.frames, after.visits - before.visits);
+    return new Cost(after.messages - before.messages, after.visits - before.visits);
   }
 
   private static Cost costSoFar(NoteGroups nodes) {
