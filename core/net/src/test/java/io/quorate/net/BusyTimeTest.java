@@ -71,7 +71,7 @@ class BusyTimeTest {
               .channel();
       Duration before = afterPass(loop);
       InetSocketAddress address = (InetSocketAddress) listening.localAddress();
-      try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
+      try (Socket unused = new Socket(address.getAddress(), address.getPort())) {
         assertThat(worked.get(60, SECONDS)).isTrue();
       }
       assertThat(afterPass(loop).minus(before)).isGreaterThanOrEqualTo(WORK);
