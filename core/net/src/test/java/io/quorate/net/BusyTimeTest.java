@@ -71,7 +71,8 @@ class BusyTimeTest {
               .channel();
       Duration before = afterPass(loop);
       InetSocketAddress address = (InetSocketAddress) listening.localAddress();
-      try (Socket unused = new Socket(address.getAddress(), address.getPort())) {
+      try (Socket caller = new Socket(address.getAddress(), address.getPort())) {
+        assertThat(caller.isConnected()).isTrue();
         assertThat(worked.get(60, SECONDS)).isTrue();
       }
       assertThat(afterPass(loop).minus(before)).isGreaterThanOrEqualTo(WORK);

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /// Executes the calls that members forward. It has the methods with all their checks but without a
 /// [Forwarder], so no call goes round in a loop.
 ///
-/// It only chooses whether to take a call. Workers parse, authorise and execute the requests.
+/// It only chooses whether to take a call. Workers parse, authorise and execute the requests, those
+/// of one client's connection in their order, as on the client's port.
 ///
 /// Owned by the node's thread, except for [#stop] and [#awaitDrained].
 public final class ForwardedService {
@@ -37,6 +39,9 @@ public final class ForwardedService {
   /// A client's connection to another member.
   private record Connection(NodeId member, long id) {}
 
+  /// @param count at least 1
+  private record OpenCalls(Executor inOrder, int count) {}
+
   private final ForwardingParts parts;
   private final Map<String, ApiMethod> methods = new HashMap<>();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
@@ -44,6 +49,7 @@ public final class ForwardedService {
   /// The numbers of open calls by keyspace, without zeros.
   private final Map<String, Integer> openCalls = new HashMap<>();
 
+  private final Map<Connection, OpenCalls> connections = new HashMap<>();
   private boolean hasDeclinedLongEnough;
   private volatile boolean wasCalled;
   private volatile boolean isStopped;
@@ -61,9 +67,15 @@ public final class ForwardedService {
     Optional<Keyspace> replica = parts.routes().served(context.keyspace());
     NodeId self = parts.calls().self();
     NodeId leader = replica.flatMap(found -> found.status().engine().leader()).orElse(self);
+    Connection client = new Connection(caller, request.client());
+    Executor inOrder = callBegins(client);
     ReplicaEnd end =
         new ReplicaEnd(
-            stream, leader, metadata, parts.clients().part(), () -> callEnded(context.keyspace()));
+            stream,
+            leader,
+            metadata,
+            parts.clients().part(),
+            () -> callEnded(context.keyspace(), client));
     wasCalled = true;
     int otherCalls = openCalls.merge(context.keyspace(), 1, Integer::sum) - 1;
 
@@ -82,15 +94,20 @@ public final class ForwardedService {
     } else if (!leavesRoomForOthers(otherCalls) || !end.memory().tryAdd(encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
-      return execute(method, request, new Connection(caller, request.client()), end);
+      return execute(method, request, client, inOrder, end);
     }
     return _ -> end.ended();
   }
 
   private MemberStream.Listener execute(
-      ApiMethod method, ForwardedRequest request, Connection client, ReplicaEnd end) {
+      ApiMethod method,
+      ForwardedRequest request,
+      Connection client,
+      Executor inOrder,
+      ReplicaEnd end) {
     return switch (method) {
-      case UnaryMethod<?, ?> unary -> ServedUnary.begin(parts, unary, request, client, end);
+      case UnaryMethod<?, ?> unary ->
+          ServedUnary.begin(parts, unary, request, client, inOrder, end);
       case StreamMethod<?, ?> stream -> ServedStream.begin(parts, stream, request.context(), end);
     };
   }
@@ -118,7 +135,18 @@ public final class ForwardedService {
         >= Math.min(calls * RESERVE_BYTES_PER_CALL, parts.clients().bytesMax() / 4);
   }
 
-  private void callEnded(String keyspace) {
+  /// Returns the executor for the unary calls of this connection.
+  private Executor callBegins(Connection client) {
+    OpenCalls before = connections.get(client);
+    Executor inOrder = before == null ? new SerialExecutor(parts.parsers()) : before.inOrder;
+    connections.put(client, new OpenCalls(inOrder, before == null ? 1 : before.count + 1));
+    return inOrder;
+  }
+
+  private void callEnded(String keyspace, Connection client) {
+    connections.computeIfPresent(
+        client,
+        (_, calls) -> calls.count == 1 ? null : new OpenCalls(calls.inOrder, calls.count - 1));
     openCalls.computeIfPresent(keyspace, (_, count) -> count == 1 ? null : count - 1);
     completeIfDrained();
   }

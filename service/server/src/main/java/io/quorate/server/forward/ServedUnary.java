@@ -53,6 +53,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
       UnaryMethod<Q, A> unary,
       ForwardedRequest request,
       Object client,
+      Executor worker,
       ReplicaEnd end) {
     ServedUnary<A> call = new ServedUnary<>(parts, unary.method(), request.body(), client, end);
     Bytes message = request.body().message();
@@ -65,7 +66,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
             call.fail(Errors.withoutEffect(e.status()));
           }
         };
-    call.answerBy(parts.parsers(), () -> request.context().toContext().run(execution));
+    call.answerBy(worker, () -> request.context().toContext().run(execution));
     return call;
   }
 

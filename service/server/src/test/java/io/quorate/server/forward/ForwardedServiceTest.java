@@ -193,6 +193,26 @@ class ForwardedServiceTest {
   }
 
   @Test
+  void workers_execute_the_calls_of_a_connection_in_their_order() throws Exception {
+    int count = 500;
+    for (int lease = 1; lease <= count; lease++) {
+      byte[] put = PutRequest.newBuilder().setLease(lease).build().toByteArray();
+      var body =
+          new ForwardedRequest.Body(
+              KVGrpc.getPutMethod().getFullMethodName(), "", Integer.MAX_VALUE, Bytes.wrap(put));
+      var _ =
+          parts
+              .calls()
+              .open(LoneNode.SELF, ForwardedRequest.METHOD, requestOf(body).encode(), _ -> {});
+      if (lease % 10 == 0) {
+        for (int expected = lease - 9; expected <= lease; expected++) {
+          assertThat(nextEvent()).isEqualTo("put " + expected + " on worker");
+        }
+      }
+    }
+  }
+
+  @Test
   void workers_pass_the_events_of_a_stream_in_their_order() throws Exception {
     int count = 500;
     Bytes begin =

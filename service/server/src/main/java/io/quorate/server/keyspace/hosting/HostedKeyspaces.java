@@ -83,6 +83,10 @@ public final class HostedKeyspaces implements Keyspaces {
   private volatile Map<String, Keyspace> hosted;
 
   private volatile List<Keyspace> all;
+
+  /// Why [#reconcileAtOnce] has failed. The next periodic call stops the server with it.
+  private Optional<RuntimeException> failure = Optional.empty();
+
   private volatile List<Group<?, ?>> groups;
   private volatile List<Group<?, ?>> groupsEverywhere;
   private volatile boolean leasesAreSupported;
@@ -348,6 +352,9 @@ public final class HostedKeyspaces implements Keyspaces {
   /// Called periodically on the node's thread, but never from a callback of a group.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
   public void reconcile() {
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
     Catalogue now = state.catalogue();
     if (now == seen && state.usedRevisions() == seenRevisions && node.now() < releaseRetryAt) {
       return;
@@ -465,8 +472,16 @@ public final class HostedKeyspaces implements Keyspaces {
   public void registered() {
     isRegistered = true;
     sessionIds.registered();
-    state.onCatalogueChange(() -> scheduler.execute(this::reconcile));
+    state.onCatalogueChange(() -> scheduler.execute(this::reconcileAtOnce));
     scheduler.schedule(MOMENT, () -> reportReadiness(""));
+  }
+
+  private void reconcileAtOnce() {
+    try {
+      reconcile();
+    } catch (RuntimeException e) {
+      failure = Optional.of(e);
+    }
   }
 
   /// Runs actions on the node's thread.
