@@ -108,7 +108,6 @@ final class NodeDriver {
             task::wakeUp,
             this::report);
     this.node = new Node(settings.self(), settings.options(), memory, ports, found.recovery());
-    node.setOwner(loop.call(Thread::currentThread));
     node.useWriteFilter(directory.writeFilter());
     node.recordStart(found.wal().identity().incarnation(), System.currentTimeMillis());
     this.peers =
@@ -127,6 +126,7 @@ final class NodeDriver {
   /// Listens for the other nodes, connects to them and begins.
   void start() {
     onLoop(() -> {
+      node.setOwner(Thread.currentThread());
       peers.open();
       node.startUpgrade();
       started = true;

@@ -39,7 +39,7 @@ public final class NodeContext {
 
   private long now;
 
-  /// Null if the node's driver has no thread of its own, as in the simulator.
+  /// Null before the start, and if the driver has no thread of its own, as in the simulator.
   private @Nullable Thread owner;
 
   public NodeContext(NodeId self, NodeOptions options, Ports ports) {
@@ -183,7 +183,7 @@ public final class NodeContext {
     return root.now;
   }
 
-  /// Makes this the node's thread. To be called before other threads learn of the node.
+  /// Makes this the node's thread. To be called when the node starts.
   public void setOwner(Thread thread) {
     root.owner = thread;
   }

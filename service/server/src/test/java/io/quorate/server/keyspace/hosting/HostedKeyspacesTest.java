@@ -188,12 +188,9 @@ class HostedKeyspacesTest {
       assertThat(supportsLeases(keyspaces)).as("it was never started").isTrue();
       state.apply(2, new MemberCommand.Publish(2, "b", List.of()).encode());
       assertThat(supportsLeases(keyspaces)).as("it may run an earlier release").isFalse();
-      keyspaces
-          .find(Keyspaces.DEFAULT)
-          .orElseThrow()
-          .keys()
-          .replica()
-          .apply(1, KvCodec.encode(new Command.GrantLease(1, 5)));
+      var keyspace = keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+      keyspace.keys().replica().apply(1, KvCodec.encode(new Command.GrantLease(1, 5)));
+      keyspace.requestVisit(); // as after a command from the log
       assertThat(supportsLeases(keyspaces)).isTrue();
     }
   }

@@ -105,8 +105,9 @@ class SpaceRefusalsTest {
     }
     execute(new Command.DeleteRange(KEY, Bytes.utf8("b"), false));
     execute(new Command.Put(KEY, Bytes.EMPTY)); // a compaction keeps deletions of its own revision
+    long revision = node.handle().loop().call(() -> keyspace.keys().replica().store().revision());
     execute(
-        new Command.Compact(keyspace.keys().replica().store().revision(), true),
+        new Command.Compact(revision, true),
         () -> {
           assertThat(keyspace.keys().replica().store().isCompactionDone()).isFalse();
           assertThat(keyspace.size().hasRoomFor(GROWTH)).isFalse();
