@@ -220,6 +220,27 @@ class HostedKeyspacesTest {
     }
   }
 
+  @Test
+  void a_registered_server_hosts_a_new_keyspace_without_waiting_for_the_periodic_call()
+      throws Exception {
+    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+      ClusterState state = new ClusterState();
+      HostedKeyspaces keyspaces = hostedBy(node, state);
+      node.start();
+      KeyspaceCommand create =
+          new KeyspaceCommand.Create(
+              "orders", Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0), 1, false);
+      Scheduler scheduler = keyspaces.scheduler();
+      CompletableFuture<Boolean> isHosted = new CompletableFuture<>();
+      scheduler.execute(() -> {
+        keyspaces.registered();
+        state.apply(1, create.encode());
+        scheduler.execute(() -> isHosted.complete(keyspaces.find("orders").isPresent()));
+      });
+      assertThat(isHosted.get(20, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
   /// A member of an earlier release would refuse the log.
   @Test
   void users_are_supported_when_all_started_members_know_them() {
