@@ -80,14 +80,17 @@ final class CommitIndexes {
     return isFormatAllowed && !unwritten.isEmpty();
   }
 
-  /// Leaves out groups that have removed this node. If it is started to be added again, it must not
+  /// False for a group that has removed this node. If it is started to be added again, it must not
   /// apply that removal by itself, and stop.
+  boolean isStoredFor(Replica<?, ?> replica) {
+    return replica.status().engine().configuration().isMember(context.self());
+  }
+
   void addToBatch() {
     while (!unwritten.isEmpty()) {
       Replica<?, ?> replica = unwritten.removeFirst();
-      Engine.Status status = replica.status().engine();
-      if (status.configuration().isMember(context.self())) {
-        writes.add(encode(replica, status));
+      if (isStoredFor(replica)) {
+        writes.add(encode(replica, replica.status().engine()));
       }
     }
     writeAt = Long.MAX_VALUE;

@@ -163,11 +163,15 @@ final class LogCompaction {
   }
 
   /// A log without a snapshot begins with the founding of its group, which cannot be repeated. A
-  /// full disk has room only for the copy of what no snapshot can replace.
+  /// full disk has room only for the copy of what no snapshot can replace. Without its commit index,
+  /// a copy would not tell which entries were applied.
   private boolean mayCopy(Replica<?, ?> replica) {
     long bytesMax = Math.min(SHORT_LOG_BYTES, port.segmentBytes() / COPIES_SHARE);
     return replica.isSettled()
-        || (replica.hasSnapshot() && replica.logBytes() <= bytesMax && !disk.isFull());
+        || (replica.hasSnapshot()
+            && replica.logBytes() <= bytesMax
+            && !disk.isFull()
+            && commitIndexes.isStoredFor(replica));
   }
 
   /// Asks all groups for snapshots because the disk is full. A snapshot is mostly smaller than the
