@@ -243,7 +243,9 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
 
   // ---- quiescence
 
-  /// Takes the place of a heartbeat and of a check of the quorum.
+  /// Takes the place of a heartbeat and of a check of the quorum. A member that does not count as
+  /// alive is not told: the leader will not wait for it after the next request, so it must keep its
+  /// election timer.
   private void quiesce() {
     quiescent = true;
     sources.forget(this::isUpToDate);
@@ -253,7 +255,9 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
     node.effects().timer(new Effect.Disarm(Timer.CHECK_QUORUM));
     liveness.quiesce();
     M quiesce = quiesceMessage();
-    peers.keySet().forEach(peer -> node.effects().send(peer, quiesce));
+    peers.keySet().stream()
+        .filter(liveness::isAlive)
+        .forEach(peer -> node.effects().send(peer, quiesce));
   }
 
   /// There was no request for a heartbeat interval, everything is committed, and every member that
@@ -275,7 +279,9 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
 
   private boolean needsNothing(P peer, long last) {
     return node.configuration().isMember(peer.id())
-        && (peer.knowsCommitted(last) || !liveness.isAlive(peer.id()));
+        && (liveness.isAlive(peer.id())
+            ? peer.knowsCommitted(last)
+            : !liveness.isAwaited(peer.id()));
   }
 
   /// A member needs heartbeats, or the leader needs their answers.

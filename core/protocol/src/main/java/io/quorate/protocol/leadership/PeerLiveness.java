@@ -19,6 +19,9 @@ final class PeerLiveness {
     /// This still counts after the leader wakes up, until it checks its quorum.
     boolean aliveByNode;
 
+    /// Until then the member may still be quiescent, and have missed that the leader woke up.
+    long awaitedUntil = Long.MIN_VALUE;
+
     /// The connection was lost, and since then there was no answer to a newer heartbeat. A new
     /// connection is not enough: a node that rebuilds its disk has one, but takes part in no group.
     boolean disconnected;
@@ -111,12 +114,26 @@ final class PeerLiveness {
     boolean known = others.contains(node);
     if (known) {
       of(node).aliveByNode = false;
+      of(node).awaitedUntil = Long.MIN_VALUE;
     }
     return known;
   }
 
   /// From now on each member has to answer heartbeats.
   void forgetNodeLiveness() {
-    others.forEach(member -> of(member).aliveByNode = false);
+    for (NodeId member : others) {
+      Contact contact = of(member);
+      if (contact.aliveByNode) {
+        contact.aliveByNode = false;
+        contact.awaitedUntil = clock.getAsLong() + electionTimeoutNanos;
+      }
+    }
+  }
+
+  /// Whether a member that does not answer may still be quiescent. Once messages are lost for more
+  /// than an election timeout, its node notices and wakes it. A shorter loss tells neither node, so
+  /// the leader has to outlast it.
+  boolean isAwaited(NodeId member) {
+    return clock.getAsLong() < of(member).awaitedUntil;
   }
 }

@@ -125,6 +125,37 @@ class QuiescenceTest {
     ALL.forEach(each -> assertThat(group.commands(each)).containsExactly("a"));
   }
 
+  /// Neither node notices so short a loss, so nothing would wake the group again.
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_quiescent_member_gets_a_command_after_a_loss_of_less_than_an_election_timeout(
+      String name, Protocol engine) {
+    Group group = quiescent(engine);
+    group.pass(2 * SECOND);
+    group.cutOff(THREE);
+    group.input(ONE, group.propose("a"));
+    checkQuorum(group);
+    heartbeat(group, ONE);
+    heartbeat(group, ONE);
+    group.joinAgain(THREE);
+    heartbeats(group);
+    assertThat(group.commands(THREE)).containsExactly("a");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("engines")
+  void a_silent_member_neither_keeps_the_group_awake_nor_is_told_to_stop_its_timer(
+      String name, Protocol engine) {
+    Group group = quiescent(engine);
+    group.pass(2 * SECOND);
+    group.cutOff(THREE);
+    group.input(ONE, new Input.Unresponsive(THREE));
+    group.input(ONE, group.propose("a"));
+    group.joinAgain(THREE);
+    assertThat(messages(group, () -> heartbeat(group, ONE))).as("Quiesce to TWO").isEqualTo(1);
+    assertThat(group.running(ONE)).isEmpty();
+  }
+
   /// The member may need longer than a heartbeat interval to answer.
   @ParameterizedTest(name = "{0}")
   @MethodSource("engines")

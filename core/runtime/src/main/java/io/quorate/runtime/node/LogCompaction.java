@@ -163,8 +163,8 @@ final class LogCompaction {
   }
 
   /// A log without a snapshot begins with the founding of its group, which cannot be repeated. A
-  /// full disk has room only for the copy of what no snapshot can replace. Without its commit index,
-  /// a copy would not tell which entries were applied.
+  /// full disk has room only for the copy of what no snapshot can replace. Without its commit
+  /// index, a copy would not tell which entries were applied.
   private boolean mayCopy(Replica<?, ?> replica) {
     long bytesMax = Math.min(SHORT_LOG_BYTES, port.segmentBytes() / COPIES_SHARE);
     return replica.isSettled()
