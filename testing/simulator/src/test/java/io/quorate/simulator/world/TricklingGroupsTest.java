@@ -3,6 +3,7 @@ package io.quorate.simulator.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.EngineKind;
@@ -123,6 +124,30 @@ class TricklingGroupsTest {
     nodes.pass(SECOND);
 
     assertThat(ofOthers(nodes, group -> group.status().appliedIndex())).isEqualTo(applied);
+  }
+
+  /// Its commit index is not stored, so a copy of its log would not do.
+  @ParameterizedTest
+  @MethodSource("engines")
+  void a_removed_member_starts_with_the_commands_that_it_had_applied(EngineKind engine) {
+    NoteGroups nodes = idle(engine, 2);
+    fillSegments(nodes, 4);
+    Group<Notes, Integer> group = nodes.groups(ONE).getLast();
+    group.submit(Bytes.utf8("a"), _ -> {});
+    nodes.pass(SECOND);
+    long applied = group.status().appliedIndex();
+    Configuration others = Configuration.of(NoteGroups.others(ONE).toList());
+    NodeId leader = group.status().engine().leader().orElseThrow();
+    var _ = nodes.groups(leader).getLast().changeMembers(others, 0, false);
+    nodes.pass(SECOND.multipliedBy(5));
+    assertThat(group.status().engine().configuration().isMember(ONE)).isFalse();
+    fillSegments(nodes, 4);
+
+    NoteGroups.NODES.forEach(node -> nodes.machine(node).losePower());
+    nodes.machine(ONE).start();
+    nodes.pass(SECOND);
+
+    assertThat(nodes.groups(ONE).getLast().status().appliedIndex()).isGreaterThanOrEqualTo(applied);
   }
 
   private static List<Long> ofOthers(
