@@ -6,6 +6,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.TimelineCommand;
+import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.transaction.Scheduler;
