@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// | applied | the groups that hold most take a snapshot and keep no entries |
 /// | committed, and not applied yet | their replica [takes no more][#isFullFor] |
 ///
-/// The account is overdrawn by up to twice its size while these snapshots are written, and while a
+/// The account is overdrawn while these snapshots are written, and by up to twice its size while a
 /// member fetches a snapshot: that member needs the entries that follow. The caches and the views
 /// lend the memory: each of their accounts is charged half of the overdraft.
 ///
@@ -21,6 +21,11 @@ import java.util.function.BooleanSupplier;
 public final class EntryMemory {
   /// The greatest overdraft, in multiples of the account's size.
   private static final int OVERDRAFT_MAX = 2;
+
+  /// From this overdraft on, replicas wait for queued snapshots. It is above [#OVERDRAFT_MAX],
+  /// where snapshots only begin while a member fetches one. Otherwise followers would refuse
+  /// entries at once, fall behind, and cause the next fetch.
+  private static final int OVERDRAFT_WHILE_QUEUED = OVERDRAFT_MAX + 1;
 
   /// Less than this fraction of the account is little: too little growth for another check, and too
   /// few unapplied entries to be the cause of a full account.
@@ -70,13 +75,16 @@ public final class EntryMemory {
     if (hasRoom()) {
       return false;
     }
-    boolean isOverdraftUsed = -account.room() / OVERDRAFT_MAX >= account.bytesMax();
     if (unappliedBytes == 0) {
-      return isOverdraftUsed && areSnapshotsQueued.getAsBoolean();
+      return isOverdrawnBy(OVERDRAFT_WHILE_QUEUED) && areSnapshotsQueued.getAsBoolean();
     }
     boolean mayOverdraw =
         unappliedBytes < account.bytesMax() / LITTLE || isAnyFetched.getAsBoolean();
-    return !mayOverdraw || isOverdraftUsed;
+    return !mayOverdraw || isOverdrawnBy(OVERDRAFT_MAX);
+  }
+
+  private boolean isOverdrawnBy(int multiple) {
+    return -account.room() / multiple >= account.bytesMax();
   }
 
   /// Charges the overdraft to the accounts that lend it.

@@ -98,14 +98,14 @@ class LogMemoryTest {
   }
 
   @Test
-  void a_follower_takes_no_more_entries_while_snapshots_queue_and_the_overdraft_is_used() {
+  void a_follower_takes_no_more_entries_while_snapshots_queue_far_beyond_the_account() {
     var _ = nodes.groups(nodes.leader(2).orElseThrow()).getLast().transferLeadership(leader);
     nodes.pass(TIMEOUT);
     nodes.pace(follower).stallBackground(UNTIL_HEALED);
     for (int i = 0; i < 10; i++) {
       assertThat(write(leader, 1 + i % 2, 60)).allMatch(LogMemoryTest::isDone);
     }
-    assertThat(logBytes(follower)).isBetween(3 * ACCOUNT, 3 * ACCOUNT + 5 * ENTRY_BYTES);
+    assertThat(logBytes(follower)).isBetween(4 * ACCOUNT, 4 * ACCOUNT + 5 * ENTRY_BYTES);
 
     resumeApplying(follower);
     assertThat(applied(follower)).isEqualTo(applied(leader));
