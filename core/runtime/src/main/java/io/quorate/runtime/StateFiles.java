@@ -82,6 +82,10 @@ public interface StateFiles {
     write(work, done);
   }
 
+  /// Begins the writes of all groups that wait for [their turns][#writeInTurn].
+  @API(status = API.Status.INTERNAL)
+  default void beginWaitingWrites() {}
+
   /// Asserts that the caller runs on the node's thread.
   @API(status = API.Status.INTERNAL)
   default void requireNodeThread() {}

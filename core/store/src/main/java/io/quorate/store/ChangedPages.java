@@ -217,6 +217,9 @@ final class ChangedPages {
   void maintain(KeyTree present) {
     report(present);
     memory.reclaim();
+    if (memory.areWritesBehind()) {
+      files.beginWaitingWrites();
+    }
     requestDueKeys();
     log.releaseUnneeded();
     boolean hadRoom = hasRoom;

@@ -16,6 +16,7 @@ import java.util.Set;
 /// | all changed pages take | what happens |
 /// | --- | --- |
 /// | half of their account, or 72 MiB | the keyspaces with most write theirs in the background |
+/// | five eighths | these writes stop taking turns |
 /// | three quarters | a keyspace that has more than its fair part waits for its writes |
 ///
 /// The fair parts add up to the last quarter. So a keyspace waits only for its own writes, and the
@@ -105,6 +106,11 @@ public final class PageMemory {
   /// Whether the changed pages take so much that failed writes must stop further commands.
   boolean isHalfFull() {
     return changed.bytes() > changed.bytesMax() / 2;
+  }
+
+  /// Whether the writes fall behind, so that commands will soon wait for them.
+  boolean areWritesBehind() {
+    return changed.bytes() > changed.bytesMax() / 8 * 5;
   }
 
   void setHolder(ChangedPages keyspace, boolean hasPages) {

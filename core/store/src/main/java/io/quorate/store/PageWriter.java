@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// next one gather.
 ///
 /// Hundreds of keyspaces may be asked to write their few pages at the same moment. Such writes take
-/// turns, or the syncs of the log would wait behind all of them.
+/// turns while [there is room][PageMemory], or the syncs of the log would wait behind all of them.
 ///
 /// If the disk is full, the pages stay in memory until some more have come. Then they are written
 /// to another file: what the failed write has left in the first one is not known.

@@ -9,6 +9,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResult;
 import io.quorate.kv.format.KvCodec;
 import io.quorate.kv.state.KvStore;
+import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
@@ -284,6 +285,21 @@ class ChangedPagesTest {
     state.writePagesSoon();
     files.finish();
     assertThat(files.writesInTurn).isOne();
+  }
+
+  @Test
+  void writes_stop_taking_turns_before_commands_have_to_wait_for_them() {
+    Account others = accounts.of(Share.PAGES).part();
+    others.set(ACCOUNT_BYTES / 2);
+    apply(put(key(0), 0));
+    var _ = state.runMaintenance();
+    assertThat(files.wereWaitingWritesBegun).isFalse();
+
+    others.set(ACCOUNT_BYTES / 8 * 5);
+    apply(put(key(1), 0));
+    var _ = state.runMaintenance();
+    assertThat(files.wereWaitingWritesBegun).isTrue();
+    assertThat(files.pauses).isZero();
   }
 
   @Test

@@ -27,6 +27,7 @@ final class TestFiles implements StateFiles {
   final List<StateFile> released = new ArrayList<>();
   final List<String> damage = new ArrayList<>();
   int writesInTurn;
+  boolean wereWaitingWritesBegun;
 
   int requestedSnapshots;
   boolean isTakingSnapshot;
@@ -77,6 +78,11 @@ final class TestFiles implements StateFiles {
   public <T> void writeInTurn(Callable<T> work, Consumer<T> done) {
     writesInTurn++;
     write(work, done);
+  }
+
+  @Override
+  public void beginWaitingWrites() {
+    wereWaitingWritesBegun = true;
   }
 
   @Override

@@ -34,9 +34,10 @@ public final class NodeContext {
   private final AtomicInteger backgroundTasks = new AtomicInteger();
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
-  /// See [#backgroundInTurn]. The first one has begun.
+  /// The work that waits for its turn; see [#backgroundInTurn].
   private final Queue<Runnable> turns = new ArrayDeque<>(0);
 
+  private int turnsUnderWay;
   private long now;
 
   /// Null before the start, and if the driver has no thread of its own, as in the simulator.
@@ -141,20 +142,32 @@ public final class NodeContext {
           background(
               work,
               result -> {
-                endTurn();
+                root.endTurn();
                 done.accept(result);
               });
         };
     root.turns.add(begin);
-    if (root.turns.size() == 1) {
-      begin.run();
+    if (root.turnsUnderWay == 0) {
+      root.beginTurn();
     }
   }
 
+  /// Begins all work that waits for its turn, of any replica.
+  public void beginAllTurns() {
+    while (!root.turns.isEmpty()) {
+      root.beginTurn();
+    }
+  }
+
+  private void beginTurn() {
+    turnsUnderWay++;
+    turns.remove().run();
+  }
+
   private void endTurn() {
-    root.turns.remove();
-    if (!root.turns.isEmpty()) {
-      root.turns.element().run();
+    turnsUnderWay--;
+    if (turnsUnderWay == 0 && !turns.isEmpty()) {
+      beginTurn();
     }
   }
 

@@ -98,6 +98,11 @@ public final class GroupStateFiles implements StateFiles {
   }
 
   @Override
+  public void beginWaitingWrites() {
+    context.beginAllTurns();
+  }
+
+  @Override
   public void pause(BooleanSupplier isDone) {
     applyQueue.pause(isDone);
   }

@@ -31,8 +31,7 @@ class NodeContextTest {
     }
   }
 
-  @Test
-  void the_work_of_all_replicas_takes_turns_and_counts_while_it_waits() throws IOException {
+  private NodeContext newNode() throws IOException {
     Ports ports =
         new Ports(
             (_, _) -> false,
@@ -41,7 +40,12 @@ class NodeContextTest {
             new QueuedBackground(),
             new SplittableRandom(1),
             () -> {});
-    NodeContext node = new NodeContext(new NodeId(1), NodeOptions.DEFAULT, ports);
+    return new NodeContext(new NodeId(1), NodeOptions.DEFAULT, ports);
+  }
+
+  @Test
+  void the_work_of_all_replicas_takes_turns_and_counts_while_it_waits() throws IOException {
+    NodeContext node = newNode();
     NodeContext first = node.forReplica(false);
     NodeContext second = node.forReplica(false);
     List<String> done = new ArrayList<>();
@@ -62,5 +66,23 @@ class NodeContextTest {
     assertThat(done).containsExactly("a", "b", "c");
     assertThat(running).isEmpty();
     assertThat(first.hasBackgroundWork() || second.hasBackgroundWork()).isFalse();
+  }
+
+  @Test
+  void all_waiting_work_can_begin_at_once_and_later_work_waits_for_all_of_it() throws IOException {
+    NodeContext node = newNode();
+    NodeContext first = node.forReplica(false);
+    NodeContext second = node.forReplica(false);
+    List<String> done = new ArrayList<>();
+    List.of("a", "b", "c").forEach(name -> first.backgroundInTurn(() -> name, done::add));
+
+    second.beginAllTurns();
+    second.backgroundInTurn(() -> "d", done::add);
+
+    for (int underWay : new int[] {3, 2, 1, 1}) {
+      assertThat(running).hasSize(underWay);
+      running.remove().run();
+    }
+    assertThat(done).containsExactly("a", "b", "c", "d");
   }
 }
