@@ -6,14 +6,14 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.TimelineCommand;
-import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
 import io.quorate.transaction.Scheduler;
 import java.util.function.Consumer;
 
-/// Begins the cluster's [timelines][ClusterState#timeline], and keeps its [UsedRevisions] and this
-/// server's replicas in step: it gives the replicas their floors, and reports their revisions.
+/// Begins the cluster's [timelines][ClusterState#timeline], and keeps its
+/// [io.quorate.server.cluster.UsedRevisions] and this server's replicas in step: it gives the
+/// replicas their floors, and reports their revisions.
 ///
 /// Used on the node's thread.
 public final class TimelineKeeper implements KeyspaceDuty {
