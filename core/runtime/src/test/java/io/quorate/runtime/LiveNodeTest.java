@@ -69,9 +69,17 @@ class LiveNodeTest {
             RebuildGuide.NONE,
             memory,
             false)) {
-      var outcome = node.host(GROUP, new Notes()).submit(Bytes.utf8("foo"));
-      assertThat(memory.of(Share.COMMANDS).bytes()).isEqualTo(3);
+      Group<Notes, Integer> group = node.host(GROUP, new Notes());
       node.start();
+      // On the node's thread, where the command cannot end in between.
+      var outcome =
+          node.handle()
+              .loop()
+              .call(() -> {
+                var submitted = group.submit(Bytes.utf8("foo"));
+                assertThat(memory.of(Share.COMMANDS).bytes()).isEqualTo(3);
+                return submitted;
+              });
       assertThat(outcome.join()).isEqualTo(new Done<>(1, 2L));
       assertThat(memory.of(Share.COMMANDS).bytes()).isZero();
     }
