@@ -241,6 +241,21 @@ class ForwardingTest {
     assertThat(outcome).isCompletedWithValue(new Outcome.Done<>(1, 1));
   }
 
+  /// A full frame leaves before the end of the run, while the replica is still forwarding.
+  @Test
+  void commands_in_full_frames_that_could_not_be_sent_are_tried_again_in_their_order() {
+    TestNode node = TestNode.of(3).disconnect(TWO);
+    int bytes = node.node().options.engineOptions().maxMessageBytes();
+    List<Integer> lengths = List.of(bytes + 1, bytes + 2, bytes + 3);
+    lengths.forEach(length -> node.submit(Bytes.wrap(new byte[length])));
+    node.asFollowerOf(TWO, 4);
+    node.connect(TWO).pass(node.node().options.engineOptions().heartbeatInterval());
+    assertThat(node.sentTo(TWO, Forward.class))
+        .flatMap(Forward::commands)
+        .map(command -> command.payload().length())
+        .isEqualTo(lengths);
+  }
+
   // The receiver
 
   @Test

@@ -8,10 +8,12 @@ import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.log.Writes;
 import io.quorate.runtime.port.Ports;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -32,6 +34,10 @@ public final class Outbox {
 
   /// Those of the frames to which this run has added something.
   private final List<OutgoingFrames> pendingFrames = new ArrayList<>();
+
+  /// By group, the forwarded commands in frames of this run that were not sent. They are returned
+  /// at its end: a full frame leaves at once, while a replica is still giving out its commands.
+  private final Map<Long, List<RequestId>> unsentCommands = new TreeMap<>();
 
   Outbox(
       Ports.Network network,
@@ -55,11 +61,15 @@ public final class Outbox {
   public void send(NodeId to, PeerMessage message) {
     OutgoingFrames frame =
         frames.computeIfAbsent(
-            to, peer -> new OutgoingFrames(peer, new UnlessOverloaded(), notSent));
+            to, peer -> new OutgoingFrames(peer, new UnlessOverloaded(), this::keepUnsent));
     if (frame.isEmpty()) {
       pendingFrames.add(frame);
     }
     frame.add(message);
+  }
+
+  private void keepUnsent(long group, List<RequestId> commands) {
+    unsentCommands.computeIfAbsent(group, key -> new ArrayList<>()).addAll(commands);
   }
 
   /// Sends the marks without waiting for other messages: followers send each other nothing else.
@@ -116,5 +126,16 @@ public final class Outbox {
       frame.flush();
     }
     pendingFrames.clear();
+    if (!unsentCommands.isEmpty()) {
+      returnUnsent();
+    }
+  }
+
+  private void returnUnsent() {
+    unsentCommands.forEach((group, commands) -> {
+      commands.sort(Comparator.comparingLong(RequestId::sequence));
+      notSent.accept(group, commands);
+    });
+    unsentCommands.clear();
   }
 }
