@@ -1,6 +1,5 @@
 package io.quorate.grpc;
 
-import io.grpc.Context;
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -10,19 +9,7 @@ public final class ClientAddress {
   /// Stands for a client without an IP address, such as one at a Unix socket.
   public static final String LOCAL = "local";
 
-  private record Known(String address) implements CallConnection {
-    @Override
-    public boolean update(boolean hasReadAll) {
-      return hasReadAll;
-    }
-  }
-
   private ClientAddress() {}
-
-  /// The address of the current call's client. Allocates nothing.
-  public static String current() {
-    return CallConnection.KEY.get().address();
-  }
 
   public static String of(Channel connection) {
     return connection.remoteAddress() instanceof InetSocketAddress remote
@@ -37,10 +24,5 @@ public final class ClientAddress {
       return address;
     }
     return address.startsWith("[") ? address.substring(1, colon - 1) : address.substring(0, colon);
-  }
-
-  /// A context for calls of this client that do not arrive over gRPC.
-  public static Context context(Context outer, String address) {
-    return outer.withValue(CallConnection.KEY, new Known(address));
   }
 }

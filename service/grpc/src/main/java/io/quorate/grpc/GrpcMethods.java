@@ -1,7 +1,5 @@
 package io.quorate.grpc;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.netty.util.AsciiString;
@@ -14,11 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcMethods {
   private final Map<AsciiString, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
 
-  /// @param interceptors process each call before its method, the last one first
-  public GrpcMethods(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
+  public GrpcMethods(List<ServerServiceDefinition> services) {
     for (ServerServiceDefinition service : services) {
-      for (ServerMethodDefinition<?, ?> method :
-          ServerInterceptors.intercept(service, interceptors).getMethods()) {
+      for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
         String name = method.getMethodDescriptor().getFullMethodName();
         methods.put(AsciiString.of("/" + name), method);
       }

@@ -17,6 +17,8 @@ import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Tokens;
 import io.quorate.server.backup.KeyspaceBackup;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.ApiMethod;
 import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.cluster.MemberInquiry;
 import io.quorate.server.cluster.RestoredFrom;
@@ -48,8 +50,6 @@ import io.quorate.server.port.PortCheck;
 import io.quorate.server.port.ServerPorts;
 import io.quorate.server.port.ServerTls;
 import io.quorate.server.process.ServerLimits;
-import io.quorate.server.rpc.ApiMethod;
-import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.tenant.TenantPages;
 import io.quorate.store.StoreOptions;
@@ -261,7 +261,9 @@ public final class EtcdServer implements AutoCloseable {
   private void openPorts(ServerLimits bounds) throws IOException {
     CallCounts calls =
         new CallCounts(
-            services.methods().stream().<MethodDescriptor<?, ?>>map(ApiMethod::method).toList());
+            services.api().methods().stream()
+                .<MethodDescriptor<?, ?>>map(ApiMethod::descriptor)
+                .toList());
     MetricSource held =
         text ->
             text.gauge(
@@ -275,7 +277,7 @@ public final class EtcdServer implements AutoCloseable {
                 held,
                 ports.limit(),
                 services.watches().metrics(),
-                services.forwardingMetrics()));
+                services.forwarder().metrics()));
     List<Page> monitoring = new ArrayList<>();
     if (options.zooKeeper().isPresent()) {
       ProtocolPort port = openForZooKeeper(options.zooKeeper().get(), bounds);
@@ -288,25 +290,19 @@ public final class EtcdServer implements AutoCloseable {
     pages.add(new DebugPage(core.keyspace()::status).page());
     TenantPages tenants =
         new TenantPages(
-            services.bindings(), services.probe(), core::hasKeyspace, core.membership()::isLearner);
+            services.api().identities(),
+            services.probe(),
+            core::hasKeyspace,
+            core.membership()::isLearner);
     monitoring.replaceAll(tenants::confine);
     pages.replaceAll(tenants::confine);
     if (options.limits().json()) {
       pages.addAll(
           new JsonGateway(
-                  services.methods(),
-                  workers,
-                  ClientPort.messageBytesMax(options),
-                  core::requiresUsers,
-                  services.bindings()::context)
+                  services.api(), workers, ClientPort.messageBytesMax(options), core::requiresUsers)
               .pages());
     }
-    ports.openForClients(
-        calls,
-        services.overGrpc(
-            new RequestParser.Limits(bounds.bytes(Share.RESPONSES), bounds.bytes(Share.CLIENTS))),
-        core.interceptors(services.bindings()),
-        pages);
+    ports.openForClients(calls, services.grpc(), pages);
     ports.openForMonitoring(monitoring);
   }
 
@@ -437,7 +433,7 @@ public final class EtcdServer implements AutoCloseable {
     }
     services.stop();
     ports.drain();
-    services.drainForwarded();
+    services.forwarded().awaitDrained();
     node.live().close();
     workers.stopReads();
     core.audit().flush();
@@ -466,15 +462,8 @@ public final class EtcdServer implements AutoCloseable {
     return workers;
   }
 
-  /// All methods of the client port, also those that only gRPC has.
-  List<MethodDescriptor<?, ?>> grpcMethods() {
-    return services.overGrpc(RequestParser.Limits.NONE).stream()
-        .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
-        .toList();
-  }
-
-  List<ApiMethod> methods() {
-    return services.methods();
+  Api api() {
+    return services.api();
   }
 
   /// Waits until the clients' event loops have ended. By default, Netty would let them idle for two

@@ -1,8 +1,6 @@
 package io.quorate.server;
 
 import io.grpc.Attributes;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
@@ -16,17 +14,20 @@ import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.NodeEvents;
 import io.quorate.server.activity.ActivityService;
-import io.quorate.server.activity.CallRecorder;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.admission.Admission;
 import io.quorate.server.audit.AuditLog;
-import io.quorate.server.audit.CallAudit;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
+import io.quorate.server.auth.Identities;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.backup.BackupService;
 import io.quorate.server.backup.CutParts;
 import io.quorate.server.backup.KeyspaceBackup;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.OpenStreams;
 import io.quorate.server.cluster.AlarmRaiser;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterAnswer;
@@ -42,13 +43,15 @@ import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.AuditOptions;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.forward.ForwardedService;
+import io.quorate.server.forward.Forwarder;
 import io.quorate.server.forward.ForwardingParts;
 import io.quorate.server.forward.KeyspaceRoutes;
 import io.quorate.server.forward.RemovedReplicas;
 import io.quorate.server.forward.ReplicaHint;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
-import io.quorate.server.guard.MethodGuard;
+import io.quorate.server.guard.RemoteLeaseCheck;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.KeyspaceSet;
@@ -61,12 +64,6 @@ import io.quorate.server.keyspace.space.KeyspaceSize;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
 import io.quorate.server.keyspace.status.GroupMetrics;
 import io.quorate.server.keyspace.status.ReplicaMetrics;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.server.metadata.KeyspaceMetadata;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.metadata.OpenStreams;
-import io.quorate.server.metadata.ReadMetadata;
-import io.quorate.server.metadata.RequireLeader;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText.Kind;
 import io.quorate.server.peer.MemberCalls;
@@ -75,6 +72,7 @@ import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.placement.MoveDriver;
 import io.quorate.server.placement.PlacementRounds;
 import io.quorate.server.placement.ReplicaReporter;
+import io.quorate.server.port.GrpcTransport;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.BindingService;
 import io.quorate.server.quorate.ForcedRemovalService;
@@ -86,11 +84,11 @@ import io.quorate.server.quorate.ReplicaSettings;
 import io.quorate.server.quorate.RestoreService;
 import io.quorate.server.quorate.SessionService;
 import io.quorate.server.quorate.TransactionService;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.RequestParser;
 import io.quorate.server.rpc.WorkerThreads;
-import io.quorate.server.tenant.Bindings;
+import io.quorate.server.steps.CallSteps;
+import io.quorate.server.tenant.KeyspaceProbe;
 import io.quorate.server.transaction.ClusterParticipants;
 import io.quorate.server.usage.UsageCall;
 import io.quorate.store.StoreOptions;
@@ -108,6 +106,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -375,17 +374,13 @@ public final class ServerCore {
             () -> 0,
             new Logins(options.logins().bcryptCost(), Logins.loadTokens(options.logins()), readers),
             WorkerThreads.of(readers));
-    return services.overGrpc(RequestParser.Limits.NONE).stream()
-        .map(service -> ServerInterceptors.intercept(service, interceptors(services.bindings())))
-        .toList();
+    return services.grpc().services(Optional.empty(), RequestParser.Limits.NONE);
   }
 
   /// The attributes of a connection whose client has a certificate with this name, for calls of
   /// [#services].
   public static Attributes connectionOf(String commonName) {
-    return Attributes.newBuilder()
-        .set(CredentialsMetadata.COMMON_NAME, new Credentials.CommonName(commonName))
-        .build();
+    return GrpcTransport.attributes(new Credentials.CommonName(commonName));
   }
 
   /// Writes a backup of the default keyspace to a file, with the state that this server alone has,
@@ -442,7 +437,7 @@ public final class ServerCore {
     SessionIds sessionIds = keyspaces.sessionIds();
     Keyspaces served = routes.serving(new AddressedKeyspaces(keyspaces, options));
     KeyspaceSelector selector = new KeyspaceSelector(served, sessionIds);
-    AccessGuard access = new AccessGuard(users, logins, served, commands, workers.answers());
+    AccessGuard access = new AccessGuard(users, served, commands, workers.answers());
     EtcdServices etcd =
         EtcdServices.of(
             keyspace,
@@ -456,7 +451,7 @@ public final class ServerCore {
             users,
             logins,
             workers);
-    List<ApiMethod> methods = new ArrayList<>(etcd.methods());
+    List<ApiMethod<?, ?>> methods = new ArrayList<>(etcd.methods());
     methods.add(new BackupService(selector, backup, stallTimeout).method());
     methods.add(UsageCall.method(selector, workers.longReads()));
     methods.addAll(SessionService.methods(selector, sessionIds, access::numbers, limits, workers));
@@ -469,37 +464,65 @@ public final class ServerCore {
     methods.addAll(new ForcedRemovalService(keyspaces, state, membership.forced()).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
-    CallRecorder recorder = new CallRecorder(activity, users, logins);
     methods.add(
         new ActivityService(
-                options.name(), recorder, keyspaces::all, etcd.watches(), node, accounts, workers)
+                options.name(), activity, keyspaces::all, etcd.watches(), node, accounts, workers)
             .method());
-    methods.replaceAll(admission::limit);
+    NodeEventService observations = new NodeEventService(events, workers.answers());
+    methods.add(observations.method());
+
+    Identities identities = new Identities(users::latest, logins);
+    ForwardingParts forwarding = forwardingParts(served, identities, workers);
+    Forwarder forwarder = new Forwarder(forwarding);
+    CallSteps steps = steps(forwarder, access, alarms);
+    access.useForRemoteLeases(new RemoteLeaseCheck(steps.internal()));
+    KeyspaceProbe probe =
+        new KeyspaceProbe(KeyspaceProbe.method(selector, alarms), identities, steps.internal());
+    Api api = new Api(List.copyOf(methods), identities, steps.ofClient());
+    methods.addAll(List.of(probe.method(), RemoteLeaseCheck.METHOD)); // for members only
+    ReplicaHint hint = new ReplicaHint(routes, keyspace.header().getClusterId());
     return new ClientServices(
-        methods,
-        new MethodGuard(membership, access, alarms),
-        new CallAudit(audit, state::auth, logins),
-        alarms,
+        api,
+        new GrpcTransport(api, hint::addTo, limits.requestBytesMax()),
+        probe,
+        forwarder,
+        new ForwardedService(forwarding, methods, steps.ofForwarded()),
         streams,
-        selector,
-        new ForwardingParts(
-            memberCalls,
-            routes,
-            served,
-            scheduler,
-            node::now,
-            requestTimeout,
-            electionTimeout,
-            withoutLeaderMax(),
-            users,
-            logins,
-            workers,
-            accounts.of(Share.CLIENTS)),
-        new NodeEventService(events, access, workers.answers()),
+        observations,
         etcd.watches(),
-        recorder,
-        limits.requestBytesMax(),
         workers);
+  }
+
+  private ForwardingParts forwardingParts(
+      Keyspaces served, Identities identities, WorkerThreads workers) {
+    return new ForwardingParts(
+        memberCalls,
+        routes,
+        served,
+        scheduler,
+        node::now,
+        requestTimeout,
+        options.timing().electionTimeout(),
+        withoutLeaderMax(),
+        identities,
+        workers,
+        accounts.of(Share.CLIENTS));
+  }
+
+  private CallSteps steps(Forwarder forwarder, AccessGuard access, Alarms alarms) {
+    return CallSteps.of(
+        new CallSteps.Parts(
+            name -> !routes.isLocal(name) || knowsLeader(ofName(name)),
+            name -> !hasBeenWithoutLeader(name),
+            audit,
+            users,
+            activity,
+            forwarder,
+            membership::isLearner,
+            access,
+            alarms,
+            admission,
+            streams));
   }
 
   /// What a port for another protocol needs of this server.
@@ -509,20 +532,6 @@ public final class ServerCore {
   public ProtocolPort.Host portHost(ServerLimits bounds, Executor readers) {
     return new ProtocolPort.Host(
         options, bounds, keyspaces, audit, withoutLeaderMax(), scheduler, readers, activity);
-  }
-
-  /// The interceptors that process each call before the services. The last one does so first.
-  List<ServerInterceptor> interceptors(Bindings bindings) {
-    return List.of(
-        new ReplicaHint(routes, keyspace.header().getClusterId()),
-        // The replica checks a forwarded call.
-        new RequireLeader(
-            name -> !routes.isLocal(name) || knowsLeader(ofName(name)),
-            name -> !hasBeenWithoutLeader(name)),
-        new ReadMetadata(),
-        new KeyspaceMetadata(),
-        bindings,
-        new CredentialsMetadata());
   }
 
   /// Whether clients must log in, as far as this server knows.

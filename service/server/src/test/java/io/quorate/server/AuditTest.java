@@ -12,8 +12,6 @@ import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.AuthDisableRequest;
 import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthenticateRequest;
-import io.quorate.server.audit.AuditedMethods;
-import io.quorate.server.audit.CallAudit;
 import io.quorate.server.flags.LogOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +30,7 @@ class AuditTest {
 
   @TempDir private Path folder;
   private final Capture audit = new Capture(LogOptions.AUDIT);
-  private final Capture serverLog = new Capture(CallAudit.class.getName());
+  private final Capture serverLog = new Capture("io.quorate.server.steps.CallAudit");
 
   private static final class Capture extends AppenderBase<ILoggingEvent> {
     final List<String> lines = new CopyOnWriteArrayList<>();
@@ -164,31 +162,6 @@ class AuditTest {
       assertThat(slow.threadNames).allMatch(name -> name.startsWith("log-"));
     } finally {
       slow.detach();
-    }
-  }
-
-  /// A new method belongs into [AuditedMethods], unless it changes nothing that clients can read.
-  @Test
-  void each_method_is_recorded_or_known_to_need_no_record() {
-    String unrecorded =
-        String.join(
-            "|",
-            "KV.Range(Stream)?",
-            "Watch.Watch",
-            "Lease.Lease(KeepAlive|TimeToLive|Leases)",
-            "Election.(Leader|Observe)",
-            "Maintenance.(Status|Defragment|Hash|HashKV|Snapshot)",
-            "Cluster.MemberList",
-            "Auth.(AuthStatus|(User|Role)(Get|List))",
-            "Session.(Open|Close)",
-            "Transactions.(ReadAgain|List)",
-            "Keyspaces.(List|Placement|ListBindings)",
-            "(Replica|Activity|Usage)\\..*");
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      assertThat(
-              server.server().methods().stream()
-                  .map(each -> AuditedMethods.operation(each.method())))
-          .allMatch(name -> AuditedMethods.topic(name).isEmpty() == name.matches(unrecorded));
     }
   }
 }

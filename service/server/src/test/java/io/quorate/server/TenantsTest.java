@@ -9,11 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.AlarmRequest;
@@ -43,7 +41,6 @@ import io.quorate.api.keyspace.KeyspaceInfo;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListKeyspacesRequest;
 import io.quorate.api.keyspace.UpdateKeyspaceRequest;
-import io.quorate.api.observation.ObservationsGrpc;
 import io.quorate.api.replica.DescribeRequest;
 import io.quorate.api.replica.ReplicaGrpc;
 import io.quorate.api.transaction.CommitRequest;
@@ -56,12 +53,14 @@ import io.quorate.backup.EtcdUsers;
 import io.quorate.client.Credentials;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.UserBinding;
+import io.quorate.server.auth.Credentials.Token;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.TestCalls;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.guard.AccessGuard;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.server.rpc.ApiMethod;
-import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
-import io.quorate.server.tenant.MethodReach;
 import io.quorate.testsupport.FreePorts;
 import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
@@ -172,29 +171,18 @@ class TenantsTest {
   }
 
   @Test
-  void each_method_is_classified() {
-    assertThat(cluster.server(0).server().grpcMethods())
-        .hasSizeGreaterThan(60)
-        .allSatisfy(method ->
-            assertThat(MethodReach.of(method))
-                .as("MethodReach of %s", method.getFullMethodName())
-                .isPresent());
-  }
-
-  @Test
   void no_method_leads_to_another_keyspace_or_to_the_cluster() {
     Channel own = as("b");
-    for (ApiMethod each : cluster.server(0).server().methods()) {
-      MethodDescriptor<?, ?> method = each.method();
-      if (MethodReach.of(method).orElseThrow() != MethodReach.KEYSPACE) {
+    for (ApiMethod<?, ?> each : cluster.server(0).server().api().methods()) {
+      MethodDescriptor<?, ?> method = each.descriptor();
+      if (each.reach() == Reach.OPERATOR || each.reach() == Reach.CLUSTER) {
         assertDenied(own, method, "concerns more than keyspace 'b'");
-      } else if (!method.equals(AuthGrpc.getAuthenticateMethod())) {
+      } else if (each.reach() == Reach.KEYSPACE) {
         for (String other : List.of("a", "default", "*", "missing")) {
           assertDenied(as("b", cluster.channel(0, other)), method, "is bound to keyspace 'b'");
         }
       }
     }
-    assertDenied(own, ObservationsGrpc.getWatchMethod(), "concerns more than keyspace 'b'");
     CommitRequest commit =
         CommitRequest.newBuilder().addParts(Part.newBuilder().setKeyspace("a")).build();
     assertThatThrownBy(() -> TransactionsGrpc.newBlockingStub(own).commit(commit))
@@ -287,31 +275,20 @@ class TenantsTest {
   /// As if a member that is behind had decided the scope.
   @Test
   void a_call_without_its_binding_is_retried_instead_of_executed() {
-    CompletableFuture<Status> result = new CompletableFuture<>();
+    Api api = cluster.server(0).server().api();
     @SuppressWarnings("unchecked") // the descriptor determines the types
     var grant =
-        (UnaryMethod<LeaseGrantRequest, Object>)
-            cluster.server(0).server().methods().stream()
-                .filter(each -> each.method().equals(LeaseGrpc.getLeaseGrantMethod()))
+        (ApiMethod<LeaseGrantRequest, Object>)
+            api.methods().stream()
+                .filter(each -> each.descriptor().equals(LeaseGrpc.getLeaseGrantMethod()))
                 .findFirst()
                 .orElseThrow();
-    Reply<Object> reply =
-        new Reply<>() {
-          @Override
-          public void answer(Object answer) {
-            result.complete(Status.OK);
-          }
-
-          @Override
-          public void fail(Status status) {
-            result.complete(status);
-          }
-        };
-    CredentialsMetadata.context(Context.ROOT, token("a"))
-        .run(
-            () -> grant.handler().accept(LeaseGrantRequest.newBuilder().setTTL(60).build(), reply));
-    assertThat(result.join().getDescription())
-        .isEqualTo(AccessGuard.BINDING_CHANGED.getDescription());
+    CallHead head = CallHead.internal(api.identities().of(new Token(token("a"))), "default");
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(60).build();
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    api.begin(new UnaryCall<>(grant, head, request, TestCalls.replyTo(result)));
+    assertThatThrownBy(result::join)
+        .hasMessageContaining(AccessGuard.BINDING_CHANGED.getDescription());
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.quorate.api.etcd.RangeRequest;
 import io.quorate.memory.MemoryTable;
 import io.quorate.memory.Share;
 import io.quorate.protocol.EngineName;
+import io.quorate.server.call.ApiMethod;
 import io.quorate.server.extension.ProtocolPort;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
@@ -19,6 +20,7 @@ import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.testsupport.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -27,9 +29,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +43,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A server in this JVM on free loopback ports, with a gRPC client.
 public final class TestServer implements AutoCloseable {
@@ -154,6 +159,22 @@ public final class TestServer implements AutoCloseable {
 
   int port() {
     return port;
+  }
+
+  /// The table of methods, from a server that has stopped again.
+  public static List<ApiMethod<?, ?>> methodTable() {
+    try {
+      Path folder = Files.createTempDirectory("quorate-methods");
+      try (TestServer server = alone(folder, TIGHT)) {
+        return server.server().api().methods();
+      } finally {
+        try (Stream<Path> files = Files.walk(folder)) {
+          files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public EtcdServer server() {

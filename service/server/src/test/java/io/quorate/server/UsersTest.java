@@ -62,8 +62,9 @@ import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.Seen;
 import io.quorate.api.transaction.TransactionsGrpc;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Reach;
 import io.quorate.server.process.ServerLimits;
-import io.quorate.server.rpc.ApiMethod;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -162,19 +163,18 @@ class UsersTest {
 
   private static List<MethodDescriptor<?, ?>> unaryMethods() {
     List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-    for (ApiMethod method : server.server().methods()) {
-      if (method.method().getType() == MethodType.UNARY
-          && !method.method().equals(AuthGrpc.getAuthenticateMethod())
-          && !method.method().equals(AuthGrpc.getAuthStatusMethod())
-          && !method.method().equals(AuthGrpc.getAuthDisableMethod())) {
-        methods.add(method.method());
+    for (ApiMethod<?, ?> method : server.server().api().methods()) {
+      if (method.descriptor().getType() == MethodType.UNARY
+          && method.reach() != Reach.EVERYBODY
+          && !method.descriptor().equals(AuthGrpc.getAuthStatusMethod())
+          && !method.descriptor().equals(AuthGrpc.getAuthDisableMethod())) {
+        methods.add(method.descriptor());
       }
     }
     assertThat(methods).hasSizeGreaterThan(50);
     return methods;
   }
 
-  /// A method that is missing in `RequiredAccess` fails here.
   @Test
   void each_method_needs_a_user_and_root_may_call_it() {
     for (MethodDescriptor<?, ?> method : unaryMethods()) {

@@ -12,12 +12,20 @@ import io.quorate.memory.Account;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
 import io.quorate.runtime.GroupHost;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.etcd.WatchService;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +45,7 @@ public final class ActivityService {
   private static final long SEARCH_TIMEOUT_MILLIS = 1000;
 
   private final String memberName;
-  private final CallRecorder recorder;
+  private final RequestActivity activity;
   private final Supplier<List<Keyspace>> hosted;
   private final WatchService watches;
   private final GroupHost node;
@@ -48,14 +56,14 @@ public final class ActivityService {
   /// @param hosted the keyspaces of which this member has a replica, the default one first
   public ActivityService(
       String memberName,
-      CallRecorder recorder,
+      RequestActivity activity,
       Supplier<List<Keyspace>> hosted,
       WatchService watches,
       GroupHost node,
       MemoryAccounts accounts,
       WorkerThreads workers) {
     this.memberName = memberName;
-    this.recorder = recorder;
+    this.activity = activity;
     this.hosted = hosted;
     this.watches = watches;
     this.node = node;
@@ -63,14 +71,22 @@ public final class ActivityService {
     this.workers = workers;
   }
 
-  public UnaryMethod<ActivityRequest, ActivityResponse> method() {
-    return new UnaryMethod<>(ActivityGrpc.getRecentMethod(), this::recent);
+  public ApiMethod<ActivityRequest, ActivityResponse> method() {
+    return new ApiMethod<>(
+        ActivityGrpc.getRecentMethod(),
+        Reach.KEYSPACE,
+        (_, _) -> General.TENANT,
+        (recent, _) -> Effect.INSPECT.in(recent.getKeyspace()),
+        _ -> Repeat.ALWAYS,
+        Audit.never(),
+        List.of(),
+        Handler.with(Handler.atMember(this::recent), Trait.AT_LEARNERS));
   }
 
-  private void recent(ActivityRequest request, Reply<ActivityResponse> reply) {
-    CallScope scope = CallScope.current();
+  private void recent(ActivityRequest request, UnaryCall<?, ActivityResponse> reply) {
+    CallScope scope = reply.scope();
     String name = scope.isConfined() ? scope.keyspace() : request.getKeyspace();
-    long group = scope.group(recorder.activity().keyspace(name).group);
+    long group = scope.group(activity.keyspace(name).group);
     int seconds =
         request.getWindowSeconds() == 0 ? DEFAULT_WINDOW_SECONDS : request.getWindowSeconds();
     if (seconds < 0 || seconds > RequestActivity.WINDOW_SECONDS_MAX) {
@@ -101,7 +117,7 @@ public final class ActivityService {
   }
 
   private ActivityResponse.Builder traffic(int seconds, LongPredicate isShown) {
-    RequestActivity.Window window = recorder.activity().recent(seconds);
+    RequestActivity.Window window = activity.recent(seconds);
     ActivityResponse.Builder response =
         ActivityResponse.newBuilder()
             .setMemberId(hosted.get().getFirst().header().getMemberId())
@@ -121,7 +137,7 @@ public final class ActivityService {
   }
 
   private CompletableFuture<ActivityResponse> findLocks(Keyspace keyspace) {
-    return new LockSearch(keyspace, recorder.activity())
+    return new LockSearch(keyspace, activity)
         .begin(workers.hashes())
         .orTimeout(SEARCH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .thenApply(locks -> ActivityResponse.newBuilder().addAllLocks(locks).build())
@@ -143,9 +159,7 @@ public final class ActivityService {
           .addLaggingWatchersBuilder()
           .setKeyspace(keyspace.entry().name())
           .setClient(
-              recorder
-                  .streamClient(each.origin().address(), each.origin().credentials())
-                  .toMessage())
+              new Requester(each.origin().address(), each.origin().identity().owner()).toMessage())
           .setKey(RequestKeys.truncated(ByteString.copyFrom(each.key().asBuffer())))
           .setRangeEnd(RequestKeys.truncated(ByteString.copyFrom(each.rangeEnd().asBuffer())))
           .setLagRevisions(each.revisions());

@@ -1,5 +1,7 @@
 package io.quorate.server.activity;
 
+import io.quorate.server.rpc.RequestKeys;
+
 /// A request of any protocol, at its end. [#status], [#requester] and [#keys] are called only for
 /// the few requests that are sampled or logged, so they may allocate.
 public interface FinishedRequest {

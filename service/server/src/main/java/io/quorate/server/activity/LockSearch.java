@@ -15,6 +15,7 @@ import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.rpc.OpenCall;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

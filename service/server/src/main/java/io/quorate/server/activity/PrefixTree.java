@@ -1,6 +1,7 @@
 package io.quorate.server.activity;
 
 import com.google.protobuf.ByteString;
+import io.quorate.server.rpc.RequestKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,140 +1,105 @@
 package io.quorate.server.activity;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import io.quorate.api.activity.ActivityGrpc;
 import io.quorate.api.etcd.LeaseGrantResponse;
-import io.quorate.grpc.LongAnswer;
-import io.quorate.server.rpc.PartEncoder;
-import io.quorate.server.rpc.Reply;
+import io.quorate.api.health.HealthGrpc;
+import io.quorate.api.usage.UsageEntry.Kind;
+import io.quorate.server.call.CallListener;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Step;
+import io.quorate.server.call.UnaryCall;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestTimer;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the response of a unary call on, and records the call once when it ends. A cancelled call
-/// may get no response, so it ends when the server notices the cancellation.
-final class RecordedCall<A> implements Reply<A>, FinishedRequest {
+/// Reports a call of gRPC or of the JSON gateway to the [RequestActivity] when it ends.
+@SuppressWarnings("exports") // only the server uses it
+public final class RecordedCall implements CallListener, FinishedRequest {
+  /// Their calls only watch the server.
+  private static final Set<String> UNCOUNTED =
+      Set.of(ActivityGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME);
+
   private final RequestActivity activity;
+  private final UnaryCall<?, ?> call;
   private final KeyspaceTraffic keyspace;
-  private final String method;
-  private final FinishedRequest.Kind kind;
-  private final Requester requester;
-  private final RequestKeys keys;
-  private final int receivedBytes;
-  private final Reply<A> reply;
+  private final String user;
   private final long begunAt;
   private final RequestTimer timer = new RequestTimer();
-  private final AtomicBoolean hasEnded = new AtomicBoolean();
   private Status.Code code = Status.Code.OK;
   private long sentBytes;
 
-  RecordedCall(
-      RequestActivity activity,
-      KeyspaceTraffic keyspace,
-      String method,
-      FinishedRequest.Kind kind,
-      Requester requester,
-      RequestKeys keys,
-      int receivedBytes,
-      Reply<A> reply) {
+  private RecordedCall(RequestActivity activity, UnaryCall<?, ?> call) {
     this.activity = activity;
-    this.keyspace = keyspace;
-    this.method = method;
-    this.kind = kind;
-    this.requester = requester;
-    this.keys = keys;
-    this.receivedBytes = receivedBytes;
-    this.reply = reply;
+    this.call = call;
+    this.keyspace = keyspaceOf(call, activity);
+    this.user = call.head().identity().user();
     this.begunAt = activity.now();
   }
 
-  private void end(Status.Code result) {
-    if (hasEnded.compareAndSet(false, true)) {
-      code = result;
-      long now = activity.now();
-      activity.record(keyspace, this, timer, now - begunAt, now);
+  /// Makes the activity listen to each call.
+  public static Step step(RequestActivity activity) {
+    return call -> {
+      if (call instanceof UnaryCall<?, ?> unary
+          && !UNCOUNTED.contains(call.method().descriptor().getServiceName())) {
+        RecordedCall recorded = new RecordedCall(activity, unary);
+        unary.useTimer(recorded.timer);
+        unary.listen(recorded);
+      }
+      call.proceed();
+    };
+  }
+
+  /// A transaction over several keyspaces counts in the first one.
+  private static KeyspaceTraffic keyspaceOf(UnaryCall<?, ?> call, RequestActivity activity) {
+    if (!call.work().parts().isEmpty()) {
+      return activity.keyspace(call.work().parts().getFirst().keyspace());
+    }
+    return call.method().has(Handler.Trait.AT_REPLICA)
+        ? activity.keyspace(call.keyspace())
+        : activity.cluster();
+  }
+
+  @Override
+  public void onResult(Status status, @Nullable Object response) {
+    if (response instanceof LeaseGrantResponse granted) {
+      activity.noteLease(keyspace, granted.getID(), requester());
+    } else if (response == null && status.isOk()) {
+      timer.enter(RequestTimer.Stage.SENDING, activity.now());
     }
   }
 
   @Override
-  public void answer(A answer) {
-    if (answer instanceof LeaseGrantResponse granted) {
-      activity.noteLease(keyspace, granted.getID(), requester);
-    }
-    if (!isAbandoned()) {
-      sentBytes = ((MessageLite) answer).getSerializedSize();
-      end(Status.Code.OK);
-    }
-    reply.answer(answer);
+  public void onSent(long bytes) {
+    sentBytes += bytes;
   }
 
   @Override
-  public void answerInParts(LongAnswer answer) {
-    timer.enter(RequestTimer.Stage.SENDING, activity.now());
-    reply.answerInParts(new RecordedParts(answer));
-  }
-
-  @Override
-  public void fail(Status status) {
-    end(status.getCode());
-    reply.fail(status);
-  }
-
-  @Override
-  public void drop() {
-    reply.drop();
-  }
-
-  @Override
-  public boolean isAbandoned() {
-    boolean isAbandoned = reply.isAbandoned();
-    if (isAbandoned) {
-      end(Status.Code.CANCELLED);
-    }
-    return isAbandoned;
-  }
-
-  @Override
-  public void onAbandon(Runnable action) {
-    reply.onAbandon(() -> {
-      end(Status.Code.CANCELLED);
-      action.run();
-    });
-  }
-
-  @Override
-  public RequestTimer timer() {
-    return timer;
-  }
-
-  @Override
-  public int shortBytesMax() {
-    return reply.shortBytesMax();
-  }
-
-  @Override
-  public @Nullable PartEncoder newPartEncoder() {
-    return reply.newPartEncoder();
-  }
-
-  @Override
-  public Object client() {
-    return reply.client();
+  public void onEnd(Status status) {
+    code = status.getCode();
+    long now = activity.now();
+    activity.record(keyspace, this, timer, now - begunAt, now);
   }
 
   @Override
   public String method() {
-    return method;
+    return call.method().shortName();
   }
 
   @Override
-  public FinishedRequest.Kind kind() {
-    return kind;
+  public Kind kind() {
+    Effect effect = call.work().effect();
+    if (effect == Effect.WAIT) {
+      return Kind.WAIT;
+    }
+    return effect.isChange() ? Kind.WRITE : Kind.READ;
   }
 
   @Override
   public long receivedBytes() {
-    return receivedBytes;
+    return call.requestBytes();
   }
 
   @Override
@@ -154,46 +119,11 @@ final class RecordedCall<A> implements Reply<A>, FinishedRequest {
 
   @Override
   public Requester requester() {
-    return requester;
+    return new Requester(call.head().address(), user);
   }
 
   @Override
   public RequestKeys keys() {
-    return keys;
-  }
-
-  private final class RecordedParts implements LongAnswer {
-    private final LongAnswer answer;
-
-    RecordedParts(LongAnswer answer) {
-      this.answer = answer;
-    }
-
-    @Override
-    public long memory() {
-      return answer.memory();
-    }
-
-    @Override
-    public void next(Consumer<LongAnswer.Part> receiver, Consumer<Status> failed) {
-      answer.next(
-          part -> {
-            sentBytes += part.bytes().remaining();
-            if (part.isLast()) {
-              end(Status.Code.OK);
-            }
-            receiver.accept(part);
-          },
-          status -> {
-            end(status.getCode());
-            failed.accept(status);
-          });
-    }
-
-    @Override
-    public void close() {
-      end(Status.Code.CANCELLED);
-      answer.close();
-    }
+    return call.work().keys();
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.server.activity;
 
+import io.quorate.server.rpc.RequestKeys;
+
 /// What is kept of a [FinishedRequest].
 ///
 /// @param group of the keyspace, which distinguishes it from a dropped one with the same name

@@ -1,27 +1,22 @@
 package io.quorate.server.admission;
 
-import com.google.protobuf.MessageLite;
-import io.grpc.Context;
 import io.grpc.Status;
-import io.quorate.api.transaction.CommitRequest;
-import io.quorate.api.transaction.Part;
-import io.quorate.api.transaction.ReadAgainRequest;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
+import io.quorate.server.call.Work;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.ReplyTask;
-import io.quorate.server.rpc.UnaryMethod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,65 +68,48 @@ public final class Admission implements MetricSource, KeyspaceDuty {
     this.otherActiveUntil = latestActiveUntil;
   }
 
-  /// The method with the limits. Streams have none, so watches and keep-alives always work.
-  public ApiMethod limit(ApiMethod method) {
-    return method instanceof UnaryMethod<?, ?> unary ? limitUnary(unary) : method;
-  }
-
-  private <Q, A> UnaryMethod<Q, A> limitUnary(UnaryMethod<Q, A> unary) {
-    return new UnaryMethod<>(
-        unary.method(),
-        (request, reply) -> {
-          if (turns.size() <= 1 && limits.isEmpty()) {
-            unary.handler().accept(request, reply);
-          } else {
-            admit(
-                (MessageLite) request,
-                reply,
-                admitted -> unary.handler().accept(request, admitted));
-          }
-        });
-  }
-
-  private <A> void admit(MessageLite request, Reply<A> reply, Consumer<Reply<A>> handler) {
-    RequestKind kind = RequestKind.of(request);
-    if (kind == RequestKind.UNLIMITED) {
-      handler.accept(reply);
-    } else if (request instanceof CommitRequest commit) {
-      admitParts(commit.getPartsList(), reply, handler);
-    } else if (request instanceof ReadAgainRequest read) {
-      admitParts(read.getPartsList(), reply, handler);
+  /// A [io.quorate.server.call.Step]. Streams have no limits here, so watches and keep-alives
+  /// always work.
+  public void admit(Call<?, ?> call) {
+    if ((turns.size() <= 1 && limits.isEmpty())
+        || !(call instanceof UnaryCall<?, ?> unary)
+        || !unary.work().effect().usesKeyspace()) {
+      call.proceed();
+    } else if (unary.work().parts().isEmpty()) {
+      admitInKeyspace(unary);
     } else {
-      admitInKeyspace(request, kind, reply, handler);
+      admitParts(unary);
     }
   }
 
-  /// A transaction counts at its coordinator, in each of its keyspaces.
-  private <A> void admitParts(List<Part> parts, Reply<A> reply, Consumer<Reply<A>> handler) {
-    for (Part part : parts) {
-      boolean isRelease = RequestKind.ofOperations(part.getWritesList()) == RequestKind.RELEASE;
-      if (!isRelease
-          && isRefused(limits.get(part.getKeyspace()), RequestKind.BLOCKING, part, reply)) {
+  /// A transaction counts at its coordinator, in each of its keyspaces. It may wait for others, so
+  /// it must not hold a turn.
+  private void admitParts(UnaryCall<?, ?> call) {
+    for (Work.Part part : call.work().parts()) {
+      if (isRefused(limitFor(part.keyspace(), part.effect()), false, part.bytes(), call)) {
         return;
       }
     }
-    handler.accept(reply);
+    call.proceed();
   }
 
-  private <A> void admitInKeyspace(
-      MessageLite request, RequestKind kind, Reply<A> reply, Consumer<Reply<A>> handler) {
-    String name = KeyspaceSelector.selected();
-    RateLimit limit = kind == RequestKind.RELEASE ? null : limits.get(name);
-    if (isRefused(limit, kind, request, reply)) {
+  private void admitInKeyspace(UnaryCall<?, ?> call) {
+    Effect effect = call.work().effect();
+    RateLimit limit = limitFor(call.keyspace(), effect);
+    if (isRefused(limit, !effect.isChange(), call.requestBytes(), call)) {
       return;
     }
-    KeyspaceTurns own = turns.get(name);
+    if (limit != null) {
+      call.listen(limit);
+    }
+    KeyspaceTurns own = turns.get(call.keyspace());
     RequestWindow window =
-        own != null && areSeveralActive && windowMin > 0 ? own.window(kind) : null;
+        own != null && areSeveralActive && windowMin > 0 ? own.window(effect) : null;
     if (window == null) {
-      handler.accept(limit == null ? reply : new AdmittedReply<>(reply, limit, null));
-    } else {
-      offer(window, request, kind, limit, reply, handler);
+      call.proceed();
+    } else if (!window.offer(call.requestBytes(), turn -> begin(call, turn))) {
+      Repeat repeat = effect.isChange() ? Repeat.NEVER : Repeat.ALWAYS;
+      call.fail(Errors.withoutEffect(repeat.error(Reason.OVERLOADED)));
     }
     if (own != null) {
       own.noteRequest();
@@ -140,37 +117,23 @@ public final class Admission implements MetricSource, KeyspaceDuty {
     }
   }
 
-  private static <A> void offer(
-      RequestWindow window,
-      MessageLite request,
-      RequestKind kind,
-      @Nullable RateLimit limit,
-      Reply<A> reply,
-      Consumer<Reply<A>> handler) {
-    Context context = Context.current();
-    Consumer<RequestWindow.Turn> begin =
-        turn -> {
-          Reply<A> admitted = new AdmittedReply<>(reply, limit, turn);
-          if (reply.isAbandoned()) {
-            turn.end(false);
-            reply.drop();
-          } else {
-            context.run(new ReplyTask(admitted, () -> handler.accept(admitted)));
-          }
-        };
-    if (!window.offer(request.getSerializedSize(), begin)) {
-      reply.fail(
-          Errors.withoutEffect(
-              kind.isRead()
-                  ? Errors.ofRepeatable(Reason.OVERLOADED)
-                  : Errors.of(Reason.OVERLOADED)));
+  private static void begin(UnaryCall<?, ?> call, RequestWindow.Turn turn) {
+    if (call.isAbandoned()) {
+      turn.end(false);
+      call.drop();
+    } else {
+      call.listen(turn);
+      call.answerBy(Runnable::run, call::proceed);
     }
   }
 
+  private @Nullable RateLimit limitFor(String keyspace, Effect effect) {
+    return effect.isRateLimited() ? limits.get(keyspace) : null;
+  }
+
   private static boolean isRefused(
-      @Nullable RateLimit limit, RequestKind kind, MessageLite request, OpenCall call) {
-    Optional<Status> refusal =
-        limit == null ? Optional.empty() : limit.admit(kind, request.getSerializedSize());
+      @Nullable RateLimit limit, boolean isRead, int requestBytes, OpenCall call) {
+    Optional<Status> refusal = limit == null ? Optional.empty() : limit.admit(isRead, requestBytes);
     refusal.ifPresent(call::fail);
     return refusal.isPresent();
   }

@@ -1,6 +1,7 @@
 package io.quorate.server.admission;
 
 import io.quorate.memory.Account;
+import io.quorate.server.call.Effect;
 import io.quorate.server.keyspace.Keyspace;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +48,13 @@ final class KeyspaceTurns {
     }
   }
 
-  @Nullable RequestWindow window(RequestKind kind) {
-    return switch (kind) {
+  /// A request that may wait for other clients must not hold a turn.
+  @Nullable RequestWindow window(Effect effect) {
+    return switch (effect) {
       case LOCAL_READ -> localReads;
       case READ -> reads;
-      case WRITE, RELEASE -> writes;
-      case BLOCKING, UNLIMITED -> null;
+      case OPEN_SESSION, FREE, ADD -> writes;
+      case WAIT, LOCAL_REPORT, REPORT, INSPECT, FOLLOW, ADMINISTER -> null;
     };
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.admission;
 
 import io.grpc.Status;
+import io.quorate.server.call.CallListener;
 import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.rpc.Errors;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.function.LongSupplier;
 /// request of any size passes eventually, and later ones are refused until it is paid for.
 ///
 /// Thread-safe.
-final class RateLimit {
+final class RateLimit implements CallListener {
   private final String keyspace;
   private final KeyspaceLimits limits;
   private final LongSupplier clock;
@@ -36,22 +37,25 @@ final class RateLimit {
   }
 
   /// Counts a request, or returns the error that refuses it.
-  synchronized Optional<Status> admit(RequestKind kind, long requestBytes) {
+  ///
+  /// @param isRead whether etcd's clients repeat the request by themselves, after `UNAVAILABLE`
+  synchronized Optional<Status> admit(boolean isRead, long requestBytes) {
     fill();
     if (limits.requestsPerSecond() > 0 && requests < 1) {
-      return Optional.of(refuse(kind, limits.requestsPerSecond(), "requests"));
+      return Optional.of(refuse(isRead, limits.requestsPerSecond(), "requests"));
     }
     if (limits.bytesPerSecond() > 0 && bytes <= 0) {
-      return Optional.of(refuse(kind, limits.bytesPerSecond(), "bytes"));
+      return Optional.of(refuse(isRead, limits.bytesPerSecond(), "bytes"));
     }
     requests--;
     bytes -= (double) requestBytes;
     return Optional.empty();
   }
 
-  synchronized void countResponse(int responseBytes) {
+  @Override
+  public synchronized void onSent(long responseBytes) {
     fill();
-    bytes -= responseBytes;
+    bytes -= (double) responseBytes;
   }
 
   synchronized long refusals() {
@@ -71,9 +75,9 @@ final class RateLimit {
   }
 
   /// The client library recognizes this error by the beginning of its text.
-  private Status refuse(RequestKind kind, long limit, String unit) {
+  private Status refuse(boolean isRead, long limit, String unit) {
     refusals++;
-    Status code = kind.isRead() ? Status.UNAVAILABLE : Status.RESOURCE_EXHAUSTED;
+    Status code = isRead ? Status.UNAVAILABLE : Status.RESOURCE_EXHAUSTED;
     return Errors.withoutEffect(
         code.withDescription(
             "quorate: too many requests: keyspace '%s' is limited to %d %s a second; try again later, or raise the limit with 'quorate keyspace update'"

@@ -1,6 +1,8 @@
 package io.quorate.server.admission;
 
+import io.grpc.Status;
 import io.quorate.memory.Account;
+import io.quorate.server.call.CallListener;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -57,7 +59,7 @@ final class RequestWindow {
   private volatile long probedAt;
 
   /// One request, from its arrival to its answer.
-  final class Turn {
+  final class Turn implements CallListener {
     private final int bytes;
     private final Consumer<Turn> request;
 
@@ -82,6 +84,12 @@ final class RequestWindow {
       period.addAndGet(places());
       counter.set(period);
       request.accept(this);
+    }
+
+    /// The turn ends before a long answer is sent, since the client decides how long that takes.
+    @Override
+    public void onResult(Status status, @Nullable Object response) {
+      end(status.isOk());
     }
 
     /// Only the first call has an effect.

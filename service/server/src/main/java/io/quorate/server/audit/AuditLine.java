@@ -39,32 +39,32 @@ public final class AuditLine {
         name, text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + CUT : text);
   }
 
-  AuditLine withIf(boolean isPresent, String name, Object value) {
+  public AuditLine withIf(boolean isPresent, String name, Object value) {
     return isPresent ? with(name, value) : this;
   }
 
   /// Adds the id of a member or lease as etcdctl prints it, unless it is 0.
-  AuditLine withId(String name, long id) {
+  public AuditLine withId(String name, long id) {
     return withIf(id != 0, name, Long.toHexString(id));
   }
 
   /// Adds a key, unless it is empty.
-  AuditLine withKey(String name, ByteString key) {
+  public AuditLine withKey(String name, ByteString key) {
     String text =
         KeyText.escape(key.substring(0, Math.min(key.size(), KEY_BYTES_MAX)).toByteArray());
     return withIf(!key.isEmpty(), name, text + (key.size() > KEY_BYTES_MAX ? CUT : ""));
   }
 
-  AuditLine withRange(ByteString key, ByteString end) {
+  public AuditLine withRange(ByteString key, ByteString end) {
     return withKey("key", key).withKey("range_end", end);
   }
 
-  AuditLine withAll(AuditLine other) {
+  public AuditLine withAll(AuditLine other) {
     fields.putAll(other.fields);
     return this;
   }
 
-  void log(LoggingEventBuilder event, String message) {
+  public void log(LoggingEventBuilder event, String message) {
     LoggingEventBuilder line = event;
     for (Map.Entry<String, Object> field : fields.entrySet()) {
       line = line.addKeyValue(field.getKey(), field.getValue());

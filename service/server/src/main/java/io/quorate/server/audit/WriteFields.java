@@ -1,55 +1,68 @@
 package io.quorate.server.audit;
 
-import io.quorate.api.election.CampaignRequest;
-import io.quorate.api.election.ProclaimRequest;
-import io.quorate.api.election.ResignRequest;
-import io.quorate.api.etcd.CompactionRequest;
+import com.google.protobuf.ByteString;
 import io.quorate.api.etcd.DeleteRangeRequest;
 import io.quorate.api.etcd.DeleteRangeResponse;
-import io.quorate.api.etcd.LeaseGrantRequest;
-import io.quorate.api.etcd.LeaseGrantResponse;
-import io.quorate.api.etcd.LeaseRevokeRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.ResponseOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
-import io.quorate.api.lock.LockRequest;
-import io.quorate.api.lock.UnlockRequest;
-import io.quorate.api.session.ExecuteRequest;
-import io.quorate.api.session.ExecuteResponse;
-import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Describes each change of a write. Each field is copied by name, so that no value can reach the
-/// log.
-record WriteFields(String keyspace, Consumer<AuditLine> changes) {
-  /// The changes of a request, which are found only when the stream is read.
-  ///
-  /// @param response null if there is none, or if it is sent in parts
-  static Stream<AuditLine> of(Object request, String keyspace, @Nullable Object response) {
-    return Stream.of(request)
-        .mapMulti((write, changes) -> new WriteFields(keyspace, changes).add(write, response));
+/// Describes each change of a write. The changes of a txn are found only when the stream is read.
+///
+/// A response is null if there is none, or if it is sent in parts.
+public record WriteFields(String keyspace, Consumer<AuditLine> changes) {
+  /// The beginning of each line.
+  public static AuditLine in(String keyspace) {
+    return new AuditLine().withText("keyspace", keyspace);
   }
 
-  private void add(Object request, @Nullable Object response) {
-    switch (request) {
-      case TxnRequest txn -> addTxn(txn, (TxnResponse) response);
-      case ExecuteRequest execute ->
-          addOperation(
-              execute.getCommand(),
-              response instanceof ExecuteResponse executed ? executed.getResult() : null);
-      case CommitRequest commit -> {
-        for (Part part : commit.getPartsList()) {
-          new WriteFields(part.getKeyspace(), changes).addWithoutResponses(part.getWritesList());
-        }
-      }
-      default -> changes.accept(single(request, response));
-    }
+  /// Of a request for a lock or an election.
+  ///
+  /// @param lease 0 for none
+  public static Stream<AuditLine> ofKey(ByteString key, long lease, String keyspace) {
+    return Stream.of(in(keyspace).withKey("key", key).withId("lease", lease));
+  }
+
+  public static AuditLine put(PutRequest put, String keyspace) {
+    return in(keyspace)
+        .with("change", "put")
+        .withKey("key", put.getKey())
+        .withId("lease", put.getLease());
+  }
+
+  public static AuditLine delete(
+      DeleteRangeRequest delete, String keyspace, @Nullable DeleteRangeResponse response) {
+    AuditLine line =
+        in(keyspace).with("change", "delete").withRange(delete.getKey(), delete.getRangeEnd());
+    return response == null ? line : line.with("deleted", response.getDeleted());
+  }
+
+  public static Stream<AuditLine> txn(
+      TxnRequest txn, String keyspace, @Nullable TxnResponse response) {
+    return later(keyspace, fields -> fields.addTxn(txn, response));
+  }
+
+  public static Stream<AuditLine> operation(
+      RequestOp operation, String keyspace, @Nullable ResponseOp response) {
+    return later(keyspace, fields -> fields.addOperation(operation, response));
+  }
+
+  public static Stream<AuditLine> parts(List<Part> parts) {
+    return parts.stream()
+        .flatMap(part ->
+            later(part.getKeyspace(), fields -> fields.addWithoutResponses(part.getWritesList())));
+  }
+
+  private static Stream<AuditLine> later(String keyspace, Consumer<WriteFields> write) {
+    return Stream.of(keyspace)
+        .mapMulti((_, lines) -> write.accept(new WriteFields(keyspace, lines)));
   }
 
   /// Without a response, the branch that the comparisons have chosen is unknown.
@@ -77,42 +90,16 @@ record WriteFields(String keyspace, Consumer<AuditLine> changes) {
 
   private void addOperation(RequestOp operation, @Nullable ResponseOp response) {
     switch (operation.getRequestCase()) {
-      case REQUEST_PUT -> add(operation.getRequestPut(), null);
+      case REQUEST_PUT -> changes.accept(put(operation.getRequestPut(), keyspace));
       case REQUEST_DELETE_RANGE ->
-          add(
-              operation.getRequestDeleteRange(),
-              response == null ? null : response.getResponseDeleteRange());
+          changes.accept(
+              delete(
+                  operation.getRequestDeleteRange(),
+                  keyspace,
+                  response == null ? null : response.getResponseDeleteRange()));
       case REQUEST_TXN ->
           addTxn(operation.getRequestTxn(), response == null ? null : response.getResponseTxn());
       case REQUEST_RANGE, REQUEST_NOT_SET -> {}
     }
-  }
-
-  private AuditLine single(Object request, @Nullable Object response) {
-    AuditLine line = new AuditLine().withText("keyspace", keyspace);
-    return switch (request) {
-      case PutRequest put ->
-          line.with("change", "put").withKey("key", put.getKey()).withId("lease", put.getLease());
-      case DeleteRangeRequest delete -> {
-        line.with("change", "delete").withRange(delete.getKey(), delete.getRangeEnd());
-        yield response instanceof DeleteRangeResponse done
-            ? line.with("deleted", done.getDeleted())
-            : line;
-      }
-      case CompactionRequest compaction -> line.with("revision", compaction.getRevision());
-      case LeaseGrantRequest grant ->
-          line.withId(
-                  "lease",
-                  response instanceof LeaseGrantResponse granted ? granted.getID() : grant.getID())
-              .with("ttl", grant.getTTL());
-      case LeaseRevokeRequest revoke -> line.withId("lease", revoke.getID());
-      case LockRequest lock -> line.withKey("key", lock.getName()).withId("lease", lock.getLease());
-      case UnlockRequest unlock -> line.withKey("key", unlock.getKey());
-      case CampaignRequest campaign ->
-          line.withKey("key", campaign.getName()).withId("lease", campaign.getLease());
-      case ProclaimRequest proclaim -> line.withKey("key", proclaim.getLeader().getKey());
-      case ResignRequest resign -> line.withKey("key", resign.getLeader().getKey());
-      default -> line;
-    };
   }
 }

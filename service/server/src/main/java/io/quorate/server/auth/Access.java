@@ -4,7 +4,7 @@ import io.quorate.runtime.Consistency;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// What a request needs while users are enabled. `root` may do everything except [General#NOBODY].
+/// What a request needs while users are enabled. `root` may do everything.
 public sealed interface Access {
   enum General implements Access {
     /// Also clients that have not logged in.
@@ -12,10 +12,11 @@ public sealed interface Access {
     ANY_USER,
     /// A user who is bound to the selected keyspace, or `root`.
     TENANT,
-    ROOT,
-    /// Nobody may do this.
-    NOBODY
+    ROOT
   }
+
+  /// Besides `also`, a permission for some key of the selected keyspace.
+  record AnyPermission(Access also) implements Access {}
 
   /// This user, or `root`.
   record TheUser(String name) implements Access {}

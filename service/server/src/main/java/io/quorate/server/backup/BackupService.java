@@ -3,13 +3,21 @@ package io.quorate.server.backup;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.SnapshotRequest;
 import io.quorate.api.etcd.SnapshotResponse;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.StreamCall;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /// etcd's `Maintenance.Snapshot`: sends a keyspace, with the users and members of the cluster, as a
@@ -31,13 +39,22 @@ public final class BackupService {
     this.stallTimeout = stallTimeout;
   }
 
-  public StreamMethod<SnapshotRequest, SnapshotResponse> method() {
-    return new StreamMethod<>(MaintenanceGrpc.getSnapshotMethod(), this::begin, answer -> answer);
+  @SuppressWarnings("exports") // only the server uses it
+  public ApiMethod<SnapshotRequest, SnapshotResponse> method() {
+    return new ApiMethod<>(
+        MaintenanceGrpc.getSnapshotMethod(),
+        Reach.KEYSPACE,
+        (_, _) -> General.TENANT,
+        (_, _) -> Effect.INSPECT.work(),
+        _ -> Repeat.ALWAYS,
+        Audit.never(),
+        List.of("maintenance/snapshot"),
+        Handler.with(Handler.streamAtReplica(this::begin), Trait.AT_LEARNERS, Trait.FIXED_STATE));
   }
 
-  private Requests<SnapshotRequest> begin(Answers<SnapshotResponse> client) {
-    String name = KeyspaceSelector.selected();
-    CallScope scope = CallScope.current();
+  private Requests<SnapshotRequest> begin(StreamCall<SnapshotRequest, SnapshotResponse> client) {
+    String name = client.keyspace();
+    CallScope scope = client.scope();
     Function<Keyspace, Requests<SnapshotRequest>> call =
         keyspace -> new BackupCall(name, keyspace, backup, client, stallTimeout, scope);
     return ClusterSelection.parse(name).isPresent()

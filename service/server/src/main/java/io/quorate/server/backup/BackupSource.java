@@ -101,7 +101,7 @@ final class BackupSource {
               keyspace
                   .requests()
                   .read(
-                      ReadOptions.current(),
+                      ReadOptions.NONE,
                       ALL_KEYS,
                       false,
                       store -> BackupSource.keys(keyspace, store, read),

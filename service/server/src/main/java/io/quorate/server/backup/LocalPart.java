@@ -39,7 +39,7 @@ final class LocalPart implements CutPart {
     return BackupSource.<Boolean>ask((reply, done) ->
         keyspace
             .requests()
-            .read(ReadOptions.current(), BackupSource.ALL_KEYS, false, this::take, reply, done));
+            .read(ReadOptions.NONE, BackupSource.ALL_KEYS, false, this::take, reply, done));
   }
 
   private boolean take(KvStore store) {

@@ -1,5 +1,10 @@
 package io.quorate.server.etcd;
 
+import static io.quorate.server.audit.AdministrationFields.keyspace;
+import static io.quorate.server.audit.AdministrationFields.role;
+import static io.quorate.server.audit.AdministrationFields.user;
+
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.AuthDisableRequest;
 import io.quorate.api.etcd.AuthDisableResponse;
@@ -37,6 +42,9 @@ import io.quorate.api.etcd.AuthUserRevokeRoleResponse;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.AuthenticateResponse;
 import io.quorate.api.etcd.ResponseHeader;
+import io.quorate.server.audit.AuditLine;
+import io.quorate.server.auth.Access;
+import io.quorate.server.auth.Access.General;
 import io.quorate.server.auth.AuthAnswer;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthErrors;
@@ -48,22 +56,28 @@ import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.auth.Role;
 import io.quorate.server.auth.User;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.UnaryMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -119,26 +133,141 @@ final class AuthService {
     this.answers = answers;
   }
 
-  List<UnaryMethod<?, ?>> methods() {
+  List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(AuthGrpc.getAuthEnableMethod(), this::enable),
-        new UnaryMethod<>(AuthGrpc.getAuthDisableMethod(), this::disable),
-        new UnaryMethod<>(AuthGrpc.getAuthStatusMethod(), this::status),
-        new UnaryMethod<>(AuthGrpc.getAuthenticateMethod(), this::authenticate),
-        new UnaryMethod<>(AuthGrpc.getUserAddMethod(), this::addUser),
-        new UnaryMethod<>(AuthGrpc.getUserGetMethod(), this::getUser),
-        new UnaryMethod<>(AuthGrpc.getUserListMethod(), this::listUsers),
-        new UnaryMethod<>(AuthGrpc.getUserDeleteMethod(), this::deleteUser),
-        new UnaryMethod<>(AuthGrpc.getUserChangePasswordMethod(), this::changePassword),
-        new UnaryMethod<>(AuthGrpc.getUserGrantRoleMethod(), this::grantRole),
-        new UnaryMethod<>(AuthGrpc.getUserRevokeRoleMethod(), this::revokeRole),
-        new UnaryMethod<>(AuthGrpc.getRoleAddMethod(), this::addRole),
-        new UnaryMethod<>(AuthGrpc.getRoleGetMethod(), this::getRole),
-        new UnaryMethod<>(AuthGrpc.getRoleListMethod(), this::listRoles),
-        new UnaryMethod<>(AuthGrpc.getRoleDeleteMethod(), this::deleteRole),
-        selector.method(
-            AuthGrpc.getRoleGrantPermissionMethod(), _ -> this, AuthService::grantPermission),
-        new UnaryMethod<>(AuthGrpc.getRoleRevokePermissionMethod(), this::revokePermission));
+        new ApiMethod<>(
+            AuthGrpc.getAuthenticateMethod(),
+            Reach.EVERYBODY,
+            (_, _) -> General.ANYBODY,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.NEVER,
+            new Audit.Login<>(AuthenticateRequest::getName),
+            List.of("auth/authenticate"),
+            Handler.atMember(this::authenticate)),
+        new ApiMethod<>(
+            AuthGrpc.getAuthStatusMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANYBODY,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("auth/status"),
+            Handler.atMember(this::status)),
+        new ApiMethod<>(
+            AuthGrpc.getUserGetMethod(),
+            Reach.KEYSPACE,
+            (get, _) -> new Access.TheUser(get.getName()),
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("auth/user/get"),
+            Handler.atMember(this::getUser)),
+        new ApiMethod<>(
+            AuthGrpc.getUserListMethod(),
+            Reach.OPERATOR,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("auth/user/list"),
+            Handler.atMember(this::listUsers)),
+        new ApiMethod<>(
+            AuthGrpc.getRoleGetMethod(),
+            Reach.OPERATOR,
+            (get, _) -> new Access.UserWithRole(get.getRole()),
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("auth/role/get"),
+            Handler.atMember(this::getRole)),
+        new ApiMethod<>(
+            AuthGrpc.getRoleListMethod(),
+            Reach.OPERATOR,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("auth/role/list"),
+            Handler.atMember(this::listRoles)),
+        changing(
+            AuthGrpc.getAuthEnableMethod(),
+            (_, _) -> new AuditLine(),
+            "auth/enable",
+            Handler.atMember(this::enable)),
+        changing(
+            AuthGrpc.getAuthDisableMethod(),
+            (_, _) -> new AuditLine(),
+            "auth/disable",
+            Handler.atMember(this::disable)),
+        changing(
+            AuthGrpc.getUserAddMethod(),
+            (add, _) -> user(add.getName()),
+            "auth/user/add",
+            Handler.atMember(this::addUser)),
+        changing(
+            AuthGrpc.getUserDeleteMethod(),
+            (delete, _) -> user(delete.getName()),
+            "auth/user/delete",
+            Handler.atMember(this::deleteUser)),
+        changing(
+            AuthGrpc.getUserChangePasswordMethod(),
+            (change, _) -> user(change.getName()),
+            "auth/user/changepw",
+            Handler.atMember(this::changePassword)),
+        changing(
+            AuthGrpc.getUserGrantRoleMethod(),
+            (grant, _) -> user(grant.getUser()).withAll(role(grant.getRole())),
+            "auth/user/grant",
+            Handler.atMember(this::grantRole)),
+        changing(
+            AuthGrpc.getUserRevokeRoleMethod(),
+            (revoke, _) -> user(revoke.getName()).withAll(role(revoke.getRole())),
+            "auth/user/revoke",
+            Handler.atMember(this::revokeRole)),
+        changing(
+            AuthGrpc.getRoleAddMethod(),
+            (add, _) -> role(add.getName()),
+            "auth/role/add",
+            Handler.atMember(this::addRole)),
+        changing(
+            AuthGrpc.getRoleDeleteMethod(),
+            (delete, _) -> role(delete.getRole()),
+            "auth/role/delete",
+            Handler.atMember(this::deleteRole)),
+        changing(
+            AuthGrpc.getRoleGrantPermissionMethod(),
+            (grant, selected) ->
+                role(grant.getName())
+                    .withAll(keyspace(selected))
+                    .withRange(grant.getPerm().getKey(), grant.getPerm().getRangeEnd())
+                    .with("permission", grant.getPerm().getPermType()),
+            "auth/role/grant",
+            selector.atReplica((_, request, call) -> grantPermission(request, call))),
+        changing(
+            AuthGrpc.getRoleRevokePermissionMethod(),
+            (revoke, selected) ->
+                role(revoke.getRole())
+                    .withAll(keyspace(selected))
+                    .withRange(revoke.getKey(), revoke.getRangeEnd()),
+            "auth/role/revoke",
+            Handler.atMember(this::revokePermission)));
+  }
+
+  /// The row of a method with which `root` changes users or roles.
+  private static <Q, A> ApiMethod<Q, A> changing(
+      MethodDescriptor<Q, A> method,
+      BiFunction<Q, String, AuditLine> audit,
+      String path,
+      Handler<Q, A> handler) {
+    return new ApiMethod<>(
+        method,
+        Reach.OPERATOR,
+        (_, _) -> General.ROOT,
+        (_, _) -> Effect.ADMINISTER.work(),
+        _ -> Repeat.NEVER,
+        Audit.administration(audit),
+        List.of(path),
+        handler);
   }
 
   private ResponseHeader header() {
@@ -201,8 +330,8 @@ final class AuthService {
         header -> AuthDisableResponse.newBuilder().setHeader(header).build());
   }
 
-  private void status(AuthStatusRequest request, Reply<AuthStatusResponse> reply) {
-    boolean isTenant = CallScope.current().isConfined();
+  private void status(AuthStatusRequest request, UnaryCall<?, AuthStatusResponse> reply) {
+    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state ->
@@ -215,8 +344,8 @@ final class AuthService {
   }
 
   /// Clients that get the error for disabled users continue without a token.
-  private void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
-    boolean isTenant = CallScope.current().isConfined();
+  private void authenticate(AuthenticateRequest request, UnaryCall<?, AuthenticateResponse> reply) {
+    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state -> {
@@ -308,8 +437,8 @@ final class AuthService {
     }
   }
 
-  private void getUser(AuthUserGetRequest request, Reply<AuthUserGetResponse> reply) {
-    boolean isTenant = CallScope.current().isConfined();
+  private void getUser(AuthUserGetRequest request, UnaryCall<?, AuthUserGetResponse> reply) {
+    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state -> {
@@ -374,8 +503,8 @@ final class AuthService {
     }
   }
 
-  private void getRole(AuthRoleGetRequest request, Reply<AuthRoleGetResponse> reply) {
-    String selected = KeyspaceSelector.selected();
+  private void getRole(AuthRoleGetRequest request, UnaryCall<?, AuthRoleGetResponse> reply) {
+    String selected = reply.keyspace();
     read(
         reply,
         state -> {
@@ -419,11 +548,11 @@ final class AuthService {
   }
 
   private void grantPermission(
-      AuthRoleGrantPermissionRequest request, Reply<AuthRoleGrantPermissionResponse> reply) {
+      AuthRoleGrantPermissionRequest request, UnaryCall<?, AuthRoleGrantPermissionResponse> reply) {
     io.quorate.api.auth.Permission given = request.getPerm();
     KeyRange range =
         new KeyRange(
-            KeyspaceSelector.selected(),
+            reply.keyspace(),
             RequestMapper.bytes(given.getKey()),
             RequestMapper.bytes(given.getRangeEnd()));
     Optional<Permission> permission = permission(given.getPermType());
@@ -440,12 +569,13 @@ final class AuthService {
   }
 
   private void revokePermission(
-      AuthRoleRevokePermissionRequest request, Reply<AuthRoleRevokePermissionResponse> reply) {
+      AuthRoleRevokePermissionRequest request,
+      UnaryCall<?, AuthRoleRevokePermissionResponse> reply) {
     change(
         new AuthCommand.RevokePermission(
             request.getRole(),
             new KeyRange(
-                KeyspaceSelector.selected(),
+                reply.keyspace(),
                 RequestMapper.bytes(request.getKey()),
                 RequestMapper.bytes(request.getRangeEnd()))),
         reply,

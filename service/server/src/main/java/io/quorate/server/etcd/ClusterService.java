@@ -1,5 +1,7 @@
 package io.quorate.server.etcd;
 
+import static io.quorate.server.audit.AdministrationFields.member;
+
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.MemberAddRequest;
 import io.quorate.api.etcd.MemberAddResponse;
@@ -13,19 +15,27 @@ import io.quorate.api.etcd.MemberUpdateRequest;
 import io.quorate.api.etcd.MemberUpdateResponse;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.cluster.Membership;
+import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.CallScope;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// etcd's `Cluster` service, which lists and changes the members.
 final class ClusterService {
@@ -43,19 +53,67 @@ final class ClusterService {
     this.keyspaceUrls = keyspaceUrls;
   }
 
-  List<UnaryMethod<?, ?>> methods() {
+  List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(ClusterGrpc.getMemberListMethod(), this::list),
-        new UnaryMethod<>(ClusterGrpc.getMemberAddMethod(), this::add),
-        new UnaryMethod<>(ClusterGrpc.getMemberRemoveMethod(), this::remove),
-        new UnaryMethod<>(ClusterGrpc.getMemberUpdateMethod(), this::update),
-        new UnaryMethod<>(ClusterGrpc.getMemberPromoteMethod(), this::promote));
+        new ApiMethod<>(
+            ClusterGrpc.getMemberListMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (list, _) -> (list.getLinearizable() ? Effect.REPORT : Effect.LOCAL_REPORT).work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("cluster/member/list"),
+            Handler.atMember(this::list)),
+        new ApiMethod<>(
+            ClusterGrpc.getMemberAddMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            new Audit.Changes<>(
+                Topic.ADMINISTRATION,
+                (add, _, added) ->
+                    Stream.of(
+                        member(added == null ? 0 : added.getMember().getID())
+                            .withText("peer_urls", String.join(",", add.getPeerURLsList()))
+                            .with("learner", add.getIsLearner()))),
+            List.of("cluster/member/add"),
+            Handler.atMember(this::add)),
+        new ApiMethod<>(
+            ClusterGrpc.getMemberRemoveMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((remove, _) -> member(remove.getID())),
+            List.of("cluster/member/remove"),
+            Handler.atMember(this::remove)),
+        new ApiMethod<>(
+            ClusterGrpc.getMemberUpdateMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((update, _) ->
+                member(update.getID())
+                    .withText("peer_urls", String.join(",", update.getPeerURLsList()))),
+            List.of("cluster/member/update"),
+            Handler.atMember(this::update)),
+        new ApiMethod<>(
+            ClusterGrpc.getMemberPromoteMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((promote, _) -> member(promote.getID())),
+            List.of("cluster/member/promote"),
+            Handler.atMember(this::promote)));
   }
 
-  private void list(MemberListRequest request, Reply<MemberListResponse> reply) {
+  private void list(MemberListRequest request, UnaryCall<?, MemberListResponse> reply) {
     Consistency consistency =
         request.getLinearizable() ? Consistency.LINEARIZABLE : Consistency.SERIALIZABLE;
-    Optional<String> address = CallScope.current().address();
+    Optional<String> address = reply.scope().address();
     membership.list(
         consistency,
         outcome ->

@@ -1,6 +1,5 @@
 package io.quorate.server.etcd;
 
-import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorate.api.election.CampaignRequest;
 import io.quorate.api.election.CampaignResponse;
@@ -13,18 +12,25 @@ import io.quorate.api.election.ProclaimResponse;
 import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.bytes.Bytes;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.etcd.LockQueue.Place;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestMapper;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.List;
 import java.util.function.Function;
@@ -48,22 +54,62 @@ final class ElectionService {
 
   /// @param queues the queues of a keyspace
   /// @param changes the watchers of a keyspace
-  static List<ApiMethod> methods(
+  static List<ApiMethod<?, ?>> methods(
       KeyspaceSelector selector,
       Function<Keyspace, LockQueue> queues,
       Function<Keyspace, WatchDispatcher<byte[]>> changes) {
     ElectionService service = new ElectionService(queues, changes);
-    Function<Keyspace, Keyspace> self = Function.identity();
     return List.of(
-        selector.method(ElectionGrpc.getCampaignMethod(), self, service::campaign),
-        selector.method(ElectionGrpc.getProclaimMethod(), self, service::proclaim),
-        selector.method(ElectionGrpc.getLeaderMethod(), self, service::leader),
-        selector.method(ElectionGrpc.getResignMethod(), self, service::resign),
-        new StreamMethod<>(
+        new ApiMethod<>(
+            ElectionGrpc.getCampaignMethod(),
+            Reach.KEYSPACE,
+            (campaign, keyspace) ->
+                RequiredAccess.entering(campaign.getName(), campaign.getLease(), keyspace),
+            (campaign, _) -> Effect.WAIT.on(RequestKeys.below(campaign.getName())),
+            campaign -> LockQueue.repeat(campaign.getLease()),
+            Audit.keys((campaign, keyspace, _) ->
+                WriteFields.ofKey(campaign.getName(), campaign.getLease(), keyspace)),
+            List.of("election/campaign"),
+            selector.atReplica(service::campaign)),
+        new ApiMethod<>(
+            ElectionGrpc.getProclaimMethod(),
+            Reach.KEYSPACE,
+            (proclaim, keyspace) -> RequiredAccess.leading(proclaim.getLeader(), keyspace),
+            (proclaim, _) -> Effect.ADD.on(RequestKeys.single(proclaim.getLeader().getKey())),
+            _ -> Repeat.NEVER,
+            Audit.keys((proclaim, keyspace, _) ->
+                WriteFields.ofKey(proclaim.getLeader().getKey(), 0, keyspace)),
+            List.of("election/proclaim"),
+            selector.atReplica(service::proclaim)),
+        new ApiMethod<>(
+            ElectionGrpc.getLeaderMethod(),
+            Reach.KEYSPACE,
+            (leader, keyspace) -> RequiredAccess.readingQueue(leader.getName(), keyspace),
+            (leader, _) -> Effect.READ.on(RequestKeys.below(leader.getName())),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("election/leader"),
+            selector.atReplica(service::leader)),
+        new ApiMethod<>(
+            ElectionGrpc.getResignMethod(),
+            Reach.KEYSPACE,
+            (resign, keyspace) -> RequiredAccess.leading(resign.getLeader(), keyspace),
+            (resign, _) -> Effect.FREE.on(RequestKeys.single(resign.getLeader().getKey())),
+            _ -> Repeat.NEVER,
+            Audit.keys((resign, keyspace, _) ->
+                WriteFields.ofKey(resign.getLeader().getKey(), 0, keyspace)),
+            List.of("election/resign"),
+            selector.atReplica(service::resign)),
+        new ApiMethod<>(
             ElectionGrpc.getObserveMethod(),
-            client ->
-                selector.currentStream(client, keyspace -> service.new Observer(keyspace, client)),
-            answer -> (Message) answer));
+            Reach.KEYSPACE,
+            (leader, keyspace) -> RequiredAccess.readingQueue(leader.getName(), keyspace),
+            (leader, _) -> Effect.READ.on(RequestKeys.below(leader.getName())),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("election/observe"),
+            Handler.streamAtReplica(call ->
+                selector.currentStream(call, keyspace -> service.new Observer(keyspace, call)))));
   }
 
   private void campaign(Keyspace keyspace, CampaignRequest request, Reply<CampaignResponse> reply) {

@@ -3,12 +3,12 @@ package io.quorate.server.etcd;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Logins;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.WorkerThreads;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// The methods of etcd's services.
 ///
 /// @param watches etcd's `Watch` service
-public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
+public record EtcdServices(List<ApiMethod<?, ?>> methods, WatchService watches) {
   /// @param keyspace the default keyspace
   /// @param workers run tasks that take long
   public static EtcdServices of(
@@ -51,8 +51,9 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
     AuthService auth =
         new AuthService(
             keyspace, selector, users, logins, keyspaces.userSupport(), workers.answers());
-    List<ApiMethod> methods =
-        Stream.<List<? extends ApiMethod>>of(
+    List<ApiMethod<?, ?>> methods =
+        Stream.<List<ApiMethod<?, ?>>>of(
+                HealthService.methods(),
                 KvService.methods(selector, limits, workers),
                 List.of(watches.method()),
                 new LeaseService(
@@ -63,7 +64,7 @@ public record EtcdServices(List<ApiMethod> methods, WatchService watches) {
                 new MaintenanceService(keyspace, selector, membership, alarms, workers).methods(),
                 LockService.methods(selector, queues),
                 ElectionService.methods(selector, queues, watches::dispatcher))
-            .<ApiMethod>flatMap(List::stream)
+            .flatMap(List::stream)
             .toList();
     return new EtcdServices(methods, watches);
   }

@@ -25,25 +25,38 @@ import io.quorate.kv.plan.RequestCheck;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.Work;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.ClientWrite;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.keyspace.request.ReadOptions;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.HeldView;
 import io.quorate.server.rpc.KvReply;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// etcd's `KV` service.
 ///
@@ -56,31 +69,85 @@ final class KvService {
   private final Keyspace keyspace;
   private final RequestLimits limits;
   private final WorkerThreads workers;
-  private final ReadOptions options = ReadOptions.current();
+  private final ReadOptions options;
 
-  private KvService(Keyspace keyspace, RequestLimits limits, WorkerThreads workers) {
+  private KvService(Keyspace keyspace, CallHead call, RequestLimits limits, WorkerThreads workers) {
+    this.options = call.read();
     this.keyspace = keyspace;
     this.limits = limits;
     this.workers = workers;
   }
 
   /// The methods of the service, each executed in the selected keyspace.
-  static List<UnaryMethod<?, ?>> methods(
+  static List<ApiMethod<?, ?>> methods(
       KeyspaceSelector selector, RequestLimits limits, WorkerThreads workers) {
-    Function<Keyspace, KvService> of = keyspace -> new KvService(keyspace, limits, workers);
+    BiFunction<Keyspace, CallHead, KvService> of =
+        (keyspace, call) -> new KvService(keyspace, call, limits, workers);
     return List.of(
-        selector.method(KVGrpc.getRangeMethod(), of, KvService::range),
-        selector.method(
+        new ApiMethod<>(
+            KVGrpc.getRangeMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::range,
+            Work::ofRange,
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("kv/range"),
+            Handler.with(
+                selector.atReplica(of, KvService::range), Trait.READ_OPTIONS, Trait.AT_LEARNERS)),
+        new ApiMethod<>(
             // For the server it has one answer, however many messages that takes.
             KVGrpc.getRangeStreamMethod().toBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .build(),
-            of,
-            KvService::rangeStream),
-        selector.method(KVGrpc.getPutMethod(), of, KvService::put),
-        selector.method(KVGrpc.getDeleteRangeMethod(), of, KvService::deleteRange),
-        selector.method(KVGrpc.getTxnMethod(), of, KvService::txn),
-        selector.method(KVGrpc.getCompactMethod(), of, KvService::compact));
+            Reach.KEYSPACE,
+            RequiredAccess::range,
+            Work::ofRange,
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.with(
+                selector.atReplica(of, KvService::rangeStream),
+                Trait.READ_OPTIONS,
+                Trait.AT_LEARNERS,
+                Trait.PARTS_ARE_MESSAGES)),
+        new ApiMethod<>(
+            KVGrpc.getPutMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::put,
+            (put, _) -> Effect.ADD.on(RequestKeys.single(put.getKey())),
+            _ -> Repeat.NEVER,
+            Audit.keys((put, keyspace, _) -> Stream.of(WriteFields.put(put, keyspace))),
+            List.of("kv/put"),
+            Handler.with(selector.atReplica(of, KvService::put), Trait.SESSION_OPTIONS)),
+        new ApiMethod<>(
+            KVGrpc.getDeleteRangeMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::delete,
+            (delete, _) -> Effect.FREE.on(RequestKeys.of(delete)),
+            _ -> Repeat.NEVER,
+            Audit.keys(
+                (delete, keyspace, done) -> Stream.of(WriteFields.delete(delete, keyspace, done))),
+            List.of("kv/deleterange"),
+            Handler.with(selector.atReplica(of, KvService::deleteRange), Trait.SESSION_OPTIONS)),
+        new ApiMethod<>(
+            KVGrpc.getTxnMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::txn,
+            Work::ofTxn,
+            txn -> Work.isReadOnly(txn) ? Repeat.ALWAYS : Repeat.NEVER,
+            Audit.keys(WriteFields::txn),
+            List.of("kv/txn"),
+            Handler.with(selector.atReplica(of, KvService::txn), Trait.READ_OPTIONS)),
+        new ApiMethod<>(
+            KVGrpc.getCompactMethod(),
+            Reach.KEYSPACE,
+            (_, keyspace) -> RequiredAccess.compaction(keyspace),
+            (_, _) -> Effect.FREE.work(),
+            _ -> Repeat.NEVER,
+            Audit.keys((compaction, keyspace, _) ->
+                Stream.of(WriteFields.in(keyspace).with("revision", compaction.getRevision()))),
+            List.of("kv/compaction"),
+            selector.atReplica(of, KvService::compact)));
   }
 
   private void range(RangeRequest message, Reply<RangeResponse> reply) {

@@ -1,6 +1,5 @@
 package io.quorate.server.etcd;
 
-import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrantResponse;
@@ -21,24 +20,30 @@ import io.quorate.kv.KvResponse;
 import io.quorate.kv.Lease;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.FeatureSupport;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.lease.LeaseTime;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.ApiMethod;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// etcd's `Lease` service.
 final class LeaseService {
@@ -76,17 +81,59 @@ final class LeaseService {
     this.ttlMin = Math.ceilDiv(electionTimeout.toMillis() * 3 / 2, 1000);
   }
 
-  List<ApiMethod> methods() {
-    Function<Keyspace, Keyspace> self = Function.identity();
+  List<ApiMethod<?, ?>> methods() {
     return List.of(
-        selector.method(LeaseGrpc.getLeaseGrantMethod(), self, this::grant),
-        selector.method(LeaseGrpc.getLeaseRevokeMethod(), self, this::revoke),
-        selector.method(LeaseGrpc.getLeaseTimeToLiveMethod(), self, this::timeToLive),
-        selector.method(LeaseGrpc.getLeaseLeasesMethod(), self, this::list),
-        new StreamMethod<>(
+        new ApiMethod<>(
+            LeaseGrpc.getLeaseGrantMethod(),
+            Reach.KEYSPACE,
+            (_, keyspace) -> RequiredAccess.grant(keyspace),
+            (_, _) -> Effect.ADD.work(),
+            _ -> Repeat.BY_CLIENTS,
+            Audit.keys((grant, keyspace, granted) ->
+                Stream.of(
+                    WriteFields.in(keyspace)
+                        .withId("lease", granted == null ? grant.getID() : granted.getID())
+                        .with("ttl", grant.getTTL()))),
+            List.of("lease/grant"),
+            selector.atReplica(this::grant)),
+        new ApiMethod<>(
+            LeaseGrpc.getLeaseRevokeMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::revoke,
+            (_, _) -> Effect.FREE.work(),
+            _ -> Repeat.BY_CLIENTS,
+            Audit.keys((revoke, keyspace, _) ->
+                Stream.of(WriteFields.in(keyspace).withId("lease", revoke.getID()))),
+            List.of("lease/revoke", "kv/lease/revoke"),
+            selector.atReplica(this::revoke)),
+        new ApiMethod<>(
+            LeaseGrpc.getLeaseTimeToLiveMethod(),
+            Reach.KEYSPACE,
+            RequiredAccess::timeToLive,
+            (_, _) -> Effect.READ.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("lease/timetolive", "kv/lease/timetolive"),
+            selector.atReplica(this::timeToLive)),
+        new ApiMethod<>(
+            LeaseGrpc.getLeaseLeasesMethod(),
+            Reach.KEYSPACE,
+            (_, keyspace) -> RequiredAccess.allLeases(keyspace),
+            (_, _) -> Effect.READ.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("lease/leases", "kv/lease/leases"),
+            selector.atReplica(this::list)),
+        new ApiMethod<>(
             LeaseGrpc.getLeaseKeepAliveMethod(),
-            client -> selector.currentStream(client, keyspace -> new Renewals(keyspace, client)),
-            answer -> (Message) answer));
+            Reach.KEYSPACE,
+            RequiredAccess::renewal,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("lease/keepalive"),
+            Handler.streamAtReplica(
+                call -> selector.currentStream(call, keyspace -> new Renewals(keyspace, call)))));
   }
 
   private void grant(

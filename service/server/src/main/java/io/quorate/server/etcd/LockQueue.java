@@ -12,6 +12,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.request.ReadOptions;
@@ -347,7 +348,7 @@ final class LockQueue {
     keyspace
         .requests()
         .read(
-            ReadOptions.current(),
+            ReadOptions.NONE,
             request,
             false,
             store -> store.range(request),
@@ -409,5 +410,10 @@ final class LockQueue {
         response ->
             done.accept(
                 response.succeeded() ? Optional.of(response.revision()) : Optional.empty()));
+  }
+
+  /// A call with its own lease keeps its place in the queue if it is repeated.
+  static Repeat repeat(long lease) {
+    return lease == 0 ? Repeat.NEVER : Repeat.ALWAYS;
   }
 }

@@ -8,11 +8,18 @@ import io.quorate.api.lock.UnlockResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
 import io.quorate.kv.KvError;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
 import java.util.List;
@@ -23,13 +30,29 @@ final class LockService {
   private LockService() {}
 
   /// @param queues the queues of a keyspace
-  static List<ApiMethod> methods(KeyspaceSelector selector, Function<Keyspace, LockQueue> queues) {
+  static List<ApiMethod<?, ?>> methods(
+      KeyspaceSelector selector, Function<Keyspace, LockQueue> queues) {
     return List.of(
-        selector.method(
+        new ApiMethod<>(
             LockGrpc.getLockMethod(),
-            Function.identity(),
-            (keyspace, request, reply) -> lock(keyspace, queues.apply(keyspace), request, reply)),
-        selector.method(LockGrpc.getUnlockMethod(), Function.identity(), LockService::unlock));
+            Reach.KEYSPACE,
+            (lock, keyspace) -> RequiredAccess.entering(lock.getName(), lock.getLease(), keyspace),
+            (lock, _) -> Effect.WAIT.on(RequestKeys.below(lock.getName())),
+            lock -> LockQueue.repeat(lock.getLease()),
+            Audit.keys((lock, keyspace, _) ->
+                WriteFields.ofKey(lock.getName(), lock.getLease(), keyspace)),
+            List.of("lock/lock"),
+            selector.atReplica((keyspace, request, reply) ->
+                lock(keyspace, queues.apply(keyspace), request, reply))),
+        new ApiMethod<>(
+            LockGrpc.getUnlockMethod(),
+            Reach.KEYSPACE,
+            (unlock, keyspace) -> RequiredAccess.writing(unlock.getKey(), keyspace),
+            (unlock, _) -> Effect.FREE.on(RequestKeys.single(unlock.getKey())),
+            _ -> Repeat.NEVER,
+            Audit.keys((unlock, keyspace, _) -> WriteFields.ofKey(unlock.getKey(), 0, keyspace)),
+            List.of("lock/unlock"),
+            selector.atReplica(LockService::unlock)));
   }
 
   private static void lock(

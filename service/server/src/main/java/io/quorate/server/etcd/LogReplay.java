@@ -37,9 +37,11 @@ import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.UserRights;
 import io.quorate.server.backup.LaterChanges;
-import io.quorate.server.guard.AlarmGuard;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Work;
 import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.RequestMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -129,11 +131,15 @@ public final class LogReplay implements LaterChanges {
   }
 
   private boolean isRefusedByAlarm(MessageLite request) {
-    return switch (AlarmGuard.effect(request)) {
-      case NONE -> false;
-      case CHANGES -> has(AlarmType.CORRUPT);
-      case ADDS -> has(AlarmType.CORRUPT) || has(AlarmType.NOSPACE);
-    };
+    Effect effect =
+        switch (request) {
+          case PutRequest _, LeaseGrantRequest _ -> Effect.ADD;
+          case DeleteRangeRequest _, CompactionRequest _, LeaseRevokeRequest _ -> Effect.FREE;
+          case TxnRequest txn -> Work.ofTxn(txn, ReadOptions.NONE).effect();
+          default -> Effect.ADMINISTER;
+        };
+    return (effect.changesKeys() && has(AlarmType.CORRUPT))
+        || (effect.needsRoom() && has(AlarmType.NOSPACE));
   }
 
   private boolean has(AlarmType type) {
@@ -163,9 +169,14 @@ public final class LogReplay implements LaterChanges {
 
   /// Compactions and alarms were checked before they were logged.
   private static Access access(MessageLite message) {
-    return message instanceof CompactionRequest || message instanceof AlarmRequest
-        ? Access.General.ANYBODY
-        : RequiredAccess.of(message, Keyspaces.DEFAULT);
+    return switch (message) {
+      case PutRequest put -> RequiredAccess.put(put, Keyspaces.DEFAULT);
+      case DeleteRangeRequest delete -> RequiredAccess.delete(delete, Keyspaces.DEFAULT);
+      case TxnRequest txn -> RequiredAccess.txn(txn, Keyspaces.DEFAULT);
+      case LeaseRevokeRequest revoke -> RequiredAccess.revoke(revoke, Keyspaces.DEFAULT);
+      case LeaseGrantRequest _, CompactionRequest _, AlarmRequest _ -> Access.General.ANYBODY;
+      default -> Access.General.ROOT;
+    };
   }
 
   /// Empty for a request that etcd refuses as invalid.

@@ -1,8 +1,13 @@
 package io.quorate.server.etcd;
 
+import static io.quorate.server.audit.AdministrationFields.keyspace;
+import static io.quorate.server.audit.AdministrationFields.member;
+
+import io.quorate.api.etcd.AlarmRequest;
 import io.quorate.api.etcd.DefragmentRequest;
 import io.quorate.api.etcd.DefragmentResponse;
 import io.quorate.api.etcd.DowngradeInfo;
+import io.quorate.api.etcd.DowngradeRequest.DowngradeAction;
 import io.quorate.api.etcd.HashKVRequest;
 import io.quorate.api.etcd.HashKVResponse;
 import io.quorate.api.etcd.HashRequest;
@@ -19,18 +24,27 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.audit.AuditLine;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.List;
 import java.util.function.Function;
@@ -57,27 +71,93 @@ final class MaintenanceService {
     this.workers = workers;
   }
 
-  List<UnaryMethod<?, ?>> methods() {
+  List<ApiMethod<?, ?>> methods() {
     return List.of(
-        selector.method(
+        new ApiMethod<>(
             MaintenanceGrpc.getAlarmMethod(),
-            keyspace -> new AlarmRequests(keyspace, alarms),
-            AlarmRequests::answer),
-        new UnaryMethod<>(MaintenanceGrpc.getDefragmentMethod(), MaintenanceService::defragment),
-        selector.method(MaintenanceGrpc.getStatusMethod(), Function.identity(), this::status),
-        selector.method(MaintenanceGrpc.getHashMethod(), Function.identity(), this::hash),
-        selector.method(MaintenanceGrpc.getHashKVMethod(), Function.identity(), this::hashKv),
-        selector.method(
+            Reach.KEYSPACE,
+            (alarm, _) -> isQuestion(alarm) ? General.ANY_USER : General.TENANT,
+            (alarm, _) -> (isQuestion(alarm) ? Effect.LOCAL_REPORT : Effect.ADMINISTER).work(),
+            alarm -> isQuestion(alarm) ? Repeat.ALWAYS : Repeat.BY_CLIENTS,
+            Audit.administration((alarm, keyspace) ->
+                keyspace(keyspace)
+                    .with("action", alarm.getAction())
+                    .with("alarm", alarm.getAlarm())
+                    .withAll(member(alarm.getMemberID()))),
+            List.of("maintenance/alarm"),
+            selector.atReplica(
+                (keyspace, _) -> new AlarmRequests(keyspace, alarms), AlarmRequests::answer)),
+        new ApiMethod<>(
+            MaintenanceGrpc.getDefragmentMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.TENANT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("maintenance/defragment"),
+            Handler.atMember(MaintenanceService::defragment)),
+        new ApiMethod<>(
+            MaintenanceGrpc.getStatusMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (_, _) -> Effect.LOCAL_REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("maintenance/status"),
+            Handler.with(selector.atReplica(this::status), Trait.AT_LEARNERS)),
+        new ApiMethod<>(
+            MaintenanceGrpc.getHashMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.TENANT,
+            (_, _) -> Effect.LOCAL_READ.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("maintenance/hash"),
+            selector.atReplica(this::hashAll)),
+        new ApiMethod<>(
+            MaintenanceGrpc.getHashKVMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.TENANT,
+            (_, _) -> Effect.LOCAL_READ.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of("maintenance/hashkv"),
+            selector.atReplica(this::hashKv)),
+        new ApiMethod<>(
             MaintenanceGrpc.getMoveLeaderMethod(),
-            Function.identity(),
-            MaintenanceService::moveLeader),
-        new UnaryMethod<>(
+            Reach.OPERATOR,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration(
+                (move, keyspace) -> keyspace(keyspace).withAll(member(move.getTargetID()))),
+            List.of("maintenance/transfer-leadership"),
+            selector.atReplica(MaintenanceService::moveLeader)),
+        new ApiMethod<>(
             MaintenanceGrpc.getDowngradeMethod(),
-            (request, reply) -> Downgrade.answer(defaultKeyspace, request, reply)));
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (downgrade, _) ->
+                (downgrade.getAction() == DowngradeAction.VALIDATE
+                        ? Effect.REPORT
+                        : Effect.ADMINISTER)
+                    .work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((downgrade, _) ->
+                new AuditLine()
+                    .with("action", downgrade.getAction())
+                    .withText("version", downgrade.getVersion())),
+            List.of("maintenance/downgrade"),
+            Handler.atMember(
+                (request, reply) -> Downgrade.answer(defaultKeyspace, request, reply))));
   }
 
-  private void status(Keyspace keyspace, StatusRequest request, Reply<StatusResponse> reply) {
-    CallScope scope = CallScope.current();
+  private static boolean isQuestion(AlarmRequest request) {
+    return request.getAction() == AlarmRequest.AlarmAction.GET;
+  }
+
+  private void status(
+      Keyspace keyspace, StatusRequest request, UnaryCall<?, StatusResponse> reply) {
     keyspace
         .requests()
         .read(
@@ -86,7 +166,8 @@ final class MaintenanceService {
             reply,
             revision ->
                 reply.answerBy(
-                    workers.monitoring(), () -> reply.answer(status(keyspace, revision, scope))));
+                    workers.monitoring(),
+                    () -> reply.answer(statusOf(keyspace, revision, reply.scope()))));
   }
 
   /// Nothing in the store is unused, so both sizes are the same. Scripts defragment a member whose
@@ -94,7 +175,7 @@ final class MaintenanceService {
   ///
   /// A joining server may become a voter in the keyspace's group before it has received the member
   /// list. It reports itself as a learner as long as it handles requests as one.
-  private StatusResponse status(Keyspace keyspace, long revision, CallScope scope) {
+  private StatusResponse statusOf(Keyspace keyspace, long revision, CallScope scope) {
     ReplicaStatus status = keyspace.status();
     StatusResponse.Builder builder =
         StatusResponse.newBuilder()
@@ -138,7 +219,7 @@ final class MaintenanceService {
   }
 
   /// etcd hashes its database file here, which Quorate does not have. This is the hash of all keys.
-  private void hash(Keyspace keyspace, HashRequest request, Reply<HashResponse> reply) {
+  private void hashAll(Keyspace keyspace, HashRequest request, Reply<HashResponse> reply) {
     hash(
         keyspace,
         0,

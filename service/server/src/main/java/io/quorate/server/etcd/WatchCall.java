@@ -10,13 +10,14 @@ import io.quorate.kv.watch.WatchOutput;
 import io.quorate.kv.watch.WatchRequest;
 import io.quorate.kv.watch.WatchStream;
 import io.quorate.kv.watch.Watchers;
+import io.quorate.server.call.CallHead;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.RequestMapper;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   private final int fragmentBytesMax;
   private final long knownHistory;
   private final WatchCounts counts;
-  final WatchService.Origin origin;
+  final CallHead origin;
 
   /// The memory that is counted for each watcher.
   private final Map<Long, Integer> held = new HashMap<>();
@@ -92,7 +93,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       int fragmentBytesMax,
       long knownHistory,
       WatchCounts counts,
-      WatchService.Origin origin) {
+      CallHead origin) {
     this.origin = origin;
     this.counts = counts;
     this.keyspace = keyspace;

@@ -3,25 +3,30 @@ package io.quorate.server.etcd;
 import io.quorate.api.etcd.WatchGrpc;
 import io.quorate.api.etcd.WatchRequest;
 import io.quorate.bytes.Bytes;
-import io.quorate.grpc.ClientAddress;
 import io.quorate.kv.watch.WatchLimits;
 import io.quorate.kv.watch.Watchers;
-import io.quorate.server.auth.Credentials;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.StreamCall;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.metadata.StreamGroup;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.PromptAnswer;
 import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.watch.ChangeFeed;
 import io.quorate.server.watch.WatchDispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -52,13 +57,18 @@ public final class WatchService {
     this.fragmentBytesMax = fragmentBytesMax;
   }
 
-  public StreamMethod<WatchRequest, WatchMessage> method() {
-    return new StreamMethod<>(
+  ApiMethod<WatchRequest, WatchMessage> method() {
+    return new ApiMethod<>(
         WatchGrpc.getWatchMethod().toBuilder(
                 WatchGrpc.getWatchMethod().getRequestMarshaller(), WatchMessage.MARSHALLER)
             .build(),
-        this::begin,
-        WatchMessage::decoded);
+        Reach.KEYSPACE,
+        RequiredAccess::watch,
+        (watch, _) -> (watch.hasCreateRequest() ? Effect.FOLLOW : Effect.LOCAL_REPORT).work(),
+        _ -> Repeat.ALWAYS,
+        Audit.never(),
+        List.of("watch"),
+        new Handler.Streaming<>(this::begin, WatchMessage::decoded, Set.of(Trait.AT_REPLICA)));
   }
 
   public MetricSource metrics() {
@@ -93,12 +103,9 @@ public final class WatchService {
     return sum;
   }
 
-  /// The client of a call.
-  @SuppressWarnings("exports") // only the server uses it
-  public record Origin(String address, Credentials credentials) {}
-
   /// A watcher that lacks so many of the revisions that this member has applied.
-  public record Lagging(Origin origin, Bytes key, Bytes rangeEnd, long revisions) {}
+  @SuppressWarnings("exports") // only the server uses it
+  public record Lagging(CallHead origin, Bytes key, Bytes rangeEnd, long revisions) {}
 
   /// The watchers of a keyspace that are furthest behind.
   public CompletableFuture<List<Lagging>> lagging(Keyspace keyspace, int countMax) {
@@ -139,9 +146,8 @@ public final class WatchService {
     return dispatcher;
   }
 
-  private Requests<WatchRequest> begin(Answers<WatchMessage> client) {
-    long knownHistory = StreamGroup.KEY.get().knownHistory().orElse(0);
-    Origin origin = new Origin(ClientAddress.current(), CredentialsMetadata.current());
+  private Requests<WatchRequest> begin(StreamCall<WatchRequest, WatchMessage> client) {
+    long knownHistory = client.head().stream().knownHistory().orElse(0);
     return selector.currentStream(
         client,
         keyspace ->
@@ -152,7 +158,7 @@ public final class WatchService {
                 fragmentBytesMax,
                 knownHistory,
                 counts,
-                origin));
+                client.head()));
   }
 
   /// Tells quiet watchers that want it how far they are, and forgets dropped keyspaces. To be

@@ -7,6 +7,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Doubt;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.call.CallHead;
 import io.quorate.server.peer.MemberStream;
 import io.quorate.server.rpc.Errors;
 import java.time.Duration;
@@ -51,7 +52,8 @@ final class ForwardedCall implements MemberStream.Listener {
   private record Attempt(NodeId member, MemberStream stream) {}
 
   private final ForwardingParts parts;
-  private final CallContext context;
+  private final CallHead head;
+  private final boolean isAuthenticated;
   private final ForwardedRequest.Body body;
   private final Client client;
   private final Queue<NodeId> candidates = new ArrayDeque<>();
@@ -74,12 +76,13 @@ final class ForwardedCall implements MemberStream.Listener {
   /// @param mayHaveEffect whether this member's own replica may have executed the call
   ForwardedCall(
       ForwardingParts parts,
-      CallContext context,
+      CallHead head,
       ForwardedRequest.Body body,
       Client client,
       boolean mayHaveEffect) {
     this.parts = parts;
-    this.context = context;
+    this.head = head;
+    this.isAuthenticated = head.identity().hasValidToken();
     this.body = body;
     this.client = client;
     this.mayHaveEffect = mayHaveEffect;
@@ -110,7 +113,7 @@ final class ForwardedCall implements MemberStream.Listener {
   }
 
   private void beginRound() {
-    candidates.addAll(parts.routes().replicas(context.keyspace()));
+    candidates.addAll(parts.routes().replicas(head.keyspace()));
     offerToNext();
   }
 
@@ -130,7 +133,8 @@ final class ForwardedCall implements MemberStream.Listener {
       parts.scheduler().schedule(backoff.pause(parts.scheduler()::random), this::beginRound);
       backoff = backoff.doubled();
     } else {
-      Bytes request = new ForwardedRequest(isLastResort, clientId, context, body).encode();
+      Bytes request =
+          new ForwardedRequest(isLastResort, clientId, head, isAuthenticated, body).encode();
       attempt = new Attempt(next, parts.calls().open(next, ForwardedRequest.METHOD, request, this));
     }
   }
@@ -142,7 +146,7 @@ final class ForwardedCall implements MemberStream.Listener {
     if (isOverloaded) {
       return client.overloaded();
     }
-    return context.requiresLeader() ? Errors.NO_LEADER : Errors.noReplica(context.keyspace());
+    return head.requiresLeader() ? Errors.NO_LEADER : Errors.noReplica(head.keyspace());
   }
 
   @Override
@@ -189,7 +193,7 @@ final class ForwardedCall implements MemberStream.Listener {
         if (Errors.isReplicaGone(status)) {
           loseReplica(status);
         } else {
-          ResponseMetadata.apply(result.metadata(), context);
+          ResponseMetadata.apply(result.metadata(), head);
           end(status);
         }
       }
@@ -204,9 +208,9 @@ final class ForwardedCall implements MemberStream.Listener {
   private void respond(ReplicaResponse response, Attempt source) {
     if (!hasResponded) {
       hasResponded = true;
-      parts.routes().accepted(context.keyspace(), source.member, response.leader());
+      parts.routes().accepted(head.keyspace(), source.member, response.leader());
     }
-    ResponseMetadata.apply(response.metadata(), context);
+    ResponseMetadata.apply(response.metadata(), head);
     client.onResponse(response, source.stream);
   }
 

@@ -4,12 +4,13 @@ import io.quorate.bytes.Bytes;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Step;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.peer.MemberStream;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.UnaryMethod;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Executes the calls that members forward. It has the methods with all their checks but without a
-/// [Forwarder], so no call goes round in a loop.
+/// Executes the calls that members forward. They pass the steps that follow the [Forwarder], so no
+/// call goes round in a loop.
 ///
 /// It only chooses whether to take a call. Workers parse, authorise and execute the requests, those
 /// of one client's connection in their order, as on the client's port.
@@ -43,7 +44,8 @@ public final class ForwardedService {
   private record OpenCalls(Executor inOrder, int count) {}
 
   private final ForwardingParts parts;
-  private final Map<String, ApiMethod> methods = new HashMap<>();
+  private final List<Step> steps;
+  private final Map<String, ApiMethod<?, ?>> methods = new HashMap<>();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
   /// The numbers of open calls by keyspace, without zeros.
@@ -54,17 +56,18 @@ public final class ForwardedService {
   private volatile boolean wasCalled;
   private volatile boolean isStopped;
 
-  public ForwardedService(ForwardingParts parts, List<ApiMethod> local) {
+  public ForwardedService(ForwardingParts parts, List<ApiMethod<?, ?>> all, List<Step> steps) {
+    this.steps = steps;
     this.parts = parts;
-    local.forEach(method -> methods.put(method.method().getFullMethodName(), method));
+    all.forEach(method -> methods.put(method.fullName(), method));
     parts.calls().serveStream(ForwardedRequest.METHOD, this::begin);
   }
 
   private MemberStream.Listener begin(NodeId caller, Bytes encoded, MemberStream stream) {
     ResponseMetadata metadata = new ResponseMetadata();
-    ForwardedRequest request = ForwardedRequest.decode(encoded, metadata);
-    CallContext context = request.context();
-    Optional<Keyspace> replica = parts.routes().served(context.keyspace());
+    ForwardedRequest request = ForwardedRequest.decode(encoded, parts.identities(), metadata);
+    CallHead head = request.head();
+    Optional<Keyspace> replica = parts.routes().served(head.keyspace());
     NodeId self = parts.calls().self();
     NodeId leader = replica.flatMap(found -> found.status().engine().leader()).orElse(self);
     Connection client = new Connection(caller, request.client());
@@ -75,19 +78,19 @@ public final class ForwardedService {
             leader,
             metadata,
             parts.clients().part(),
-            () -> callEnded(context.keyspace(), client));
+            () -> callEnded(head.keyspace(), client));
     wasCalled = true;
-    int otherCalls = openCalls.merge(context.keyspace(), 1, Integer::sum) - 1;
+    int otherCalls = openCalls.merge(head.keyspace(), 1, Integer::sum) - 1;
 
-    ApiMethod method = methods.get(request.body().method());
+    ApiMethod<?, ?> method = methods.get(request.body().method());
     // If the keyspace was dropped during the search, the caller's own services report that.
     boolean isTaken =
         replica
             .map(found -> request.isLastResort() || isHealthy(found))
-            .orElseGet(() -> caller.equals(self) && parts.routes().isLocal(context.keyspace()));
+            .orElseGet(() -> caller.equals(self) && parts.routes().isLocal(head.keyspace()));
     if (method == null || isStopped || !isTaken) {
       end.finish(ReplicaResponse.Kind.DECLINED, Bytes.EMPTY);
-    } else if (context.requiresLeader()
+    } else if (head.requiresLeader()
         && replica.isPresent()
         && isLeaderless(replica.get(), method)) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
@@ -100,15 +103,15 @@ public final class ForwardedService {
   }
 
   private MemberStream.Listener execute(
-      ApiMethod method,
+      ApiMethod<?, ?> method,
       ForwardedRequest request,
       Connection client,
       Executor inOrder,
       ReplicaEnd end) {
-    return switch (method) {
-      case UnaryMethod<?, ?> unary ->
-          ServedUnary.begin(parts, unary, request, client, inOrder, end);
-      case StreamMethod<?, ?> stream -> ServedStream.begin(parts, stream, request.context(), end);
+    return switch (method.handler()) {
+      case Handler.Unary<?, ?> _ ->
+          ServedUnary.begin(parts, method, steps, request, client, inOrder, end);
+      case Handler.Streaming<?, ?> _ -> ServedStream.begin(parts, method, steps, request, end);
     };
   }
 
@@ -119,11 +122,11 @@ public final class ForwardedService {
         && parts.routes().isLocal(replica.entry().name());
   }
 
-  /// The rule of [io.quorate.server.metadata.RequireLeader].
-  private boolean isLeaderless(Keyspace replica, ApiMethod method) {
-    return switch (method) {
-      case UnaryMethod<?, ?> _ -> replica.status().engine().leader().isEmpty();
-      case StreamMethod<?, ?> _ ->
+  /// The rule that the forwarding member has for its own replicas.
+  private boolean isLeaderless(Keyspace replica, ApiMethod<?, ?> method) {
+    return switch (method.handler()) {
+      case Handler.Unary<?, ?> _ -> replica.status().engine().leader().isEmpty();
+      case Handler.Streaming<?, ?> _ ->
           replica.withoutLeaderFor().compareTo(parts.withoutLeaderMax()) >= 0;
     };
   }

@@ -1,8 +1,7 @@
 package io.quorate.server.forward;
 
 import io.quorate.memory.Account;
-import io.quorate.server.auth.AuthStore;
-import io.quorate.server.auth.Logins;
+import io.quorate.server.auth.Identities;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.rpc.WorkerThreads;
@@ -27,8 +26,7 @@ public record ForwardingParts(
     Duration requestTimeout,
     Duration lagMax,
     Duration withoutLeaderMax,
-    AuthStore users,
-    Logins logins,
+    Identities identities,
     WorkerThreads workers,
     Account clients) {
   /// Parses and authorises the messages that arrive on the node's thread, which all keyspaces

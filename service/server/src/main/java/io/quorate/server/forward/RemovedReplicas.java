@@ -1,10 +1,10 @@
 package io.quorate.server.forward;
 
+import io.quorate.server.call.OpenStreams;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceDuty;
-import io.quorate.server.metadata.OpenStreams;
 import java.util.HashSet;
 import java.util.Set;
 

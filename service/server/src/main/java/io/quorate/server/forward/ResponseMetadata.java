@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.runtime.Staleness;
+import io.quorate.server.call.CallHead;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.keyspace.request.SessionToken;
 
@@ -56,7 +57,7 @@ final class ResponseMetadata {
   }
 
   /// Passes entries to the client's call, at the forwarding member.
-  static void apply(Bytes entries, CallContext call) {
+  static void apply(Bytes entries, CallHead call) {
     Decoder<IllegalArgumentException> in = Wire.decoder(entries);
     ReadOptions read = call.read();
     while (!in.atEnd()) {

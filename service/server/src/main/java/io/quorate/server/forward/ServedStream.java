@@ -1,19 +1,21 @@
 package io.quorate.server.forward;
 
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientHeadroom;
 import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Step;
+import io.quorate.server.call.StreamCall;
 import io.quorate.server.peer.MemberStream;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.DeferredRequests;
 import io.quorate.server.rpc.ReplyTask;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,6 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   private volatile boolean hasEnded;
 
   // Owned by the service's thread.
-  private Context context = Context.ROOT;
   private Requests<Q> service = new DeferredRequests<>();
 
   private ServedStream(ForwardingParts parts, MethodDescriptor<Q, A> method, ReplicaEnd end) {
@@ -47,19 +48,24 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   }
 
   static <Q, A> ServedStream<Q, A> begin(
-      ForwardingParts parts, StreamMethod<Q, A> stream, CallContext context, ReplicaEnd end) {
-    ServedStream<Q, A> call = new ServedStream<>(parts, stream.method(), end);
+      ForwardingParts parts,
+      ApiMethod<Q, A> method,
+      List<Step> steps,
+      ForwardedRequest request,
+      ReplicaEnd end) {
+    ServedStream<Q, A> call = new ServedStream<>(parts, method.descriptor(), end);
     end.send(ReplicaResponse.Kind.ACCEPTED, Bytes.EMPTY);
     call.execute(() -> {
-      context.noteUse(parts);
-      call.context = context.toContext();
-      call.context.run(() -> call.service = stream.call().apply(call));
+      request.noteUse();
+      StreamCall<Q, A> begun = new StreamCall<>(method, request.head(), call);
+      call.service = begun.requests();
+      begun.begin(steps);
     });
     return call;
   }
 
   private void execute(Runnable action) {
-    serviceThread.execute(new ReplyTask(this::fail, () -> context.run(action)));
+    serviceThread.execute(new ReplyTask(this::fail, action));
   }
 
   @Override

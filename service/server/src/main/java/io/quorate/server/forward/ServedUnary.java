@@ -1,17 +1,19 @@
 package io.quorate.server.forward;
 
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.grpc.RefusedRequestException;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Step;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.http.JsonEncoder;
 import io.quorate.server.peer.MemberStream;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; the state of a long response is owned by the node's thread.
 final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
   private final Executor nodeThread;
-  private final MethodDescriptor<?, A> method;
+  private final ApiMethod<?, A> method;
   private final String partFormat;
   private final int shortBytesMax;
   private final Object client;
@@ -35,7 +37,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
 
   private ServedUnary(
       ForwardingParts parts,
-      MethodDescriptor<?, A> method,
+      ApiMethod<?, A> method,
       ForwardedRequest.Body body,
       Object client,
       ReplicaEnd end) {
@@ -50,30 +52,34 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
 
   static <Q, A> ServedUnary<A> begin(
       ForwardingParts parts,
-      UnaryMethod<Q, A> unary,
+      ApiMethod<Q, A> method,
+      List<Step> steps,
       ForwardedRequest request,
       Object client,
       Executor worker,
       ReplicaEnd end) {
-    ServedUnary<A> call = new ServedUnary<>(parts, unary.method(), request.body(), client, end);
+    ServedUnary<A> call = new ServedUnary<>(parts, method, request.body(), client, end);
     Bytes message = request.body().message();
     Runnable execution =
         () -> {
-          request.context().noteUse(parts);
+          request.noteUse();
           try {
-            unary.handler().accept(call.request.parse(unary.method(), message), call);
+            Q parsed = call.request.parse(method.descriptor(), message);
+            new UnaryCall<>(method, request.head(), parsed, call).begin(steps);
           } catch (RefusedRequestException e) {
             call.fail(Errors.withoutEffect(e.status()));
           }
         };
-    call.answerBy(worker, () -> request.context().toContext().run(execution));
+    call.answerBy(worker, execution);
     return call;
   }
 
   @Override
   public void answer(A answer) {
     request.release();
-    end.finish(ReplicaResponse.Kind.MESSAGE, Wire.encode(method.getResponseMarshaller(), answer));
+    end.finish(
+        ReplicaResponse.Kind.MESSAGE,
+        Wire.encode(method.descriptor().getResponseMarshaller(), answer));
   }
 
   @Override
@@ -90,7 +96,7 @@ final class ServedUnary<A> implements Reply<A>, MemberStream.Listener {
   @Override
   public @Nullable PartEncoder newPartEncoder() {
     return switch (partFormat) {
-      case PartEncoder.GRPC -> UnaryMethod.partEncoder(method);
+      case PartEncoder.GRPC -> method.newGrpcEncoder();
       case JsonEncoder.JSON -> new JsonEncoder();
       default -> null;
     };

@@ -4,11 +4,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.call.StreamCall;
 import io.quorate.server.peer.MemberStream;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,18 +36,14 @@ final class StreamRelay<Q, A> implements Requests<Q>, ForwardedCall.Client {
   private boolean isDeliveryDue;
   private volatile boolean isCancelled;
 
-  StreamRelay(
-      ForwardingParts parts,
-      MethodDescriptor<Q, A> method,
-      CallContext context,
-      Answers<A> client) {
+  StreamRelay(ForwardingParts parts, StreamCall<Q, A> client) {
     this.parts = parts;
-    this.method = method;
+    this.method = client.method().descriptor();
     this.client = client;
     this.call =
         new ForwardedCall(
             parts,
-            context,
+            client.head(),
             ForwardedRequest.Body.ofStream(method.getFullMethodName()),
             this,
             false);

@@ -2,67 +2,40 @@ package io.quorate.server.forward;
 
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
-import io.quorate.api.election.CampaignRequest;
-import io.quorate.api.election.LeaderRequest;
-import io.quorate.api.etcd.HashKVRequest;
-import io.quorate.api.etcd.LeaseLeasesRequest;
-import io.quorate.api.etcd.LeaseTimeToLiveRequest;
-import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.StatusRequest;
-import io.quorate.api.lock.LockRequest;
-import io.quorate.api.replica.DescribeRequest;
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.peer.MemberStream;
-import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.Reply;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the response of a forwarded unary call to its client. Owned by the node's thread.
 final class UnaryRelay<A> implements ForwardedCall.Client {
   private final ForwardingParts parts;
   private final Marshaller<A> marshaller;
-  private final Object request;
-  private final Reply<A> reply;
+  private final UnaryCall<?, A> reply;
   private @Nullable RelayedParts longResponse;
 
-  UnaryRelay(ForwardingParts parts, Marshaller<A> marshaller, Object request, Reply<A> reply) {
+  UnaryRelay(ForwardingParts parts, UnaryCall<?, A> call) {
     this.parts = parts;
-    this.marshaller = marshaller;
-    this.request = request;
-    this.reply = reply;
-  }
-
-  /// Reads, and calls that keep their place in the queue of a lock if they are repeated.
-  static boolean isIdempotent(Object request) {
-    return switch (request) {
-      case RangeRequest _,
-          LeaseTimeToLiveRequest _,
-          LeaseLeasesRequest _,
-          LeaderRequest _,
-          StatusRequest _,
-          HashKVRequest _,
-          DescribeRequest _ ->
-          true;
-      case LockRequest lock -> lock.getLease() != 0;
-      case CampaignRequest campaign -> campaign.getLease() != 0;
-      default -> false;
-    };
+    this.marshaller = call.method().descriptor().getResponseMarshaller();
+    this.reply = call;
   }
 
   @Override
   public boolean isRepeatable() {
-    return isIdempotent(request);
+    return reply.repeat() == Repeat.ALWAYS;
   }
 
   @Override
   public boolean isLasting() {
-    return request instanceof LockRequest || request instanceof CampaignRequest;
+    return reply.work().effect() == Effect.WAIT;
   }
 
   @Override
   public Status overloaded() {
-    return isRepeatable() ? Errors.ofRepeatable(Reason.OVERLOADED) : Errors.of(Reason.OVERLOADED);
+    return reply.repeat().error(Reason.OVERLOADED);
   }
 
   @Override

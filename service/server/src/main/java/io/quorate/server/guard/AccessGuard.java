@@ -1,24 +1,7 @@
 package io.quorate.server.guard;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Context;
 import io.grpc.Status;
-import io.quorate.api.etcd.AlarmRequest;
-import io.quorate.api.etcd.AuthRoleGetRequest;
-import io.quorate.api.etcd.AuthRoleListRequest;
-import io.quorate.api.etcd.AuthUserGetRequest;
-import io.quorate.api.etcd.AuthUserListRequest;
-import io.quorate.api.etcd.HashKVRequest;
-import io.quorate.api.etcd.LeaseGrantRequest;
-import io.quorate.api.etcd.LeaseKeepAliveRequest;
-import io.quorate.api.etcd.LeaseLeasesRequest;
-import io.quorate.api.etcd.LeaseRevokeRequest;
-import io.quorate.api.etcd.LeaseTimeToLiveRequest;
-import io.quorate.api.etcd.MemberListRequest;
-import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.SnapshotRequest;
-import io.quorate.api.etcd.WatchRequest;
-import io.quorate.api.transaction.CommitRequest;
 import io.quorate.kv.state.KvStore;
 import io.quorate.memory.Account;
 import io.quorate.runtime.Outcome;
@@ -32,17 +15,21 @@ import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Caller;
 import io.quorate.server.auth.Credentials;
+import io.quorate.server.auth.Identity;
 import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.KeyspaceBinding;
-import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.NumberCipher;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.auth.UserRights;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.StreamCall;
+import io.quorate.server.call.UnaryCall;
+import io.quorate.server.call.Work;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import java.util.Iterator;
@@ -62,7 +49,6 @@ public final class AccessGuard {
           "quorate: the keyspace of this user has changed; try again");
 
   private final AuthStore users;
-  private final Logins logins;
   private final Keyspaces keyspaces;
   private final Executor threads;
 
@@ -73,76 +59,101 @@ public final class AccessGuard {
 
   /// @param commands the account for the requests that wait for another member
   /// @param threads execute the requests that had to wait
-  public AccessGuard(
-      AuthStore users, Logins logins, Keyspaces keyspaces, Account commands, Executor threads) {
+  public AccessGuard(AuthStore users, Keyspaces keyspaces, Account commands, Executor threads) {
     this.users = users;
-    this.logins = logins;
     this.keyspaces = keyspaces;
     this.waiting = commands.part();
     this.threads = threads;
   }
 
-  /// Executes a request, or answers it with an error.
-  ///
-  /// @param execution runs in the context of the call, but maybe on another thread
-  public void check(Object request, OpenCall reply, Runnable execution) {
-    if (users.isUnused()) {
-      execution.run();
-    } else {
-      new Check(request, new StreamAccess(reply::fail), reply, execution).begin();
+  /// A [io.quorate.server.call.Step]. It checks a unary call, and each request of a stream.
+  public void check(Call<?, ?> call) {
+    switch (call) {
+      case UnaryCall<?, ?> unary -> checkUnary(unary);
+      case StreamCall<?, ?> stream -> checkEach(stream);
     }
   }
 
-  /// As [#check(Object, Reply, Runnable)], for a request of a stream.
+  private <Q> void checkUnary(UnaryCall<Q, ?> call) {
+    if (users.isUnused()) {
+      call.proceed();
+    } else {
+      StreamAccess none = new StreamAccess(call::fail);
+      new Check<>(call, call.request(), call.work(), none, call, call::proceed).begin();
+    }
+  }
+
+  private <Q> void checkEach(StreamCall<Q, ?> call) {
+    call.filter(target -> new GuardedRequests<>(call, target, this));
+    call.proceed();
+  }
+
+  /// Executes a request of a stream, or refuses it.
   ///
   /// @param stream the same for all requests of the stream; [#ended] is to be called at its end
-  public void check(Object request, StreamAccess stream, OpenCall reply, Runnable execution) {
+  /// @param execution may run on another thread
+  <Q> void check(
+      StreamCall<Q, ?> call, Q request, StreamAccess stream, OpenCall reply, Runnable execution) {
     if (users.isUnused()) {
       stream.setCaller(Caller.NOBODY);
       execution.run();
     } else {
-      new Check(request, stream, reply, execution).begin();
+      Work work = call.method().effect().apply(request, call.head().read());
+      new Check<>(call, request, work, stream, reply, execution).begin();
     }
   }
 
-  void useForRemoteLeases(RemoteLeaseCheck check) {
+  /// Lets transactions use leases of keyspaces on other members. To be called before any request.
+  public void useForRemoteLeases(RemoteLeaseCheck check) {
     remoteLeases = Optional.of(check);
   }
 
-  public void ended(StreamAccess stream) {
+  void ended(StreamAccess stream) {
     users.ended(stream.end());
   }
 
-  /// Hides numbers from the other users, if there are any. For the user of the current call.
-  public NumberCipher numbers() {
+  /// Hides numbers from the other users, if there are any.
+  public NumberCipher numbers(Identity identity) {
     AuthState state = users.latest().state();
     if (!state.enabled()) {
       return NumberCipher.NONE;
     }
-    Optional<Caller> caller = logins.caller(CredentialsMetadata.current(), state);
-    return NumberCipher.of(caller.orElse(Caller.NOBODY).user(), state);
+    return NumberCipher.of(identity.caller(state).orElse(Caller.NOBODY).user(), state);
   }
 
-  private final class Check {
-    private final Object request;
+  private final class Check<Q> {
+    private final Call<Q, ?> call;
+    private final Q request;
+    private final Work work;
     private final StreamAccess stream;
     private final OpenCall reply;
     private final Runnable execution;
-    private final Context call = Context.current();
-    private final Credentials credentials = CredentialsMetadata.current();
-    private final Optional<KeyspaceBinding> binding = CallScope.current().binding();
-    private final String selected = KeyspaceSelector.selected();
+    private final Identity identity;
+    private final Optional<KeyspaceBinding> binding;
+    private final boolean needsAnyPermission;
     private final Access needed;
 
     /// Whether the users were read linearizably for this request, so that it can be refused.
     private boolean isFinal;
 
-    Check(Object request, StreamAccess stream, OpenCall reply, Runnable execution) {
+    Check(
+        Call<Q, ?> call,
+        Q request,
+        Work work,
+        StreamAccess stream,
+        OpenCall reply,
+        Runnable execution) {
+      this.call = call;
       this.request = request;
+      this.work = work;
       this.stream = stream;
       this.reply = reply;
       this.execution = execution;
-      this.needed = RequiredAccess.of(request, selected);
+      this.identity = call.head().identity();
+      this.binding = call.scope().binding();
+      Access access = call.method().access().of(request, call.keyspace());
+      this.needsAnyPermission = access instanceof Access.AnyPermission;
+      this.needed = access instanceof Access.AnyPermission(Access also) ? also : access;
     }
 
     void begin() {
@@ -162,63 +173,44 @@ public final class AccessGuard {
       waiting.add(bytes);
       if (waiting.room() < 0 && waiting.bytes() > bytes) { // one request of any size may wait
         waiting.add(-bytes);
-        reply.fail(Errors.withoutEffect(error(Reason.OVERLOADED, request)));
+        reply.fail(Errors.withoutEffect(error(Reason.OVERLOADED)));
         return;
       }
       users.refresh(outcome -> {
         waiting.add(-bytes);
-        call.run(() -> decide(outcome));
+        decide(outcome);
       });
     }
 
     private void decide(Outcome<Authorization> outcome) {
       switch (outcome) {
         case Outcome.Done(var latest, _) -> decideBy(() -> tryWith(latest));
-        case Outcome.Refused<?> _ when RequiredAccess.worksWithoutLeader(request) ->
+        case Outcome.Refused<?> _ when work.effect().worksWithoutLeader() ->
             decideBy(this::tryWithOldUsers);
-        case Outcome.Refused(var reason) ->
-            reply.fail(Errors.withoutEffect(error(reason, request)));
+        case Outcome.Refused(var reason) -> reply.fail(Errors.withoutEffect(error(reason)));
         case Outcome.Unknown(var doubt) -> reply.fail(Errors.withoutEffect(Errors.of(doubt)));
       }
     }
 
     private void decideBy(Supplier<Optional<Status>> attempt) {
-      reply.answerBy(threads, call.wrap(() -> attempt.get().ifPresent(reply::fail)));
+      reply.answerBy(threads, () -> attempt.get().ifPresent(reply::fail));
     }
 
-    private static Status error(Reason reason, Object request) {
-      return switch (request) {
-        case RangeRequest _,
-            WatchRequest _,
-            LeaseGrantRequest _,
-            LeaseRevokeRequest _,
-            LeaseKeepAliveRequest _,
-            LeaseTimeToLiveRequest _,
-            LeaseLeasesRequest _,
-            MemberListRequest _,
-            AlarmRequest _,
-            HashKVRequest _,
-            SnapshotRequest _,
-            AuthUserGetRequest _,
-            AuthUserListRequest _,
-            AuthRoleGetRequest _,
-            AuthRoleListRequest _ ->
-            Errors.ofRepeatable(reason);
-        default -> Errors.of(reason);
-      };
+    private Status error(Reason reason) {
+      return call.method().repeat().apply(request).error(reason);
     }
 
     /// Whether the users that this server knows can allow the request, although they may be
     /// outdated.
     private boolean acceptsOldUsers() {
-      return RequiredAccess.acceptsOldUsers(request)
+      return work.effect().isLocal()
           || (needed instanceof Access.Renewal && stream.caller().isPresent())
-          || (users.isCutOff() && RequiredAccess.worksWithoutLeader(request));
+          || (users.isCutOff() && work.effect().worksWithoutLeader());
     }
 
     private Optional<Status> tryWithOldUsers() {
       Authorization known = users.latest();
-      if (RequiredAccess.isLasting(request)) {
+      if (work.effect() == Effect.FOLLOW) {
         users.endUnlessConfirmed(known.state(), stream.end());
       }
       return tryWith(known);
@@ -229,7 +221,7 @@ public final class AccessGuard {
     private Optional<Status> tryWith(Authorization authorization) {
       AuthState state = authorization.state();
       if (!state.enabled()
-          && credentials instanceof Credentials.CommonName(String name)
+          && identity.credentials() instanceof Credentials.CommonName(String name)
           && !binding.equals(state.binding(name))) {
         return Optional.of(Errors.withoutEffect(BINDING_CHANGED));
       }
@@ -271,15 +263,16 @@ public final class AccessGuard {
 
     private Optional<Caller> caller(AuthState state) {
       return needed instanceof Access.Renewal
-          ? stream.caller().or(() -> logins.renewer(credentials, state))
-          : logins.caller(credentials, state);
+          ? stream.caller().or(() -> identity.renewer(state))
+          : identity.caller(state);
     }
 
     private List<AttachedKeys> attachedKeys() {
       return switch (needed) {
         case Access.Keys keys -> keys.attached();
         case Access.Renewal(AttachedKeys keys) -> List.of(keys);
-        case Access.General _, Access.TheUser _, Access.UserWithRole _ -> List.of();
+        case Access.General _, Access.AnyPermission _, Access.TheUser _, Access.UserWithRole _ ->
+            List.of();
       };
     }
 
@@ -288,8 +281,7 @@ public final class AccessGuard {
         return Optional.of(Errors.withoutEffect(BINDING_CHANGED));
       }
       UserRights rights = authorization.rights(caller.user());
-      if (RequiredAccess.needsAnyPermission(request, selected)
-          && !rights.hasPermissionIn(selected)) {
+      if (needsAnyPermission && !rights.hasPermissionIn(call.keyspace())) {
         return Optional.of(Errors.PERMISSION_DENIED);
       }
       return switch (needed) {
@@ -299,8 +291,8 @@ public final class AccessGuard {
               case TENANT ->
                   binding.isPresent() ? Optional.empty() : unlessRoot(caller, authorization);
               case ROOT -> unlessRoot(caller, authorization);
-              case NOBODY -> Optional.of(Errors.PERMISSION_DENIED);
             };
+        case Access.AnyPermission _ -> Optional.of(Errors.PERMISSION_DENIED); // never nested
         case Access.TheUser(var name) ->
             name.equals(caller.user()) ? Optional.empty() : unlessRoot(caller, authorization);
         case Access.UserWithRole(var role) ->
@@ -341,13 +333,10 @@ public final class AccessGuard {
         return;
       }
       AttachedKeys next = leases.next();
-      Runnable checkOthers =
-          () -> reply.answerBy(threads, call.wrap(() -> checkAttached(leases, rights)));
-      if (request instanceof CommitRequest && keyspaces.findPlaced(next.keyspace()).isPresent()) {
-        call.run(() ->
-            remoteLeases
-                .orElseThrow()
-                .run(next.keyspace(), next.lease().orElseThrow(), reply, checkOthers));
+      Runnable checkOthers = () -> reply.answerBy(threads, () -> checkAttached(leases, rights));
+      if (!work.parts().isEmpty() && keyspaces.findPlaced(next.keyspace()).isPresent()) {
+        CallHead head = call.head().inKeyspace(next.keyspace());
+        remoteLeases.orElseThrow().run(head, next.lease().orElseThrow(), reply, checkOthers);
         return;
       }
       findKeyspace(

@@ -1,28 +1,27 @@
 package io.quorate.server.guard;
 
-import io.grpc.Context;
 import io.grpc.Status;
+import io.quorate.server.call.StreamCall;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 
 /// Checks each request of a stream before it is executed.
 ///
 /// A check may have to wait. No further request comes before [#request] has asked for it, but the
 /// end of the requests may come, and is passed on after the request.
 final class GuardedRequests<Q> implements Requests<Q> {
+  private final StreamCall<Q, ?> call;
   private final Requests<Q> target;
   private final AccessGuard guard;
   private final StreamAccess access;
-
-  /// With the credentials, which belong to the whole call.
-  private final Context call = Context.current();
 
   /// The number of requests that are not passed on yet.
   private int pending;
 
   private boolean hasEnded;
 
-  GuardedRequests(Requests<Q> target, AccessGuard guard) {
+  GuardedRequests(StreamCall<Q, ?> call, Requests<Q> target, AccessGuard guard) {
+    this.call = call;
     this.target = target;
     this.guard = guard;
     this.access = new StreamAccess(target::fail);
@@ -34,8 +33,8 @@ final class GuardedRequests<Q> implements Requests<Q> {
       pending++;
     }
     OpenCall refusal = reason -> pass(() -> target.refuse(request, reason, next));
-    call.run(() ->
-        guard.check(request, access, refusal, () -> pass(() -> target.request(request, next))));
+    call.head().identity().forget();
+    guard.check(call, request, access, refusal, () -> pass(() -> target.request(request, next)));
   }
 
   private void pass(Runnable request) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 ///
 /// A stream goes on while tokens expire and users change, and clients do not replace its token. As
 /// in etcd, they can go on renewing leases. Otherwise they would lose their locks.
-public final class StreamAccess {
+final class StreamAccess {
   private static final Status USERS_CHANGED =
       Status.UNAVAILABLE.withDescription(
           "quorate: the users have changed while this member was without a leader; try again");
@@ -19,7 +19,7 @@ public final class StreamAccess {
   private final Runnable end;
 
   /// @param fail ends the stream with an error
-  public StreamAccess(Consumer<Status> fail) {
+  StreamAccess(Consumer<Status> fail) {
     this.end = () -> fail.accept(USERS_CHANGED);
   }
 

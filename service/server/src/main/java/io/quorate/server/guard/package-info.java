@@ -1,4 +1,3 @@
 /// Decides whether a request may be executed: by the rights of its user
-/// ([io.quorate.server.guard.AccessGuard]), the active alarms, and whether this server is a
-/// learner. [io.quorate.server.guard.MethodGuard] adds all checks to a method.
+/// ([io.quorate.server.guard.AccessGuard]), and by the active alarms.
 package io.quorate.server.guard;

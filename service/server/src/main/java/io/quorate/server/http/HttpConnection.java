@@ -27,7 +27,7 @@ import io.quorate.grpc.LongAnswer;
 import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.ClientCertificate;
-import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.call.KeyspaceSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -4,29 +4,29 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
-import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
-import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.ErrorText;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.CallMetadata;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.InvalidMetadataException;
+import io.quorate.server.call.StreamCall;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.CredentialsMetadata;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.ApiMethod;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.PartEncoder;
 import io.quorate.server.rpc.QueueKeys;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestParser;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Requests;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -35,21 +35,17 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the API as JSON over HTTP for clients without gRPC. It uses etcd's paths and errors,
 /// and the JSON mapping of protocol buffers with the field names of the `.proto` files.
 /// `Content-Type` is ignored. As in gRPC metadata, a header selects the keyspace.
 ///
-/// One generic handler serves all methods. Methods of new services are found by their names in
-/// [ApiPaths].
+/// One generic handler serves all methods that have [paths][ApiMethod#paths].
 public final class JsonGateway {
 
   private static final JsonFormat.Printer PRINTER =
@@ -84,51 +80,36 @@ public final class JsonGateway {
           "CommonName of client sending a request against gateway will be ignored and not used as"
               + " expected\n");
 
-  private final Map<String, ApiMethod> methods;
+  private final Api api;
   private final JsonTasks tasks;
   private final BooleanSupplier requiresUsers;
-  private final Supplier<Context> withBinding;
 
-  /// @param methods the methods to provide
   /// @param workers convert JSON
   /// @param messageBytesMax the length of the longest request
   /// @param requiresUsers whether clients must log in
-  /// @param withBinding adds the binding of the caller to the current context
   public JsonGateway(
-      List<ApiMethod> methods,
-      WorkerThreads workers,
-      int messageBytesMax,
-      BooleanSupplier requiresUsers,
-      Supplier<Context> withBinding) {
-    this.methods =
-        methods.stream()
-            .collect(
-                Collectors.toMap(
-                    method -> method.method().getFullMethodName(), Function.identity()));
+      Api api, WorkerThreads workers, int messageBytesMax, BooleanSupplier requiresUsers) {
+    this.api = api;
     this.tasks = new JsonTasks(workers, (long) ANSWER_FACTOR * messageBytesMax);
     this.requiresUsers = requiresUsers;
-    this.withBinding = withBinding;
   }
 
-  /// Creates a page for each of etcd's paths.
+  /// Creates a page for each path of each method.
   public List<Page> pages() {
     List<Page> pages = new ArrayList<>();
-    ApiPaths.METHODS.forEach((path, name) -> {
-      ApiMethod method = methods.get(name);
-      RequestHandler handler =
-          method == null
-              ? (_, reply) ->
-                  fail(Status.UNIMPLEMENTED.withDescription("Method not found: " + name), reply)
-              : handler(method);
-      boolean takesStreams = method instanceof StreamMethod<?, ?>;
-      PREFIXES.forEach(
-          prefix -> pages.add(new Page(prefix + path, HttpMethod.POST, takesStreams, handler)));
-    });
+    for (ApiMethod<?, ?> method : api.methods()) {
+      RequestHandler handler = handler(method);
+      boolean takesStreams = method.handler() instanceof Handler.Streaming<?, ?>;
+      for (String path : method.paths()) {
+        PREFIXES.forEach(
+            prefix -> pages.add(new Page(prefix + path, HttpMethod.POST, takesStreams, handler)));
+      }
+    }
     return pages;
   }
 
-  private RequestHandler handler(ApiMethod method) {
-    Message prototype = RequestParser.prototype(method.method());
+  private <Q, A> RequestHandler handler(ApiMethod<Q, A> method) {
+    Message prototype = RequestParser.prototype(method.descriptor());
     return (request, reply) -> {
       if (request.certificate().isPresent() && requiresUsers.getAsBoolean()) {
         reply.accept(NAMED_BY_CERTIFICATE);
@@ -138,9 +119,15 @@ public final class JsonGateway {
           request.body(),
           status -> fail(status, reply),
           () -> {
-            switch (method) {
-              case UnaryMethod<?, ?> unary -> call(unary, prototype, request, reply);
-              case StreamMethod<?, ?> stream -> call(stream, prototype, request, reply);
+            try {
+              CallHead head = head(method, request, reply);
+              switch (method.handler()) {
+                case Handler.Unary<Q, A> _ -> call(method, head, prototype, request, reply);
+                case Handler.Streaming<Q, A> stream ->
+                    open(method, head, stream.message(), request, reply);
+              }
+            } catch (InvalidMetadataException e) {
+              fail(e.status(), reply);
             }
           });
     };
@@ -165,7 +152,7 @@ public final class JsonGateway {
   }
 
   private <Q, A> void call(
-      UnaryMethod<Q, A> method, Message prototype, Request request, Responder reply) {
+      ApiMethod<Q, A> method, CallHead head, Message prototype, Request request, Responder reply) {
     if (!claim(elementBytes(request.body()), reply)) {
       return;
     }
@@ -179,7 +166,7 @@ public final class JsonGateway {
     @SuppressWarnings("unchecked") // the prototype has the type of the request
     Q message = (Q) builder.build();
     if (claim(QueueKeys.bytesFor(message), reply)) {
-      context(request, reply).run(() -> method.handler().accept(message, replyTo(reply)));
+      api.begin(new UnaryCall<>(method, head, message, replyTo(reply)));
     }
   }
 
@@ -192,32 +179,29 @@ public final class JsonGateway {
     return hasRoom;
   }
 
-  private Context context(Request request, Responder reply) {
-    Context context =
-        request.keyspace().isEmpty()
-            ? Context.current()
-            : KeyspaceSelector.context(request.keyspace());
-    context = ClientAddress.context(context, reply.clientAddress());
-    if (request.address().isPresent()) {
-      context = CallScope.ofAddress(request.address().get()).context(context);
+  private CallHead head(ApiMethod<?, ?> method, Request request, Responder reply)
+      throws InvalidMetadataException {
+    Metadata headers = new Metadata();
+    if (!request.keyspace().isEmpty()) {
+      headers.put(CallMetadata.KEYSPACE, request.keyspace());
     }
     if (!request.authorization().isEmpty()) {
-      context = CredentialsMetadata.context(context, request.authorization());
-    } else if (request.certificate().isPresent()) {
-      context = CredentialsMetadata.context(context, request.certificate().get());
+      headers.put(CallMetadata.AUTHORIZATION, request.authorization());
     }
-    Context outer = context.attach();
-    try {
-      return withBinding.get();
-    } finally {
-      context.detach(outer);
-    }
+    return api.head(
+        new Api.Connection(reply.clientAddress(), request.certificate(), request.address()),
+        new CallMetadata(method, headers));
   }
 
   /// Executes all requests in the body, one after the other, and streams the answers. The client
   /// may still be writing the body.
-  private <Q, A> void call(
-      StreamMethod<Q, A> method, Message prototype, Request request, Responder reply) {
+  private <Q, A> void open(
+      ApiMethod<Q, A> method,
+      CallHead head,
+      Function<A, Message> message,
+      Request request,
+      Responder reply) {
+    Message prototype = RequestParser.prototype(method.descriptor());
     Queue<Q> requests;
     try {
       requests = StreamedRequests.requests(request.body(), prototype);
@@ -225,13 +209,12 @@ public final class JsonGateway {
       fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), reply);
       return;
     }
-    context(request, reply)
-        .run(() -> {
-          JsonStream<A> answers = new JsonStream<>(reply, method.message());
-          Requests<Q> call = method.call().apply(answers);
-          answers.begin(call);
-          new StreamedRequests<>(call, prototype, reply, tasks).begin(requests, request.body());
-        });
+    JsonStream<A> answers = new JsonStream<>(reply, message);
+    StreamCall<Q, A> call = new StreamCall<>(method, head, answers);
+    api.begin(call);
+    answers.begin(call.requests());
+    new StreamedRequests<>(call.requests(), prototype, reply, tasks)
+        .begin(requests, request.body());
   }
 
   private <A> Reply<A> replyTo(Responder reply) {

@@ -5,7 +5,7 @@ import io.grpc.Status;
 import io.quorate.bytes.Bytes;
 import io.quorate.server.http.JsonReader.MalformedJsonException;
 import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;

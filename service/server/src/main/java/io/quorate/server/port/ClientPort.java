@@ -11,7 +11,6 @@ import io.quorate.grpc.GrpcMethods;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.http.HttpConnections;
 import io.quorate.server.http.HttpLimits;
-import io.quorate.server.metadata.CredentialsMetadata;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.RequestLimits;
@@ -79,7 +78,7 @@ public final class ClientPort implements ServerPort {
             methods,
             limits,
             calls,
-            CredentialsMetadata::attributes,
+            GrpcTransport::attributesOf,
             listener.tls().isPresent(),
             http::takeStream);
     ServerBootstrap server =

@@ -1,11 +1,10 @@
 package io.quorate.server.port;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.grpc.GrpcMethods;
 import io.quorate.memory.Account;
+import io.quorate.memory.Share;
 import io.quorate.net.HostPort;
 import io.quorate.net.Transport;
 import io.quorate.server.flags.Addresses;
@@ -18,9 +17,9 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
-import io.quorate.server.metadata.AddressKeyspace;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
+import io.quorate.server.rpc.RequestParser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -78,26 +77,22 @@ public final class ServerPorts implements AutoCloseable {
   /// addresses for HTTP.
   ///
   /// @throws IOException if a port cannot listen on its address
-  public void openForClients(
-      CallCounts calls,
-      List<ServerServiceDefinition> services,
-      List<ServerInterceptor> interceptors,
-      List<Page> pages)
+  public void openForClients(CallCounts calls, GrpcTransport grpc, List<Page> pages)
       throws IOException {
     PortCheck.requireKeyspaceNames(options);
     List<ServerUrl> separate = options.addresses().listenHttp();
-    GrpcMethods methods = new GrpcMethods(services, interceptors);
+    RequestParser.Limits parsing =
+        new RequestParser.Limits(bounds.bytes(Share.RESPONSES), bounds.bytes(Share.CLIENTS));
+    GrpcMethods methods = new GrpcMethods(grpc.services(Optional.empty(), parsing));
     PageRouter router = new PageRouter(separate.isEmpty() ? pages : List.of());
     for (ServerUrl url : options.addresses().listenClients()) {
       openWithGrpc(url, calls, methods, router);
     }
     for (Addresses.OfKeyspace address : options.addresses().listenKeyspaces()) {
-      List<ServerInterceptor> selecting = new ArrayList<>(interceptors);
-      selecting.add(new AddressKeyspace(address.keyspace()));
       openWithGrpc(
           address.url(),
           calls,
-          new GrpcMethods(services, selecting),
+          new GrpcMethods(grpc.services(Optional.of(address.keyspace()), parsing)),
           new PageRouter(pages, address.keyspace()));
     }
     for (ServerUrl url : separate) {
@@ -165,7 +160,7 @@ public final class ServerPorts implements AutoCloseable {
         loops,
         ClientPort.limits(options, bounds),
         new CallCounts(List.of()),
-        new GrpcMethods(List.of(), List.of()),
+        new GrpcMethods(List.of()),
         connections(new PageRouter(pages)));
   }
 

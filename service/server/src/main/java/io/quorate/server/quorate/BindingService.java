@@ -1,32 +1,58 @@
 package io.quorate.server.quorate;
 
+import static io.quorate.server.audit.AdministrationFields.keyspace;
+import static io.quorate.server.audit.AdministrationFields.user;
+
 import io.grpc.Status;
 import io.quorate.api.keyspace.BindUserRequest;
 import io.quorate.api.keyspace.BindUserResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListBindingsRequest;
 import io.quorate.api.keyspace.ListBindingsResponse;
+import io.quorate.server.auth.Access.General;
 import io.quorate.server.auth.AuthAnswer;
 import io.quorate.server.auth.AuthCommand;
 import io.quorate.server.auth.AuthErrors;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import java.util.List;
 import java.util.Optional;
 
 /// The calls of Quorate's `Keyspaces` service that bind users to keyspaces.
 public record BindingService(HostedKeyspaces keyspaces, ClusterState state, AuthStore users) {
-  public List<UnaryMethod<?, ?>> methods() {
+  public List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(KeyspacesGrpc.getBindUserMethod(), this::bind),
-        new UnaryMethod<>(KeyspacesGrpc.getListBindingsMethod(), this::list));
+        new ApiMethod<>(
+            KeyspacesGrpc.getBindUserMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration(
+                (bind, _) -> user(bind.getUser()).withAll(keyspace(bind.getKeyspace()))),
+            List.of(),
+            Handler.atMember(this::bind)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getListBindingsMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.atMember(this::list)));
   }
 
   private void bind(BindUserRequest request, Reply<BindUserResponse> reply) {

@@ -5,6 +5,15 @@ import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.protocol.NodeId;
+import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.ForcedChanges;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -12,9 +21,7 @@ import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,8 +41,20 @@ public final class ForcedRemovalService {
     this.forced = forced;
   }
 
-  public List<UnaryMethod<?, ?>> methods() {
-    return List.of(new UnaryMethod<>(KeyspacesGrpc.getForceRemovalMethod(), this::force));
+  public List<ApiMethod<?, ?>> methods() {
+    return List.of(
+        new ApiMethod<>(
+            KeyspacesGrpc.getForceRemovalMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((force, _) ->
+                force.hasMember()
+                    ? AdministrationFields.member(force.getMember())
+                    : AdministrationFields.keyspace(force.getKeyspace())),
+            List.of(),
+            Handler.atMember(this::force)));
   }
 
   private void force(ForceRemovalRequest request, Reply<ForceRemovalResponse> reply) {

@@ -15,6 +15,17 @@ import io.quorate.api.keyspace.UpdateKeyspaceResponse;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.protocol.EngineName;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceAnswer;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -25,14 +36,11 @@ import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.keyspace.hosting.KeyspaceChanges;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.transaction.Participants;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,12 +71,45 @@ public final class KeyspaceService {
     this.engine = engine;
   }
 
-  public List<UnaryMethod<?, ?>> methods() {
+  public List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(KeyspacesGrpc.getCreateMethod(), this::create),
-        new UnaryMethod<>(KeyspacesGrpc.getUpdateMethod(), this::update),
-        new UnaryMethod<>(KeyspacesGrpc.getListMethod(), this::list),
-        new UnaryMethod<>(KeyspacesGrpc.getDropMethod(), this::drop));
+        new ApiMethod<>(
+            KeyspacesGrpc.getCreateMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((create, _) -> AdministrationFields.settings(create)),
+            List.of(),
+            Handler.atMember(this::create)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getUpdateMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((update, _) -> AdministrationFields.settings(update)),
+            List.of(),
+            Handler.atMember(this::update)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getListMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.atMember(this::list)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getDropMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((drop, _) ->
+                AdministrationFields.keyspace(drop.getName()).with("force", drop.getForce())),
+            List.of(),
+            Handler.atMember(this::drop)));
   }
 
   private void create(CreateKeyspaceRequest message, Reply<CreateKeyspaceResponse> reply) {
@@ -230,8 +271,8 @@ public final class KeyspaceService {
     }
   }
 
-  private void list(ListKeyspacesRequest message, Reply<ListKeyspacesResponse> reply) {
-    CallScope scope = CallScope.current();
+  private void list(ListKeyspacesRequest message, UnaryCall<?, ListKeyspacesResponse> reply) {
+    CallScope scope = reply.scope();
     keyspaces
         .changes()
         .list(outcome ->

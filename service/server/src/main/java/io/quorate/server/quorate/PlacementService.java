@@ -9,6 +9,17 @@ import io.quorate.api.keyspace.PlacementPolicy;
 import io.quorate.api.keyspace.PlacementRequest;
 import io.quorate.api.keyspace.PlacementResponse;
 import io.quorate.protocol.NodeId;
+import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
@@ -18,11 +29,9 @@ import io.quorate.server.cluster.PlacementSettings;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.placement.MemberPoll;
 import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -44,13 +53,32 @@ public final class PlacementService {
     this.poll = poll;
   }
 
-  public List<UnaryMethod<?, ?>> methods() {
+  public List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(KeyspacesGrpc.getConfigurePlacementMethod(), this::configure),
-        new UnaryMethod<>(KeyspacesGrpc.getPlacementMethod(), this::show));
+        new ApiMethod<>(
+            KeyspacesGrpc.getConfigurePlacementMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (configure, _) ->
+                (configure.getPolicy().getSerializedSize() == 0 ? Effect.REPORT : Effect.ADMINISTER)
+                    .work(),
+            _ -> Repeat.NEVER,
+            Audit.administration(
+                (configure, _) -> AdministrationFields.settings(configure.getPolicy())),
+            List.of(),
+            Handler.atMember(this::configure)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getPlacementMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (placement, _) -> Effect.LOCAL_REPORT.in(placement.getKeyspace()),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.with(Handler.atMember(this::show), Trait.AT_LEARNERS)));
   }
 
-  private void show(PlacementRequest request, Reply<PlacementResponse> reply) {
+  private void show(PlacementRequest request, UnaryCall<?, PlacementResponse> reply) {
     if (request.getOnlyIfUsed()
         && !state.usesPlacement()
         && state.catalogue().entries().stream().noneMatch(KeyspaceEntry::isRestoring)) {
@@ -61,7 +89,7 @@ public final class PlacementService {
       reply.fail(SettingChecks.UNSUPPORTED);
       return;
     }
-    String name = request.getKeyspace();
+    String name = reply.scope().isConfined() ? reply.scope().keyspace() : request.getKeyspace();
     poll.ask(report -> {
       PlacementResponse.Builder response =
           PlacementResponse.newBuilder().setPolicy(message(state.placementSettings()));

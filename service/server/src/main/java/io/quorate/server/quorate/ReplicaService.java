@@ -13,20 +13,27 @@ import io.quorate.runtime.ReplicaStatus;
 import io.quorate.runtime.Staleness;
 import io.quorate.runtime.peer.MemberVersion;
 import io.quorate.runtime.version.ClusterVersion;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.server.keyspace.status.GroupHealthSummary;
-import io.quorate.server.metadata.CallScope;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.store.FileHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -53,19 +60,28 @@ public final class ReplicaService {
   }
 
   /// The methods of the service, each executed for the selected keyspace.
-  public static List<UnaryMethod<?, ?>> methods(
+  public static List<ApiMethod<?, ?>> methods(
       KeyspaceSelector selector,
       ReplicaSettings settings,
       Supplier<GroupHealthSummary> groups,
       LongSupplier diskBytes,
       Executor threads) {
-    Function<Keyspace, ReplicaService> of =
-        keyspace -> new ReplicaService(keyspace, settings, groups, diskBytes, threads);
-    return List.of(selector.method(ReplicaGrpc.getDescribeMethod(), of, ReplicaService::describe));
+    BiFunction<Keyspace, CallHead, ReplicaService> of =
+        (keyspace, _) -> new ReplicaService(keyspace, settings, groups, diskBytes, threads);
+    return List.of(
+        new ApiMethod<>(
+            ReplicaGrpc.getDescribeMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (_, _) -> Effect.LOCAL_REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.with(selector.atReplica(of, ReplicaService::describe), Trait.AT_LEARNERS)));
   }
 
-  private void describe(DescribeRequest request, Reply<DescribeResponse> reply) {
-    boolean isConfined = CallScope.current().isConfined();
+  private void describe(DescribeRequest request, UnaryCall<?, DescribeResponse> reply) {
+    boolean isConfined = reply.scope().isConfined();
     keyspace
         .requests()
         .readStaleness(

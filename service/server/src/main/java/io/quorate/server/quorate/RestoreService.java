@@ -12,22 +12,31 @@ import io.quorate.kv.KeyValue;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.KvResult;
 import io.quorate.runtime.Outcome;
+import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.auth.Access.General;
 import io.quorate.server.backup.KeyspaceUpload;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.TimelineCommand;
+import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestMapper;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.transaction.Participant;
 import io.quorate.transaction.Participants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The methods of the `Keyspaces` service that load a backup into a running cluster. The keys go
 /// through the log of a new group, which no client can use before it has all of them.
@@ -42,10 +51,32 @@ public final class RestoreService {
     this.state = state;
   }
 
-  public List<UnaryMethod<?, ?>> methods() {
+  public List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(KeyspacesGrpc.getBeginRestoreMethod(), this::begin),
-        new UnaryMethod<>(KeyspacesGrpc.getContinueRestoreMethod(), this::addPart));
+        new ApiMethod<>(
+            KeyspacesGrpc.getBeginRestoreMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((begin, _) ->
+                AdministrationFields.keyspace(begin.getName()).with("replace", begin.getReplace())),
+            List.of(),
+            Handler.atMember(this::begin)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getContinueRestoreMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            new Audit.Changes<>(
+                Topic.ADMINISTRATION,
+                (part, _, _) ->
+                    part.getLast()
+                        ? Stream.of(AdministrationFields.keyspace(part.getName()))
+                        : Stream.empty()),
+            List.of(),
+            Handler.atMember(this::addPart)));
   }
 
   private void begin(BeginRestoreRequest request, Reply<BeginRestoreResponse> reply) {

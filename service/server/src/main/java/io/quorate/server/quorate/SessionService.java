@@ -15,24 +15,37 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.plan.RequestCheck;
 import io.quorate.runtime.Outcome.Reason;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.auth.Identity;
 import io.quorate.server.auth.NumberCipher;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Handler.Trait;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.Work;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.ClientWrite;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.keyspace.request.SessionIds;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.KvReply;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestLimits;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Quorate's `Session` service: writes that clients can safely retry, because each is executed at
 /// most once.
@@ -48,18 +61,20 @@ public final class SessionService {
 
   private final Keyspace keyspace;
   private final SessionIds newIds;
-  private final Supplier<NumberCipher> ids;
+  private final NumberCipher ids;
   private final RequestLimits limits;
   private final WorkerThreads workers;
-  private final ReadOptions options = ReadOptions.current();
+  private final ReadOptions options;
 
   private SessionService(
       Keyspace keyspace,
+      CallHead call,
       SessionIds newIds,
-      Supplier<NumberCipher> ids,
+      NumberCipher ids,
       RequestLimits limits,
       WorkerThreads workers) {
     this.keyspace = keyspace;
+    this.options = call.read();
     this.newIds = newIds;
     this.ids = ids;
     this.limits = limits;
@@ -69,25 +84,54 @@ public final class SessionService {
   /// The methods of the service, each executed in the selected keyspace, to which the session
   /// belongs.
   ///
-  /// @param ids converts the ids for the user of the current call
-  public static List<UnaryMethod<?, ?>> methods(
+  /// @param ids converts the ids for a user
+  public static List<ApiMethod<?, ?>> methods(
       KeyspaceSelector selector,
       SessionIds newIds,
-      Supplier<NumberCipher> ids,
+      Function<Identity, NumberCipher> ids,
       RequestLimits limits,
       WorkerThreads workers) {
-    Function<Keyspace, SessionService> of =
-        keyspace -> new SessionService(keyspace, newIds, ids, limits, workers);
+    BiFunction<Keyspace, CallHead, SessionService> of =
+        (keyspace, call) ->
+            new SessionService(keyspace, call, newIds, ids.apply(call.identity()), limits, workers);
     return List.of(
-        selector.method(SessionGrpc.getOpenMethod(), of, SessionService::open),
-        selector.method(
-            SessionGrpc.getExecuteMethod(), ExecuteRequest::getGroup, of, SessionService::execute),
-        selector.method(
-            SessionGrpc.getCloseMethod(), CloseRequest::getGroup, of, SessionService::close));
+        new ApiMethod<>(
+            SessionGrpc.getOpenMethod(),
+            Reach.KEYSPACE,
+            (_, keyspace) -> RequiredAccess.someKeyAnd(General.ANY_USER, keyspace),
+            (_, _) -> Effect.OPEN_SESSION.work(),
+            _ -> Repeat.NEVER,
+            Audit.never(),
+            List.of(),
+            selector.atReplica(of, SessionService::open)),
+        new ApiMethod<>(
+            SessionGrpc.getExecuteMethod(),
+            Reach.KEYSPACE,
+            (execute, keyspace) -> RequiredAccess.operation(execute.getCommand(), keyspace),
+            (execute, _) ->
+                execute.getEnd()
+                    ? Effect.ADMINISTER.on(RequestKeys.of(execute.getCommand()))
+                    : Work.ofOperation(execute.getCommand()),
+            _ -> Repeat.NEVER,
+            Audit.keys((execute, keyspace, done) ->
+                WriteFields.operation(
+                    execute.getCommand(), keyspace, done == null ? null : done.getResult())),
+            List.of(),
+            Handler.with(
+                selector.atReplica(ExecuteRequest::getGroup, of, SessionService::execute),
+                Trait.SESSION_OPTIONS)),
+        new ApiMethod<>(
+            SessionGrpc.getCloseMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> General.ANY_USER,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.never(),
+            List.of(),
+            selector.atReplica(CloseRequest::getGroup, of, SessionService::close)));
   }
 
   private void open(OpenRequest message, Reply<OpenResponse> reply) {
-    NumberCipher cipher = ids.get();
     newIds.openCommand(command -> {
       if (command.isEmpty()) {
         reply.fail(Errors.of(Reason.NO_LEADER));
@@ -102,7 +146,7 @@ public final class SessionService {
                   reply.answer(
                       OpenResponse.newBuilder()
                           .setHeader(keyspace.header())
-                          .setSession(cipher.encrypt(session))
+                          .setSession(ids.encrypt(session))
                           .setGroup(keyspace.entry().group())
                           .build()));
     });
@@ -147,7 +191,7 @@ public final class SessionService {
 
   private <C extends Command & KvOperation> void submit(
       ExecuteRequest message, C command, Reply<ExecuteResponse> reply) {
-    long session = ids.get().decrypt(message.getSession());
+    long session = ids.decrypt(message.getSession());
     ClientWrite write =
         new ClientWrite(
             keyspace,
@@ -172,7 +216,7 @@ public final class SessionService {
     keyspace
         .requests()
         .closeSession(
-            ids.get().decrypt(message.getSession()),
+            ids.decrypt(message.getSession()),
             reply,
             () -> reply.answer(CloseResponse.newBuilder().setHeader(keyspace.header()).build()));
   }

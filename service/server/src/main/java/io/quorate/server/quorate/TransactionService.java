@@ -26,12 +26,23 @@ import io.quorate.kv.state.ResponseSize;
 import io.quorate.protocol.NodeId;
 import io.quorate.protocol.commit.CommitOutcome;
 import io.quorate.protocol.commit.decisionlog.DecisionLogAnswer;
+import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.audit.WriteFields;
+import io.quorate.server.auth.Access.General;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.UnaryCall;
+import io.quorate.server.call.Work;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.rpc.Errors;
-import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.transaction.Coordinator;
 import io.quorate.transaction.Inspection;
 import io.quorate.transaction.ReadAgainResult;
@@ -66,17 +77,51 @@ public final class TransactionService {
     this.answers = answers;
   }
 
-  public List<UnaryMethod<?, ?>> methods() {
+  public List<ApiMethod<?, ?>> methods() {
     return List.of(
-        new UnaryMethod<>(TransactionsGrpc.getCommitMethod(), this::commit),
-        new UnaryMethod<>(TransactionsGrpc.getReadAgainMethod(), this::readAgain),
-        new UnaryMethod<>(TransactionsGrpc.getListMethod(), this::list),
-        new UnaryMethod<>(TransactionsGrpc.getResolveMethod(), this::resolve));
+        new ApiMethod<>(
+            TransactionsGrpc.getCommitMethod(),
+            Reach.KEYSPACE,
+            (commit, keyspace) -> RequiredAccess.parts(commit.getPartsList(), keyspace),
+            (commit, _) -> Work.ofParts(commit.getPartsList()),
+            _ -> Repeat.NEVER,
+            Audit.keys((commit, _, _) -> WriteFields.parts(commit.getPartsList())),
+            List.of(),
+            Handler.atMember(this::commit)),
+        new ApiMethod<>(
+            TransactionsGrpc.getReadAgainMethod(),
+            Reach.KEYSPACE,
+            (read, keyspace) -> RequiredAccess.parts(read.getPartsList(), keyspace),
+            (read, _) -> Work.ofParts(read.getPartsList()),
+            _ -> Repeat.NEVER,
+            Audit.never(),
+            List.of(),
+            Handler.atMember(this::readAgain)),
+        new ApiMethod<>(
+            TransactionsGrpc.getListMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.atMember(this::list)),
+        new ApiMethod<>(
+            TransactionsGrpc.getResolveMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((resolve, _) ->
+                AdministrationFields.transaction(resolve.getId())
+                    .with("outcome", resolve.getOutcome())),
+            List.of(),
+            Handler.atMember(this::resolve)));
   }
 
   // ---- commits
 
-  private void commit(CommitRequest message, Reply<CommitResponse> reply) {
+  private void commit(CommitRequest message, UnaryCall<?, CommitResponse> reply) {
     AnswerWhen when = message.getWhenApplied() ? AnswerWhen.APPLIED : AnswerWhen.DECIDED;
     transaction(message.getPartsList(), when, reply)
         .ifPresent(transaction -> {
@@ -92,7 +137,7 @@ public final class TransactionService {
   /// Converts the parts of a transaction. If they are invalid, answers the call with an error and
   /// returns empty.
   private static Optional<Transaction> transaction(
-      List<Part> messages, AnswerWhen when, OpenCall reply) {
+      List<Part> messages, AnswerWhen when, Call<?, ?> reply) {
     SortedMap<String, TransactionPart> parts = new TreeMap<>();
     SortedMap<String, NodeId> readIn = new TreeMap<>();
     SortedMap<String, Long> histories = new TreeMap<>();
@@ -109,8 +154,9 @@ public final class TransactionService {
         reply.fail(invalid("more than one part for keyspace " + part.getKeyspace()));
         return Optional.empty();
       }
-      if (part.getGroup() != 0) {
-        readIn.put(part.getKeyspace(), new NodeId(part.getGroup()));
+      long group = reply.scope().group(part.getGroup());
+      if (group != 0) {
+        readIn.put(part.getKeyspace(), new NodeId(group));
       }
       if (part.getHistory() != 0) {
         histories.put(part.getKeyspace(), part.getHistory());
@@ -187,7 +233,7 @@ public final class TransactionService {
 
   // ---- reading again after an abort
 
-  private void readAgain(ReadAgainRequest message, Reply<ReadAgainResponse> reply) {
+  private void readAgain(ReadAgainRequest message, UnaryCall<?, ReadAgainResponse> reply) {
     transaction(message.getPartsList(), AnswerWhen.DECIDED, reply)
         .ifPresent(aborted ->
             coordinator.readAgain(

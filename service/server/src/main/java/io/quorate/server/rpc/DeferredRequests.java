@@ -1,14 +1,13 @@
 package io.quorate.server.rpc;
 
 import io.grpc.Status;
-import io.quorate.server.rpc.StreamMethod.Requests;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back the requests of a call until it is known who executes them.
-public final class DeferredRequests<Q> implements Requests<Q> {
+public class DeferredRequests<Q> implements Requests<Q> {
   private final Queue<Consumer<Requests<Q>>> waiting = new ArrayDeque<>();
   private volatile @Nullable Requests<Q> target;
 

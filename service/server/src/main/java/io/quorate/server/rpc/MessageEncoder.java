@@ -12,7 +12,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a long response as one message of gRPC, with the same bytes as if it had been built.
-final class MessageEncoder implements PartEncoder {
+public final class MessageEncoder implements PartEncoder {
   /// No response has field 15, so clients skip it.
   private static final byte PADDING_TAG = 15 << 3 | 2;
 

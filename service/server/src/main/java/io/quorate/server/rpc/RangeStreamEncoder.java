@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes each part of a response to `RangeStream` as a message of its own. Only the last one has
 /// the header, `more` and `count`.
-final class RangeStreamEncoder implements PartEncoder {
+public final class RangeStreamEncoder implements PartEncoder {
   private RangeResponse.Builder part = RangeResponse.newBuilder();
 
   @Override

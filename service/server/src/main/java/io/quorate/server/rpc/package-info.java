@@ -1,5 +1,5 @@
 /// What all gRPC services of the server have in common, whichever keyspace they use: methods that
-/// are independent of the transport ([io.quorate.server.rpc.ApiMethod]), the answer to a call and
+/// are independent of the transport ([io.quorate.server.call.ApiMethod]), the answer to a call and
 /// its errors ([io.quorate.server.rpc.Reply], [io.quorate.server.rpc.Errors]), the conversion
 /// between messages and the key-value store's types ([io.quorate.server.rpc.RequestMapper],
 /// [io.quorate.server.rpc.ResponseMapper]), and the threads for what takes long

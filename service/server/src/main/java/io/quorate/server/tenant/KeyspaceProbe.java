@@ -8,22 +8,34 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.auth.Access;
+import io.quorate.server.auth.Credentials;
+import io.quorate.server.auth.Identities;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.Step;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.AlarmList.Alarm;
 import io.quorate.server.guard.Alarms;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Tests a read in a keyspace and gets its alarms, for the health pages. The probe is a method, so
 /// that it is forwarded to a replica like any read. It needs no user, and no port offers it.
 ///
-/// @param routed the [#method] for keyspaces on any member
-public record KeyspaceProbe(UnaryMethod<RangeRequest, AlarmResponse> routed) {
+/// @param steps those of a call that this member begins itself
+public record KeyspaceProbe(
+    ApiMethod<RangeRequest, AlarmResponse> method, Identities identities, List<Step> steps) {
   private static final MethodDescriptor<RangeRequest, AlarmResponse> PROBE =
       KVGrpc.getRangeMethod().toBuilder(
               KVGrpc.getRangeMethod().getRequestMarshaller(),
@@ -31,13 +43,10 @@ public record KeyspaceProbe(UnaryMethod<RangeRequest, AlarmResponse> routed) {
           .setFullMethodName("quorate.internal.Health/Probe")
           .build();
 
-  /// The method at a replica.
-  public static UnaryMethod<RangeRequest, AlarmResponse> method(
+  public static ApiMethod<RangeRequest, AlarmResponse> method(
       KeyspaceSelector selector, Alarms alarms) {
-    return selector.method(
-        PROBE,
-        Function.identity(),
-        (keyspace, request, reply) ->
+    Handler<RangeRequest, AlarmResponse> handler =
+        selector.atReplica((keyspace, request, reply) ->
             keyspace
                 .requests()
                 .probe(
@@ -46,6 +55,15 @@ public record KeyspaceProbe(UnaryMethod<RangeRequest, AlarmResponse> routed) {
                         failure.ifPresentOrElse(
                             reason -> reply.fail(Status.UNAVAILABLE.withDescription(reason)),
                             () -> reply.answer(response(alarms.of(keyspace))))));
+    return new ApiMethod<>(
+        PROBE,
+        Reach.KEYSPACE,
+        (_, _) -> Access.General.ANYBODY,
+        (_, _) -> Effect.LOCAL_REPORT.work(),
+        _ -> Repeat.ALWAYS,
+        Audit.never(),
+        List.of(),
+        Handler.with(handler, Handler.Trait.AT_LEARNERS));
   }
 
   private static AlarmResponse response(Set<Alarm> alarms) {
@@ -78,6 +96,7 @@ public record KeyspaceProbe(UnaryMethod<RangeRequest, AlarmResponse> routed) {
             done.accept(Set.of(), Optional.of(String.valueOf(status.getDescription())));
           }
         };
-    KeyspaceSelector.context(keyspace).run(() -> routed.handler().accept(request, reply));
+    CallHead head = CallHead.internal(identities.of(new Credentials.None()), keyspace);
+    new UnaryCall<>(method, head, request, reply).begin(steps);
   }
 }

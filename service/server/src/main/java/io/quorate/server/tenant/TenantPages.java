@@ -3,6 +3,8 @@ package io.quorate.server.tenant;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.auth.Identities;
+import io.quorate.server.call.CallScope;
 import io.quorate.server.http.HealthPages;
 import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.Page;
@@ -11,7 +13,6 @@ import io.quorate.server.http.Request;
 import io.quorate.server.http.Responder;
 import io.quorate.server.http.Response;
 import io.quorate.server.keyspace.Keyspaces;
-import io.quorate.server.metadata.CallScope;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -24,7 +25,10 @@ import java.util.function.Predicate;
 /// @param exists whether this member knows a keyspace with this name
 /// @param isLearner whether this member refuses most requests
 public record TenantPages(
-    Bindings bindings, KeyspaceProbe probe, Predicate<String> exists, BooleanSupplier isLearner) {
+    Identities identities,
+    KeyspaceProbe probe,
+    Predicate<String> exists,
+    BooleanSupplier isLearner) {
   /// The same page, with these rules for confined requests.
   public Page confine(Page page) {
     if (page.path().equals("/version") || page.path().startsWith("/livez")) {
@@ -37,7 +41,9 @@ public record TenantPages(
         page.takesStreams(),
         (request, reply) -> {
           CallScope scope =
-              new CallScope(request.address(), request.certificate().flatMap(bindings::of));
+              new CallScope(
+                  request.address(),
+                  request.certificate().flatMap(name -> identities.of(name).binding()));
           if (!scope.isConfined()) {
             page.handler().handle(request, reply);
           } else if (isHealth) {

@@ -5,17 +5,23 @@ import io.quorate.api.usage.UsageGrpc;
 import io.quorate.api.usage.UsageRequest;
 import io.quorate.api.usage.UsageResponse;
 import io.quorate.client.KeyRange;
-import io.quorate.grpc.CallConnection;
 import io.quorate.kv.state.KeyUsage;
 import io.quorate.kv.state.KvView;
 import io.quorate.runtime.Consistency;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.guard.RequiredAccess;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
-import io.quorate.server.metadata.KeyspaceSelector;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Answers;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /// One call of `Usage.Measure`: a [LongRead] of the tree of keys, which has the lengths of all
@@ -44,16 +50,19 @@ public final class UsageCall implements Requests<UsageRequest>, OpenCall {
     this.read = keyspace.views().newRead(() -> isOver);
   }
 
-  public static StreamMethod<UsageRequest, UsageResponse> method(
+  public static ApiMethod<UsageRequest, UsageResponse> method(
       KeyspaceSelector selector, Executor longReads) {
-    return new StreamMethod<>(
+    return new ApiMethod<>(
         UsageGrpc.getMeasureMethod(),
-        client -> {
-          Object connection = CallConnection.KEY.get().identity();
-          return selector.stream(
-              client, keyspace -> new UsageCall(keyspace, longReads, client, connection));
-        },
-        response -> response);
+        Reach.KEYSPACE,
+        (usage, keyspace) -> RequiredAccess.readingPrefix(usage.getPrefix(), keyspace),
+        (_, _) -> Effect.INSPECT.work(),
+        _ -> Repeat.ALWAYS,
+        Audit.never(),
+        List.of(),
+        Handler.streamAtReplica(call ->
+            selector.stream(
+                call, keyspace -> new UsageCall(keyspace, longReads, call, call.client()))));
   }
 
   /// There is only one request. Without a leader, it measures what this replica has.

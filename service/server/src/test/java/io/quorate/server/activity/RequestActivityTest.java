@@ -9,19 +9,39 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.quorate.api.activity.ActivityResponse;
+import io.quorate.api.etcd.KVGrpc;
+import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.PutResponse;
-import io.quorate.server.activity.FinishedRequest.Kind;
+import io.quorate.server.auth.Access;
+import io.quorate.server.auth.Credentials;
+import io.quorate.server.auth.Identity;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Audit;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.CallHead;
+import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.Reach;
+import io.quorate.server.call.Repeat;
+import io.quorate.server.call.StreamGroup;
+import io.quorate.server.call.TestCalls;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.flags.SlowThresholds;
+import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestTimer.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -53,24 +73,46 @@ class RequestActivityTest {
         }
       };
 
-  private RecordedCall<PutResponse> begin(
-      String keyspace, Kind kind, String address, RequestKeys keys, int bytes) {
-    return new RecordedCall<>(
-        activity,
-        activity.keyspace(keyspace),
-        "KV/Put",
-        kind,
-        new Requester(address, "ann"),
-        keys,
-        bytes,
-        client);
+  /// @param bytes the length of the request
+  private Reply<PutResponse> begin(
+      String keyspace, Effect effect, String address, RequestKeys keys, int bytes) {
+    ApiMethod<PutRequest, PutResponse> put =
+        new ApiMethod<>(
+            KVGrpc.getPutMethod(),
+            Reach.KEYSPACE,
+            (_, _) -> Access.General.ANYBODY,
+            (_, _) -> effect.on(keys),
+            _ -> Repeat.NEVER,
+            Audit.never(),
+            List.of(),
+            new Handler.Unary<>((_, _) -> {}, Set.of(Handler.Trait.AT_REPLICA)));
+    Identity ann = TestCalls.IDENTITIES.of(new Credentials.CommonName("ann"));
+    CallHead head =
+        new CallHead(
+            address,
+            ann,
+            CallScope.UNCONFINED,
+            keyspace,
+            false,
+            ReadOptions.NONE,
+            StreamGroup.NONE);
+    var call = new UnaryCall<>(put, head, putOf(bytes), client);
+    call.begin(List.of(RecordedCall.step(activity), Call::execute));
+    return call;
   }
 
-  private RecordedCall<PutResponse> begin(String address, String key, int bytes) {
-    return begin("default", Kind.WRITE, address, RequestKeys.ofPath(key), bytes);
+  /// A request with about this length, and exactly with it from 3 to 129 bytes.
+  private static PutRequest putOf(int bytes) {
+    return PutRequest.newBuilder()
+        .setValue(UnsafeByteOperations.unsafeWrap(new byte[Math.max(0, bytes - 2)]))
+        .build();
   }
 
-  private void finish(RecordedCall<PutResponse> call, long afterNanos) {
+  private Reply<PutResponse> begin(String address, String key, int bytes) {
+    return begin("default", Effect.ADD, address, RequestKeys.ofPath(key), bytes);
+  }
+
+  private void finish(Reply<PutResponse> call, long afterNanos) {
     now += afterNanos;
     call.answer(PutResponse.getDefaultInstance());
   }
@@ -118,7 +160,7 @@ class RequestActivityTest {
       finish(begin(i % 4 == 0 ? "minor" : "major", "/hot/" + i, 100), MILLI / 10);
       if (i % 10_000 == 5000) {
         finish(begin("large", "/big/k", 1 << 20), 1);
-        finish(begin("quiet", Kind.READ, "rare", RequestKeys.NONE, 10), 1);
+        finish(begin("quiet", Effect.READ, "rare", RequestKeys.NONE, 10), 1);
         finish(begin("major", "/hot/slowest", 100), 5 * MILLI);
       }
     }
@@ -163,7 +205,7 @@ class RequestActivityTest {
             finish(
                 begin(
                     "default",
-                    Kind.READ,
+                    Effect.READ,
                     "c",
                     new RequestKeys(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(end)),
                     10),
@@ -199,7 +241,7 @@ class RequestActivityTest {
       call.enter(stage, now);
       finish(call, 200 * MILLI);
     }
-    finish(begin("default", Kind.WAIT, "c", RequestKeys.NONE, 1), 5000 * MILLI);
+    finish(begin("default", Effect.WAIT, "c", RequestKeys.NONE, 1), 5000 * MILLI);
     assertThat(flushLog()).hasSize(2).noneMatch(line -> line.contains("COMMIT"));
     assertThat(report().getSlowestList()).hasSize(3);
     assertThat(metrics()).contains("duration_seconds_count{keyspace=\"default\"} 3\n");
@@ -232,8 +274,8 @@ class RequestActivityTest {
 
   @Test
   void only_existing_keyspaces_have_metrics() {
-    finish(begin("invented", Kind.READ, "c", RequestKeys.NONE, 1), 1);
-    finish(begin("quiet", Kind.READ, "c", RequestKeys.NONE, 7), 1);
+    finish(begin("invented", Effect.READ, "c", RequestKeys.NONE, 1), 1);
+    finish(begin("quiet", Effect.READ, "c", RequestKeys.NONE, 7), 1);
     assertThat(metrics())
         .contains("received_bytes_total{keyspace=\"quiet\"} 7\n")
         .doesNotContain("invented");
@@ -246,7 +288,7 @@ class RequestActivityTest {
   void the_methods_of_many_keyspaces_add_up_to_all_requests() {
     for (int i = 0; i < 150; i++) {
       groups.put("k" + i, 2000L + i);
-      finish(begin("k" + i, Kind.READ, "c", RequestKeys.NONE, 1), 50 * MILLI);
+      finish(begin("k" + i, Effect.READ, "c", RequestKeys.NONE, 1), 50 * MILLI);
     }
 
     assertThat(

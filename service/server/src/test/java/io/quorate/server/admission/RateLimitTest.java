@@ -3,11 +3,6 @@ package io.quorate.server.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.quorate.api.etcd.DeleteRangeRequest;
-import io.quorate.api.etcd.PutRequest;
-import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.RequestOp;
-import io.quorate.api.etcd.TxnRequest;
 import io.quorate.server.cluster.KeyspaceLimits;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -23,9 +18,7 @@ class RateLimitTest {
   }
 
   private static long admitted(RateLimit limit, int bytes) {
-    return IntStream.range(0, 100)
-        .filter(_ -> limit.admit(RequestKind.WRITE, bytes).isEmpty())
-        .count();
+    return IntStream.range(0, 100).filter(_ -> limit.admit(false, bytes).isEmpty()).count();
   }
 
   @Test
@@ -51,25 +44,8 @@ class RateLimitTest {
   @Test
   void reads_get_the_code_that_clients_of_etcd_retry() {
     RateLimit limit = limit(0, 1);
-    limit.countResponse(1);
-    assertThat(limit.admit(RequestKind.READ, 0).map(Status::getCode))
-        .contains(Status.Code.UNAVAILABLE);
-    assertThat(limit.admit(RequestKind.WRITE, 0).map(Status::getCode))
-        .contains(Status.Code.RESOURCE_EXHAUSTED);
-  }
-
-  @Test
-  void a_txn_is_exempt_only_if_it_deletes_and_puts_nothing() {
-    TxnRequest.Builder txn = TxnRequest.newBuilder();
-    txn.addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()));
-    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.READ);
-    txn.addSuccess(
-        RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.getDefaultInstance()));
-    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.RELEASE);
-    txn.addFailureBuilder()
-        .getRequestTxnBuilder()
-        .addSuccessBuilder()
-        .setRequestPut(PutRequest.getDefaultInstance());
-    assertThat(RequestKind.of(txn.build())).isEqualTo(RequestKind.WRITE);
+    limit.onSent(1);
+    assertThat(limit.admit(true, 0).map(Status::getCode)).contains(Status.Code.UNAVAILABLE);
+    assertThat(limit.admit(false, 0).map(Status::getCode)).contains(Status.Code.RESOURCE_EXHAUSTED);
   }
 }

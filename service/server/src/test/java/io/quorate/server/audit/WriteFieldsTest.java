@@ -8,11 +8,9 @@ import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
-import io.quorate.api.session.ExecuteRequest;
-import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
+import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class WriteFieldsTest {
@@ -32,15 +30,15 @@ class WriteFieldsTest {
         .build();
   }
 
-  private static Stream<String> lines(Object request, @Nullable Object response) {
-    return WriteFields.of(request, "a", response).map(AuditLine::toString);
+  private static Stream<String> texts(Stream<AuditLine> lines) {
+    return lines.map(AuditLine::toString);
   }
 
   @Test
   void a_txn_shows_its_executed_branch_or_else_both() {
-    assertThat(lines(TXN, TxnResponse.getDefaultInstance()))
+    assertThat(texts(WriteFields.txn(TXN, "a", TxnResponse.getDefaultInstance())))
         .containsExactly("{keyspace=a, change=put, key=else}");
-    assertThat(lines(TXN, null))
+    assertThat(texts(WriteFields.txn(TXN, "a", null)))
         .containsExactly(
             "{keyspace=a, change=put, key=then, conditional=true}",
             "{keyspace=a, change=put, key=else, conditional=true}");
@@ -48,16 +46,16 @@ class WriteFieldsTest {
 
   @Test
   void sessions_and_transactions_show_their_writes() {
-    assertThat(lines(ExecuteRequest.newBuilder().setCommand(put("k")).build(), null))
+    assertThat(texts(WriteFields.operation(put("k"), "a", null)))
         .containsExactly("{keyspace=a, change=put, key=k}");
     Part part = Part.newBuilder().setKeyspace("b").addWrites(put("k")).build();
-    assertThat(lines(CommitRequest.newBuilder().addParts(part).build(), null))
+    assertThat(texts(WriteFields.parts(List.of(part))))
         .containsExactly("{keyspace=b, change=put, key=k}");
   }
 
   @Test
   void keys_are_escaped_and_cut() {
-    assertThat(lines(put("\n\\" + "k".repeat(2000)).getRequestPut(), null))
+    assertThat(texts(WriteFields.operation(put("\n\\" + "k".repeat(2000)), "a", null)))
         .containsExactly("{keyspace=a, change=put, key=\\x0a\\x5c" + "k".repeat(1022) + "...}");
   }
 }

@@ -20,17 +20,17 @@ import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.auth.NumberCipher;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.TestCalls;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
 import io.quorate.server.keyspace.request.SessionIds;
-import io.quorate.server.metadata.KeyspaceSelector;
 import io.quorate.server.quorate.SessionService;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.RequestLimits;
-import io.quorate.server.rpc.TestCalls;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.NodeScheduler;
@@ -58,7 +58,7 @@ class LockedKeysTest {
 
   private LiveNode node;
   private Keyspace keyspace;
-  private List<UnaryMethod<?, ?>> methods;
+  private List<ApiMethod<?, ?>> methods;
 
   @BeforeEach
   void start() throws Exception {
@@ -78,7 +78,7 @@ class LockedKeysTest {
     ids.update(true);
     KeyspaceSelector choice = new KeyspaceSelector(new OnlyOne(keyspace), ids);
     methods = new ArrayList<>(KvService.methods(choice, LIMITS, AT_ONCE));
-    methods.addAll(SessionService.methods(choice, ids, () -> NumberCipher.NONE, LIMITS, AT_ONCE));
+    methods.addAll(SessionService.methods(choice, ids, _ -> NumberCipher.NONE, LIMITS, AT_ONCE));
     TransactionPart work =
         new TransactionPart(
             List.of(new ReadSetEntry(Bytes.utf8("b"), Bytes.EMPTY, 1, 0)),

@@ -9,15 +9,17 @@ import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.etcd.WatchResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.Command;
+import io.quorate.kv.watch.WatchLimits;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.auth.Credentials;
+import io.quorate.server.call.KeyspaceSelector;
+import io.quorate.server.call.StreamCall;
+import io.quorate.server.call.TestCalls;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.LoneNode;
 import io.quorate.server.keyspace.request.SessionIds;
-import io.quorate.server.metadata.KeyspaceSelector;
-import io.quorate.server.rpc.StreamMethod.Answers;
+import io.quorate.server.rpc.Answers;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
@@ -99,13 +101,7 @@ class WatchCallTest {
         new WatchDispatcher<>(keyspace.changes(), this::later, EventMessage::encode);
     call =
         new WatchCall(
-            keyspace,
-            dispatcher,
-            client,
-            Integer.MAX_VALUE,
-            0,
-            new WatchCounts(),
-            new WatchService.Origin("", new Credentials.None()));
+            keyspace, dispatcher, client, Integer.MAX_VALUE, 0, new WatchCounts(), TestCalls.HEAD);
     watch(1);
     assertThat(client.received).hasSize(1);
   }
@@ -172,16 +168,15 @@ class WatchCallTest {
     KeyspaceSelector selector =
         new KeyspaceSelector(new WithoutLeader(keyspace), new SessionIds(new NodeScheduler(node)));
     List<Keyspace> serving = new ArrayList<>();
-    KeyspaceSelector.context("orders")
-        .run(() -> {
-          var _ =
-              selector.currentStream(
-                  client,
-                  found -> {
-                    serving.add(found);
-                    return call;
-                  });
-        });
+    var method = new WatchService(selector, Runnable::run, new WatchLimits(1 << 20), 1).method();
+    var opened = new StreamCall<>(method, TestCalls.HEAD.inKeyspace("orders"), client);
+    var _ =
+        selector.currentStream(
+            opened,
+            found -> {
+              serving.add(found);
+              return call;
+            });
     assertThat(serving).containsExactly(keyspace);
     assertThat(client.failure).isNull();
   }

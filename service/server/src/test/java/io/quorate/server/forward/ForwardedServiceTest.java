@@ -13,9 +13,10 @@ import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.Outcome;
-import io.quorate.server.auth.AuthStore;
-import io.quorate.server.auth.Logins;
-import io.quorate.server.auth.Tokens;
+import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.TestCalls;
+import io.quorate.server.call.UnaryCall;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
@@ -23,9 +24,7 @@ import io.quorate.server.keyspace.LoneNode;
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.peer.MemberStream;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.StreamMethod;
-import io.quorate.server.rpc.StreamMethod.Requests;
-import io.quorate.server.rpc.UnaryMethod;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
@@ -51,6 +50,14 @@ class ForwardedServiceTest {
   private final Account clients = new Account(1 << 20);
   private final ExecutorService workers =
       Executors.newFixedThreadPool(4, task -> new Thread(task, "worker"));
+
+  private final ApiMethod<PutRequest, PutResponse> putMethod =
+      TestCalls.method(
+          KVGrpc.getPutMethod(),
+          Handler.atMember((request, reply) -> {
+            note("put " + request.getLease());
+            reply.answer(PutResponse.getDefaultInstance());
+          }));
 
   @TempDir private Path folder;
   private LiveNode node;
@@ -91,24 +98,18 @@ class ForwardedServiceTest {
             TIMEOUT,
             TIMEOUT,
             TIMEOUT,
-            new AuthStore(state, cluster, scheduler, TIMEOUT),
-            new Logins(4, new Tokens.None(), workers),
+            TestCalls.IDENTITIES,
             WorkerThreads.of(workers),
             clients);
     var _ =
         new ForwardedService(
             parts,
             List.of(
-                new UnaryMethod<>(
-                    KVGrpc.getPutMethod(),
-                    (request, reply) -> {
-                      note("put " + request.getLease());
-                      reply.answer(PutResponse.getDefaultInstance());
-                    }),
-                new StreamMethod<>(
+                putMethod,
+                TestCalls.method(
                     LeaseGrpc.getLeaseKeepAliveMethod(),
-                    _ -> new Renewals(),
-                    response -> response)));
+                    Handler.streamAtReplica(_ -> new Renewals()))),
+            TestCalls.ONLY_HANDLER);
     node.start();
   }
 
@@ -157,7 +158,7 @@ class ForwardedServiceTest {
   }
 
   private static ForwardedRequest requestOf(ForwardedRequest.Body body) {
-    return new ForwardedRequest(true, 1, CallContext.current(_ -> false), body);
+    return new ForwardedRequest(true, 1, TestCalls.HEAD, false, body);
   }
 
   @Test
@@ -178,13 +179,13 @@ class ForwardedServiceTest {
     ForwardedCall call =
         new ForwardedCall(
             parts,
-            CallContext.current(_ -> false),
+            TestCalls.HEAD,
             new ForwardedRequest.Body(
                 KVGrpc.getPutMethod().getFullMethodName(),
                 "",
                 Integer.MAX_VALUE,
                 Bytes.wrap(put.toByteArray())),
-            new UnaryRelay<>(parts, KVGrpc.getPutMethod().getResponseMarshaller(), put, reply),
+            new UnaryRelay<>(parts, new UnaryCall<>(putMethod, TestCalls.HEAD, put, reply)),
             false);
     parts.calls().execute(() -> call.begin(1, () -> {}));
 

@@ -2,7 +2,6 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Context;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.etcd.KVGrpc;
@@ -13,8 +12,9 @@ import io.quorate.api.lock.LockResponse;
 import io.quorate.bytes.Bytes;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.Credentials;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.TestCalls;
 import io.quorate.server.rpc.Reply;
-import io.quorate.server.rpc.UnaryMethod;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,16 +40,19 @@ class JsonGatewayTest {
   private final PageRouter pages =
       new PageRouter(
           new JsonGateway(
-                  List.of(
-                      new UnaryMethod<>(
-                          KVGrpc.getPutMethod(), (put, reply) -> handler.accept(put, reply)),
-                      new UnaryMethod<>(
+                  TestCalls.api(
+                      TestCalls.method(
+                          KVGrpc.getPutMethod(),
+                          Handler.atMember((put, reply) -> handler.accept(put, reply)),
+                          "kv/put"),
+                      TestCalls.method(
                           LockGrpc.getLockMethod(),
-                          (_, reply) -> reply.answer(LockResponse.getDefaultInstance()))),
+                          Handler.atMember(
+                              (_, reply) -> reply.answer(LockResponse.getDefaultInstance())),
+                          "lock/lock")),
                   WorkerThreads.of(later, account),
                   1,
-                  () -> requiresUsers,
-                  Context::current)
+                  () -> requiresUsers)
               .pages());
 
   private void post(String body) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.quorate.api.etcd.LeaseKeepAliveRequest;
 import io.quorate.bytes.Bytes;
-import io.quorate.server.rpc.StreamMethod.Requests;
+import io.quorate.server.rpc.Requests;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -79,7 +79,7 @@ class ClientPortTest {
                 time,
                 time),
             new CallCounts(List.of()),
-            new GrpcMethods(List.of(service()), List.of()),
+            new GrpcMethods(List.of(service())),
             new HttpConnections(
                 HttpLimits.forMessages(100_000, time),
                 new Origins(List.of()),

@@ -60,7 +60,7 @@ class GrpcConnectionTest {
               }
             });
     new GrpcConnections(
-            new GrpcMethods(List.of(service), List.of()),
+            new GrpcMethods(List.of(service)),
             new GrpcLimits(1_000, HttpLimits.HEADER_BYTES_MAX, time, time, time, 1000, time, time),
             counts,
             _ -> Attributes.EMPTY,

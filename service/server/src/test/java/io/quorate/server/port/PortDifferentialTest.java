@@ -104,7 +104,7 @@ class PortDifferentialTest {
         LOOPS,
         LIMITS,
         new CallCounts(List.of()),
-        new GrpcMethods(List.of(service()), List.of()),
+        new GrpcMethods(List.of(service())),
         new HttpConnections(
             HttpLimits.forMessages(MESSAGE_BYTES_MAX, Duration.ofSeconds(20)),
             new Origins(List.of()),

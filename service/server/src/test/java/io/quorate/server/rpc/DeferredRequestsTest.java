@@ -3,7 +3,6 @@ package io.quorate.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.quorate.server.rpc.StreamMethod.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

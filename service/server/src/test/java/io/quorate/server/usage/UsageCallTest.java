@@ -10,7 +10,7 @@ import io.quorate.api.usage.UsageRequest;
 import io.quorate.api.usage.UsageResponse;
 import io.quorate.server.TestServer;
 import io.quorate.server.process.ServerLimits;
-import io.quorate.server.rpc.StreamMethod.Answers;
+import io.quorate.server.rpc.Answers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.quorate.architecture.surface;
 
-import io.grpc.Context;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.server.TestServer;
+import io.quorate.server.call.Api;
+import io.quorate.server.call.TestCalls;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
 import io.quorate.server.http.HealthSource;
@@ -38,7 +40,10 @@ final class HttpSurface {
             .pages());
     pages.addAll(
         new JsonGateway(
-                List.of(), WorkerThreads.of(Runnable::run), 1, () -> false, Context::current)
+                new Api(TestServer.methodTable(), TestCalls.IDENTITIES, List.of()),
+                WorkerThreads.of(Runnable::run),
+                1,
+                () -> false)
             .pages());
     Listing listing = new Listing();
     pages.forEach(page -> listing.add(page.method() + " " + page.path()));

@@ -30,7 +30,8 @@ import io.quorate.app.extreme.Burst.Manner;
 import io.quorate.app.extreme.Draws.Filling;
 import io.quorate.app.extreme.Servers.Caller;
 import io.quorate.app.extreme.SocketSender.Framing;
-import io.quorate.server.http.ApiPaths;
+import io.quorate.server.TestServer;
+import io.quorate.server.call.ApiMethod;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.Effort;
@@ -48,6 +49,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +61,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Each seed has its own servers. CI runs one seed, and the campaign fresh ones for three minutes.
 @SystemTest
 class ExtremeRequestsProcessTest {
+  /// The paths of the JSON gateway by the names of their methods.
+  private static final Map<String, String> PATHS =
+      TestServer.methodTable().stream()
+          .filter(method -> !method.paths().isEmpty())
+          .collect(
+              Collectors.toMap(ApiMethod::fullName, method -> "/v3/" + method.paths().getFirst()));
+
   private static final Duration IN_CAMPAIGN = Duration.ofMinutes(3);
   private static final int BURSTS = 45;
   private static final int LONG_KEYS = 25;
@@ -248,10 +257,8 @@ class ExtremeRequestsProcessTest {
   }
 
   private void sendJson() {
-    Map<String, String> paths = new TreeMap<>();
-    new TreeMap<>(ApiPaths.METHODS).forEach((path, method) -> paths.put(method, "/v3/" + path));
     MethodDescriptor method =
-        method(METHODS.stream().filter(each -> paths.containsKey(name(each))).toList());
+        method(METHODS.stream().filter(each -> PATHS.containsKey(name(each))).toList());
     int length = draws.length();
     boolean isStream = method.isServerStreaming();
     ExtremeRequest text =
@@ -266,7 +273,7 @@ class ExtremeRequestsProcessTest {
         new ExtremeRequest("%s, %s/%d".formatted(text.shape(), framing, partBytes), text.bytes());
     int parts = framing == Framing.WHOLE ? 1 : 1 + text.bytes().length / partBytes;
     int copies = copies(text, Math.min(200, BURST_PARTS_MAX / parts));
-    Burst burst = burst(paths.get(name(method)), request, copies, caller(method));
+    Burst burst = burst(PATHS.get(name(method)), request, copies, caller(method));
     Map<String, String> headers = servers.headers(burst.server(), burst.caller());
     send(
         burst,

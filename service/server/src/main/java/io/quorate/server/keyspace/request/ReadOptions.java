@@ -1,6 +1,5 @@
 package io.quorate.server.keyspace.request;
 
-import io.grpc.Context;
 import io.quorate.kv.KvOperation;
 import io.quorate.kv.session.SessionLevel;
 import io.quorate.runtime.Consistency;
@@ -11,8 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Options of a request that etcd's messages cannot express, and callbacks for results that its
-/// responses cannot. They belong to a gRPC call: [io.quorate.server.metadata.ReadMetadata] reads
-/// them from its metadata. Other callers get the defaults.
+/// responses cannot. A call has them in its metadata.
 ///
 /// @param maxStaleness largest allowed age of the state; empty if not limited
 /// @param minRevision the read waits until the state has reached this revision; 0 for any
@@ -28,24 +26,8 @@ public record ReadOptions(
     LongConsumer group,
     Optional<LongConsumer> history) {
   /// Defaults: no conditions, results are ignored.
-  private static final ReadOptions NONE =
+  public static final ReadOptions NONE =
       new ReadOptions(Optional.empty(), 0, Optional.empty(), _ -> {}, _ -> {}, Optional.empty());
-
-  private static final Context.Key<ReadOptions> KEY = Context.keyWithDefault("read terms", NONE);
-
-  /// The options of the current call. Must be called on the thread that handles the call.
-  public static ReadOptions current() {
-    return KEY.get();
-  }
-
-  /// A context in which [#current] returns these options.
-  public Context context() {
-    return context(Context.current());
-  }
-
-  public Context context(Context outer) {
-    return outer.withValue(KEY, this);
-  }
 
   /// Whether the call neither has a session nor asks for the history of its keyspace.
   public boolean needsNoHistory() {

@@ -1,0 +1,104 @@
+package io.quorate.server.call;
+
+import io.grpc.Status;
+import io.quorate.server.rpc.Answers;
+import io.quorate.server.rpc.DeferredRequests;
+import io.quorate.server.rpc.Requests;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/// A call with streams of requests and answers. Its requests wait until the steps have decided who
+/// gets them.
+public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
+  private final Answers<A> transport;
+  private final DeferredRequests<Q> arriving = new Arriving();
+
+  /// The requests that have passed all filters.
+  private DeferredRequests<Q> filtered = arriving;
+
+  public StreamCall(ApiMethod<Q, A> method, CallHead head, Answers<A> transport) {
+    super(method, head);
+    this.transport = transport;
+  }
+
+  /// Where the transport puts the requests. Others can [end the call][Requests#fail] there.
+  public Requests<Q> requests() {
+    return arriving;
+  }
+
+  /// Lets all requests pass a filter.
+  ///
+  /// @param filter gets the receiver of those that it passes on
+  public void filter(UnaryOperator<Requests<Q>> filter) {
+    DeferredRequests<Q> before = filtered;
+    filtered = new DeferredRequests<>();
+    before.passTo(filter.apply(filtered));
+  }
+
+  /// Sets who executes the requests.
+  public void passTo(Requests<Q> receiver) {
+    filtered.passTo(receiver);
+  }
+
+  @Override
+  public void execute() {
+    passTo(((Handler.Streaming<Q, A>) method().handler()).body().apply(this));
+  }
+
+  @Override
+  public void send(A answer) {
+    transport.send(answer);
+  }
+
+  @Override
+  public void sendAll(List<A> answers) {
+    transport.sendAll(answers);
+  }
+
+  @Override
+  public void end() {
+    tellResult(Status.OK, null);
+    tellEnd(Status.OK);
+    transport.end();
+  }
+
+  @Override
+  public void fail(Status status) {
+    tellResult(status, null);
+    tellEnd(status);
+    transport.fail(status);
+  }
+
+  @Override
+  public boolean isReady() {
+    return transport.isReady();
+  }
+
+  @Override
+  public boolean hasRoomFor(long bytes) {
+    return transport.hasRoomFor(bytes);
+  }
+
+  @Override
+  public boolean isMemoryExceeded() {
+    return transport.isMemoryExceeded();
+  }
+
+  @Override
+  public boolean hold(long bytes, boolean isAssured) {
+    return transport.hold(bytes, isAssured);
+  }
+
+  @Override
+  public Object client() {
+    return transport.client();
+  }
+
+  private final class Arriving extends DeferredRequests<Q> {
+    @Override
+    public void cancel() {
+      tellEnd(CANCELLED);
+      super.cancel();
+    }
+  }
+}

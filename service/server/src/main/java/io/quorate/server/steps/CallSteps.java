@@ -1,0 +1,95 @@
+package io.quorate.server.steps;
+
+import io.quorate.server.activity.RecordedCall;
+import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.admission.Admission;
+import io.quorate.server.audit.AuditLog;
+import io.quorate.server.auth.AuthStore;
+import io.quorate.server.call.Call;
+import io.quorate.server.call.Effect;
+import io.quorate.server.call.Handler;
+import io.quorate.server.call.OpenStreams;
+import io.quorate.server.call.Step;
+import io.quorate.server.call.UnaryCall;
+import io.quorate.server.forward.Forwarder;
+import io.quorate.server.guard.AccessGuard;
+import io.quorate.server.guard.AlarmGuard;
+import io.quorate.server.guard.Alarms;
+import io.quorate.server.rpc.Errors;
+import io.quorate.server.tenant.Boundary;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/// The steps of a call, in order.
+///
+/// @param ofClient all of them, for the member that has the client's connection
+/// @param internal those from the routing on, for calls that a member begins itself
+/// @param ofForwarded those after the routing, for the replica that gets a forwarded call
+public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofForwarded) {
+  /// What the steps work with.
+  ///
+  /// @param knowsLeader whether a keyspace has a leader, or another member has to say so
+  /// @param knewLeader whether it had one a short while ago
+  public record Parts(
+      Predicate<String> knowsLeader,
+      Predicate<String> knewLeader,
+      AuditLog audit,
+      AuthStore users,
+      RequestActivity activity,
+      Forwarder forwarder,
+      BooleanSupplier isLearner,
+      AccessGuard access,
+      Alarms alarms,
+      Admission admission,
+      OpenStreams streams) {}
+
+  public static CallSteps of(Parts parts) {
+    Step route = parts.forwarder::route;
+    List<Step> all =
+        List.of(
+            requireLeader(parts.knowsLeader, parts.knewLeader),
+            new CallAudit(parts.audit, parts.users::latest)::listen,
+            new Boundary(parts.users)::check,
+            RecordedCall.step(parts.activity),
+            route,
+            call -> refuseAtLearner(call, parts),
+            parts.access::check,
+            new AlarmGuard(parts.alarms)::check,
+            parts.admission::admit,
+            parts.streams::add,
+            Call::execute);
+    int routing = all.indexOf(route);
+    return new CallSteps(
+        all, all.subList(routing, all.size()), all.subList(routing + 1, all.size()));
+  }
+
+  /// Refuses a call at once if its client requires a leader (`hasleader: true`), and none is known.
+  ///
+  /// Streams are refused, and [end][OpenStreams#loseLeader], only when there has been no leader for
+  /// a while. etcd's clients reconnect a watcher as soon as its member fails, often during the
+  /// election, and give it up if that stream is refused.
+  static Step requireLeader(Predicate<String> knowsLeader, Predicate<String> knewLeader) {
+    return call -> {
+      if (call.head().requiresLeader()
+          && !knowsLeader.test(call.keyspace())
+          && (call instanceof UnaryCall<?, ?> || !knewLeader.test(call.keyspace()))) {
+        call.fail(Errors.NO_LEADER);
+      } else {
+        call.proceed();
+      }
+    };
+  }
+
+  /// As in etcd, a learner only executes requests that it can answer from its own state.
+  private static void refuseAtLearner(Call<?, ?> call, Parts parts) {
+    boolean needsLeader =
+        call instanceof UnaryCall<?, ?> unary && unary.work().effect() == Effect.READ;
+    if (parts.isLearner.getAsBoolean()
+        && (needsLeader || !call.method().has(Handler.Trait.AT_LEARNERS))) {
+      call.fail(Errors.NOT_BY_LEARNER);
+    } else {
+      call.proceed();
+    }
+  }
+}
