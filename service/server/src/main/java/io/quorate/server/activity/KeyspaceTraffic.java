@@ -17,6 +17,7 @@ public final class KeyspaceTraffic {
 
   final String name;
   final long group;
+  final StreamTraffic streams = new StreamTraffic();
 
   private final Map<Kind, LongAdder> requests = new EnumMap<>(Kind.class);
   private final LongAdder failures = new LongAdder();
@@ -73,5 +74,6 @@ public final class KeyspaceTraffic {
         MetricsText.Kind.HISTOGRAM,
         "Duration of reads and writes.");
     all.forEach(each -> each.durations.writeTo(text, LABEL, each.name));
+    StreamTraffic.write(all, text);
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.server.call.CallListener;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.Step;
+import io.quorate.server.call.StreamCall;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.rpc.RequestKeys;
 import io.quorate.server.rpc.RequestTimer;
@@ -47,6 +48,9 @@ public final class RecordedCall implements CallListener, FinishedRequest {
         RecordedCall recorded = new RecordedCall(activity, unary);
         unary.useTimer(recorded.timer);
         unary.listen(recorded);
+      } else if (call instanceof StreamCall<?, ?> stream
+          && call.method().has(Handler.Trait.AT_REPLICA)) {
+        activity.keyspace(call.keyspace()).streams.count(stream);
       }
       call.proceed();
     };

@@ -84,6 +84,12 @@ public abstract sealed class Call<Q, A> implements OpenCall permits UnaryCall, S
     }
   }
 
+  final void tellReceived(long bytes) {
+    for (Listeners each = listeners; each != null; each = each.rest) {
+      each.first.onReceived(bytes);
+    }
+  }
+
   final void tellSent(long bytes) {
     for (Listeners each = listeners; each != null; each = each.rest) {
       each.first.onSent(bytes);

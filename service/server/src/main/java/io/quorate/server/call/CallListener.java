@@ -11,6 +11,9 @@ public interface CallListener {
   /// @param response null after an error, for a stream, and if the response is sent in parts
   default void onResult(Status status, @Nullable Object response) {}
 
+  /// A request of a stream has arrived.
+  default void onReceived(long bytes) {}
+
   /// A message, or a part of a long one, is sent to the client.
   default void onSent(long bytes) {}
 

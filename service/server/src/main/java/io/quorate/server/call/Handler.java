@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /// Executes the calls of a method that have passed all steps. It must not block.
 public sealed interface Handler<Q, A> {
@@ -34,8 +35,12 @@ public sealed interface Handler<Q, A> {
       implements Handler<Q, A> {}
 
   /// @param message returns an answer as a protocol buffer, for JSON
+  /// @param length returns the length of that
   record Streaming<Q, A>(
-      Function<StreamCall<Q, A>, Requests<Q>> body, Function<A, Message> message, Set<Trait> traits)
+      Function<StreamCall<Q, A>, Requests<Q>> body,
+      Function<A, Message> message,
+      ToIntFunction<A> length,
+      Set<Trait> traits)
       implements Handler<Q, A> {}
 
   Set<Trait> traits();
@@ -48,13 +53,14 @@ public sealed interface Handler<Q, A> {
 
   static <Q, A extends Message> Handler<Q, A> streamAtMember(
       Function<StreamCall<Q, A>, Requests<Q>> body) {
-    return new Streaming<>(body, answer -> answer, Set.of());
+    return new Streaming<>(body, answer -> answer, Message::getSerializedSize, Set.of());
   }
 
   /// @param body finds its replica with [KeyspaceSelector#stream]
   static <Q, A extends Message> Handler<Q, A> streamAtReplica(
       Function<StreamCall<Q, A>, Requests<Q>> body) {
-    return new Streaming<>(body, answer -> answer, Set.of(Trait.AT_REPLICA));
+    return new Streaming<>(
+        body, answer -> answer, Message::getSerializedSize, Set.of(Trait.AT_REPLICA));
   }
 
   /// The same handler with more traits.
@@ -63,7 +69,8 @@ public sealed interface Handler<Q, A> {
     traits.addAll(handler.traits());
     return switch (handler) {
       case Unary<Q, A> unary -> new Unary<>(unary.body, traits);
-      case Streaming<Q, A> stream -> new Streaming<>(stream.body, stream.message, traits);
+      case Streaming<Q, A> stream ->
+          new Streaming<>(stream.body, stream.message, stream.length, traits);
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.call;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.DeferredRequests;
@@ -10,6 +11,7 @@ import java.util.function.UnaryOperator;
 /// A call with streams of requests and answers. Its requests wait until the steps have decided who
 /// gets them.
 public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
+  private final Handler.Streaming<Q, A> handler;
   private final Answers<A> transport;
   private final DeferredRequests<Q> arriving = new Arriving();
 
@@ -18,6 +20,7 @@ public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
 
   public StreamCall(ApiMethod<Q, A> method, CallHead head, Answers<A> transport) {
     super(method, head);
+    this.handler = (Handler.Streaming<Q, A>) method.handler();
     this.transport = transport;
   }
 
@@ -42,16 +45,22 @@ public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
 
   @Override
   public void execute() {
-    passTo(((Handler.Streaming<Q, A>) method().handler()).body().apply(this));
+    passTo(handler.body().apply(this));
   }
 
   @Override
   public void send(A answer) {
+    tellSent(handler.length().applyAsInt(answer));
     transport.send(answer);
   }
 
   @Override
   public void sendAll(List<A> answers) {
+    long bytes = 0;
+    for (A answer : answers) {
+      bytes += handler.length().applyAsInt(answer);
+    }
+    tellSent(bytes);
     transport.sendAll(answers);
   }
 
@@ -95,6 +104,12 @@ public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
   }
 
   private final class Arriving extends DeferredRequests<Q> {
+    @Override
+    public void request(Q request, Runnable next) {
+      tellReceived(((MessageLite) request).getSerializedSize());
+      super.request(request, next);
+    }
+
     @Override
     public void cancel() {
       tellEnd(CANCELLED);

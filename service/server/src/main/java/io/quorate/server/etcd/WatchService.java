@@ -68,7 +68,8 @@ public final class WatchService {
         _ -> Repeat.ALWAYS,
         Audit.never(),
         List.of("watch"),
-        new Handler.Streaming<>(this::begin, WatchMessage::decoded, Set.of(Trait.AT_REPLICA)));
+        new Handler.Streaming<>(
+            this::begin, WatchMessage::decoded, WatchMessage::length, Set.of(Trait.AT_REPLICA)));
   }
 
   public MetricSource metrics() {

@@ -2,6 +2,7 @@ package io.quorate.server.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.etcd.KVGrpc;
@@ -14,6 +15,7 @@ import io.quorate.server.call.StreamCall;
 import io.quorate.server.call.TestCalls;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.rpc.Answers;
+import io.quorate.server.rpc.DeferredRequests;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,8 @@ class CallStepsTest {
   private boolean isLeaderKnown;
   private boolean wasLeaderKnownRecently;
 
-  private <Q, A> boolean isAccepted(MethodDescriptor<Q, A> descriptor, String hasLeader) {
+  private <Q, A extends Message> boolean isAccepted(
+      MethodDescriptor<Q, A> descriptor, String hasLeader) {
     CallHead usual = TestCalls.HEAD;
     CallHead head =
         new CallHead(
@@ -34,7 +37,8 @@ class CallStepsTest {
             Boolean.parseBoolean(hasLeader),
             usual.read(),
             usual.stream());
-    ApiMethod<Q, A> method = TestCalls.method(descriptor, Handler.atMember((_, _) -> {}));
+    ApiMethod<Q, A> method =
+        TestCalls.method(descriptor, Handler.streamAtMember(_ -> new DeferredRequests<>()));
     Call<Q, A> call =
         descriptor.getType() == MethodDescriptor.MethodType.UNARY
             ? new UnaryCall<>(
