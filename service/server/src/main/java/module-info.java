@@ -33,12 +33,16 @@ module io.quorate.server {
       io.quorate.testkit;
   exports io.quorate.server.activity to
       io.quorate.zookeeper;
+  exports io.quorate.server.admission to
+      io.quorate.zookeeper;
   exports io.quorate.server.audit to
       io.quorate.zookeeper;
   exports io.quorate.server.backup to
       io.quorate.app,
       io.quorate.cli,
       io.quorate.serversimulator;
+  exports io.quorate.server.call to
+      io.quorate.zookeeper;
   exports io.quorate.server.cluster to
       io.quorate.serversimulator,
       io.quorate.zookeeper;

@@ -531,7 +531,15 @@ public final class ServerCore {
   @SuppressWarnings("exports") // for our own modules
   public ProtocolPort.Host portHost(ServerLimits bounds, Executor readers) {
     return new ProtocolPort.Host(
-        options, bounds, keyspaces, audit, withoutLeaderMax(), scheduler, readers, activity);
+        options,
+        bounds,
+        keyspaces,
+        audit,
+        withoutLeaderMax(),
+        scheduler,
+        readers,
+        activity,
+        admission);
   }
 
   /// Whether clients must log in, as far as this server knows.

@@ -55,7 +55,8 @@ public final class ZooKeeperPort implements ProtocolPort {
             new ConnectionLog(LOG, System::nanoTime),
             server.scheduler(),
             server.readers(),
-            server.activity());
+            server.activity(),
+            server.admission());
     this.connections = new OpenConnections(options.connectionsPerHostMax());
     this.figures = new PortFigures(context.counters(), connections);
     this.pages = new StatusPages(context, server.options(), connections, figures);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,23 +103,47 @@ public final class Admission implements MetricSource, KeyspaceDuty {
     if (limit != null) {
       call.listen(limit);
     }
-    KeyspaceTurns own = turns.get(call.keyspace());
-    RequestWindow window =
-        own != null && areSeveralActive && windowMin > 0 ? own.window(effect) : null;
-    if (window == null) {
-      call.proceed();
-    } else if (!window.offer(call.requestBytes(), turn -> begin(call, turn))) {
+    if (!offer(call.keyspace(), effect, call.requestBytes(), turn -> begin(call, turn))) {
       Repeat repeat = effect.isChange() ? Repeat.NEVER : Repeat.ALWAYS;
       call.fail(Errors.withoutEffect(repeat.error(Reason.OVERLOADED)));
+    }
+  }
+
+  /// Begins requests of another protocol, now or later and on any thread. They are never refused,
+  /// since their client could only be disconnected, and its connection is charged for them.
+  ///
+  /// @param execution gets what it has to run when the requests have their result
+  public void admit(String keyspace, Effect effect, int bytes, Consumer<Runnable> execution) {
+    Consumer<RequestWindow.@Nullable Turn> begin =
+        turn -> execution.accept(turn == null ? () -> {} : () -> turn.end(true));
+    if (!effect.usesKeyspace() || !offer(keyspace, effect, bytes, begin)) {
+      begin.accept(null);
+    }
+  }
+
+  /// Returns false if a request would have to wait, and there is no room for that.
+  ///
+  /// @param begin gets null if the request needs no turn
+  private boolean offer(
+      String keyspace, Effect effect, int bytes, Consumer<RequestWindow.@Nullable Turn> begin) {
+    KeyspaceTurns own = turns.get(keyspace);
+    RequestWindow window =
+        own != null && areSeveralActive && windowMin > 0 ? own.window(effect) : null;
+    boolean isTaken = window == null || window.offer(bytes, begin::accept);
+    if (window == null) {
+      begin.accept(null);
     }
     if (own != null) {
       own.noteRequest();
       own.requestVisit();
     }
+    return isTaken;
   }
 
-  private static void begin(UnaryCall<?, ?> call, RequestWindow.Turn turn) {
-    if (call.isAbandoned()) {
+  private static void begin(UnaryCall<?, ?> call, RequestWindow.@Nullable Turn turn) {
+    if (turn == null) {
+      call.proceed();
+    } else if (call.isAbandoned()) {
       turn.end(false);
       call.drop();
     } else {

@@ -3,6 +3,7 @@ package io.quorate.server.extension;
 import io.netty.channel.Channel;
 import io.quorate.memory.Account;
 import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.admission.Admission;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -44,7 +45,8 @@ public interface ProtocolPort extends MetricSource {
       Duration leaderTimeout,
       Scheduler scheduler,
       Executor readers,
-      RequestActivity activity) {}
+      RequestActivity activity,
+      Admission admission) {}
 
   /// Creates the port for ZooKeeper's clients. The server finds it with [java.util.ServiceLoader].
   interface ZooKeeperProvider {

@@ -494,17 +494,44 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter {
       isReading = batch.getFirst().request() instanceof Request.Local;
       isEnding = batch.getFirst().request() instanceof Request.CloseSession;
       outbox.hold();
-      Keyspace keyspace = requests.keyspace();
-      requests.execute(
-          batch,
-          answers -> {
-            recorded.executed(keyspace);
-            eventLoop().execute(() -> answer(batch, answers, recorded));
-          });
+      TreeRequests target = requests;
+      port.admission()
+          .admit(
+              Keyspaces.OF_TREES,
+              recorded.effect(),
+              Math.clamp(executingBytes, 0, Integer.MAX_VALUE / 2),
+              endTurn -> onEventLoop(() -> execute(target, batch, recorded, endTurn)));
     } else if (hasInputEnded) {
       isClosing = true;
       closeAfterAnswers();
     }
+  }
+
+  private void onEventLoop(Runnable task) {
+    if (eventLoop().inEventLoop()) {
+      task.run();
+    } else {
+      eventLoop().execute(task);
+    }
+  }
+
+  /// If the requests fail, their turn ends by itself after a while.
+  private void execute(
+      TreeRequests target, List<Received> batch, RecordedBatch recorded, Runnable endTurn) {
+    if (!channel.isOpen()) {
+      abandoned.release();
+      endTurn.run();
+      return;
+    }
+    recorded.admitted();
+    Keyspace keyspace = target.keyspace();
+    target.execute(
+        batch,
+        answers -> {
+          recorded.executed(keyspace);
+          eventLoop().execute(() -> answer(batch, answers, recorded));
+          endTurn.run();
+        });
   }
 
   private void answer(List<Received> batch, List<Answer> answers, RecordedBatch recorded) {

@@ -3,6 +3,7 @@ package io.quorate.zookeeper.session;
 import io.quorate.memory.Share;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.admission.Admission;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.transaction.Scheduler;
@@ -25,7 +26,8 @@ public record PortContext(
     ConnectionLog refusals,
     Scheduler scheduler,
     Executor readers,
-    RequestActivity activity) {
+    RequestActivity activity,
+    Admission admission) {
   /// The length of the longest answer to a read: the account for responses.
   public long answerBytesMax() {
     return Math.min(bounds.bytes(Share.RESPONSES), 1 << 30);

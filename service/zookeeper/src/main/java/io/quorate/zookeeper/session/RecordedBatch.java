@@ -6,6 +6,7 @@ import io.quorate.server.activity.FinishedRequest;
 import io.quorate.server.activity.KeyspaceTraffic;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.activity.Requester;
+import io.quorate.server.call.Effect;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.RequestKeys;
@@ -49,6 +50,20 @@ final class RecordedBatch {
     this.activity = activity;
     this.address = address;
     this.batch = batch;
+  }
+
+  /// What the requests do to their keyspace. The end of a session never waits.
+  Effect effect() {
+    return switch (batch.getFirst().request()) {
+      case Request.Write _ -> Effect.ADD;
+      case Request.Sync _ -> Effect.READ;
+      case Request.Local _ -> Effect.LOCAL_READ;
+      case Request.CloseSession _, Request.Unknown _ -> Effect.ADMINISTER;
+    };
+  }
+
+  /// The requests have their turn.
+  void admitted() {
     Stage first =
         switch (batch.getFirst().request()) {
           case Request.Write _, Request.CloseSession _ -> Stage.COMMIT;

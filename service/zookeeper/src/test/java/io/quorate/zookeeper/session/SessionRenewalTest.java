@@ -8,6 +8,7 @@ import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.server.TestServer;
 import io.quorate.server.activity.RequestActivity;
+import io.quorate.server.admission.Admission;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.flags.SlowThresholds;
 import io.quorate.server.flags.ZooKeeperOptions;
@@ -78,7 +79,8 @@ class SessionRenewalTest {
             scheduler,
             Runnable::run,
             new RequestActivity(
-                new SlowThresholds(Duration.ZERO, Duration.ZERO), () -> now, (_, _) -> 0, _ -> 1));
+                new SlowThresholds(Duration.ZERO, Duration.ZERO), () -> now, (_, _) -> 0, _ -> 1),
+            new Admission(0, new Account(0), () -> now));
     return new ClientConnection(port, channel, new Account(Long.MAX_VALUE));
   }
 
