@@ -40,6 +40,10 @@ public final class RevisionFloor {
     isReached = !isUnknown && keys.replica().store().revision() >= floor;
   }
 
+  public long revision() {
+    return floor;
+  }
+
   /// Whether a request needs no [#reach].
   public boolean isReached() {
     return isReached;

@@ -1,6 +1,7 @@
 package io.quorate.server.call;
 
 import io.grpc.Status;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -45,6 +46,16 @@ public final class KeyspaceSelector {
   /// The keyspace of calls without a name, which every server hosts.
   public Keyspace defaultKeyspace() {
     return keyspaces.find(Keyspaces.DEFAULT).orElseThrow();
+  }
+
+  /// The header of a response about the cluster, for a client of the keyspace with this name. Its
+  /// term must be that keyspace's, or the client would see it fall. A member without a replica does
+  /// not know it, and names none.
+  public ResponseHeader clusterHeader(String name) {
+    return keyspaces
+        .find(name)
+        .map(Keyspace::header)
+        .orElseGet(() -> defaultKeyspace().header().toBuilder().clearRaftTerm().build());
   }
 
   /// A handler that gets the selected keyspace.

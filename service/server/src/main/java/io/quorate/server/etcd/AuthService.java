@@ -52,12 +52,14 @@ import io.quorate.server.auth.AuthFormat;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.KeyRange;
+import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.Logins;
 import io.quorate.server.auth.Permission;
 import io.quorate.server.auth.Role;
 import io.quorate.server.auth.User;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
+import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.KeyspaceSelector;
@@ -68,7 +70,6 @@ import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.RequestMapper;
 import io.quorate.server.rpc.ResponseMapper;
 import java.nio.charset.StandardCharsets;
@@ -270,21 +271,27 @@ final class AuthService {
         handler);
   }
 
-  private ResponseHeader header() {
-    return keyspace.header(keyspace.changes().revision());
+  /// The revision is that of the default keyspace, which a tenant must not see.
+  private ResponseHeader header(Call<?, ?> call) {
+    ResponseHeader header = selector.clusterHeader(call.keyspace());
+    return call.scope().isConfined()
+        ? header
+        : header.toBuilder().setRevision(keyspace.changes().revision()).build();
   }
 
-  /// The revision is that of the default keyspace, which a tenant must not see.
-  private ResponseHeader headerFor(boolean isTenant) {
-    return isTenant ? keyspace.header() : header();
+  private ResponseHeader loginHeader(Call<?, ?> call, Optional<KeyspaceBinding> binding) {
+    return binding.isPresent()
+        ? selector.clusterHeader(call.scope().address().orElse(binding.get().keyspace()))
+        : header(call);
   }
 
   /// Answers from the current users.
-  private <A> void read(Reply<A> reply, Consumer<AuthState> done) {
+  private <A> void read(UnaryCall<?, A> reply, Consumer<AuthState> done) {
     users.refresh(outcome -> reply.continueRead(outcome, latest -> done.accept(latest.state())));
   }
 
-  private <A> void change(AuthCommand command, Reply<A> reply, Function<ResponseHeader, A> answer) {
+  private <A> void change(
+      AuthCommand command, UnaryCall<?, A> reply, Function<ResponseHeader, A> answer) {
     support.await(isSupported -> {
       if (isSupported) {
         users.submit(
@@ -294,7 +301,7 @@ final class AuthService {
                     outcome,
                     result -> {
                       switch (result) {
-                        case AuthAnswer.Changed _ -> reply.answer(answer.apply(header()));
+                        case AuthAnswer.Changed _ -> reply.answer(answer.apply(header(reply)));
                         case AuthAnswer.Refusal refusal -> reply.fail(AuthErrors.of(refusal));
                       }
                     }));
@@ -305,7 +312,8 @@ final class AuthService {
   }
 
   /// As [#change], for a command that adds something.
-  private <A> void add(AuthCommand command, Reply<A> reply, Function<ResponseHeader, A> answer) {
+  private <A> void add(
+      AuthCommand command, UnaryCall<?, A> reply, Function<ResponseHeader, A> answer) {
     long bytes = AuthFormat.size(users.latest().state()) + command.encode().length();
     if (bytes > USERS_BYTES_MAX) {
       reply.fail(TOO_MANY_USERS);
@@ -316,14 +324,14 @@ final class AuthService {
 
   // ---- logins
 
-  private void enable(AuthEnableRequest request, Reply<AuthEnableResponse> reply) {
+  private void enable(AuthEnableRequest request, UnaryCall<?, AuthEnableResponse> reply) {
     change(
         AuthCommand.Enable.create(),
         reply,
         header -> AuthEnableResponse.newBuilder().setHeader(header).build());
   }
 
-  private void disable(AuthDisableRequest request, Reply<AuthDisableResponse> reply) {
+  private void disable(AuthDisableRequest request, UnaryCall<?, AuthDisableResponse> reply) {
     change(
         new AuthCommand.Disable(),
         reply,
@@ -331,13 +339,12 @@ final class AuthService {
   }
 
   private void status(AuthStatusRequest request, UnaryCall<?, AuthStatusResponse> reply) {
-    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state ->
             reply.answer(
                 AuthStatusResponse.newBuilder()
-                    .setHeader(headerFor(isTenant))
+                    .setHeader(header(reply))
                     .setEnabled(state.enabled())
                     .setAuthRevision(state.revision())
                     .build()));
@@ -345,7 +352,6 @@ final class AuthService {
 
   /// Clients that get the error for disabled users continue without a token.
   private void authenticate(AuthenticateRequest request, UnaryCall<?, AuthenticateResponse> reply) {
-    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state -> {
@@ -362,9 +368,7 @@ final class AuthService {
                       token ->
                           reply.answer(
                               AuthenticateResponse.newBuilder()
-                                  .setHeader(
-                                      headerFor(
-                                          isTenant || state.binding(request.getName()).isPresent()))
+                                  .setHeader(loginHeader(reply, state.binding(request.getName())))
                                   .setToken(token)
                                   .build())));
         });
@@ -383,7 +387,7 @@ final class AuthService {
 
   // ---- users
 
-  private void addUser(AuthUserAddRequest request, Reply<AuthUserAddResponse> reply) {
+  private void addUser(AuthUserAddRequest request, UnaryCall<?, AuthUserAddResponse> reply) {
     String name = request.getName();
     Consumer<Optional<String>> add =
         hash ->
@@ -406,7 +410,7 @@ final class AuthService {
 
   /// As in etcd, nobody can log in with an empty password that was set by a change.
   private void changePassword(
-      AuthUserChangePasswordRequest request, Reply<AuthUserChangePasswordResponse> reply) {
+      AuthUserChangePasswordRequest request, UnaryCall<?, AuthUserChangePasswordResponse> reply) {
     Consumer<String> change =
         hash ->
             change(
@@ -438,7 +442,6 @@ final class AuthService {
   }
 
   private void getUser(AuthUserGetRequest request, UnaryCall<?, AuthUserGetResponse> reply) {
-    boolean isTenant = reply.scope().isConfined();
     read(
         reply,
         state -> {
@@ -448,32 +451,34 @@ final class AuthService {
           } else {
             reply.answer(
                 AuthUserGetResponse.newBuilder()
-                    .setHeader(headerFor(isTenant))
+                    .setHeader(header(reply))
                     .addAllRoles(user.get().roles())
                     .build());
           }
         });
   }
 
-  private void listUsers(AuthUserListRequest request, Reply<AuthUserListResponse> reply) {
+  private void listUsers(AuthUserListRequest request, UnaryCall<?, AuthUserListResponse> reply) {
     read(
         reply,
         state ->
             reply.answer(
                 AuthUserListResponse.newBuilder()
-                    .setHeader(header())
+                    .setHeader(header(reply))
                     .addAllUsers(state.users().keySet())
                     .build()));
   }
 
-  private void deleteUser(AuthUserDeleteRequest request, Reply<AuthUserDeleteResponse> reply) {
+  private void deleteUser(
+      AuthUserDeleteRequest request, UnaryCall<?, AuthUserDeleteResponse> reply) {
     change(
         new AuthCommand.DeleteUser(request.getName()),
         reply,
         header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
   }
 
-  private void grantRole(AuthUserGrantRoleRequest request, Reply<AuthUserGrantRoleResponse> reply) {
+  private void grantRole(
+      AuthUserGrantRoleRequest request, UnaryCall<?, AuthUserGrantRoleResponse> reply) {
     add(
         new AuthCommand.GrantRole(request.getUser(), request.getRole()),
         reply,
@@ -481,7 +486,7 @@ final class AuthService {
   }
 
   private void revokeRole(
-      AuthUserRevokeRoleRequest request, Reply<AuthUserRevokeRoleResponse> reply) {
+      AuthUserRevokeRoleRequest request, UnaryCall<?, AuthUserRevokeRoleResponse> reply) {
     change(
         new AuthCommand.RevokeRole(request.getName(), request.getRole()),
         reply,
@@ -490,7 +495,7 @@ final class AuthService {
 
   // ---- roles
 
-  private void addRole(AuthRoleAddRequest request, Reply<AuthRoleAddResponse> reply) {
+  private void addRole(AuthRoleAddRequest request, UnaryCall<?, AuthRoleAddResponse> reply) {
     if (request.getName().isEmpty()) {
       reply.fail(Errors.ROLE_NAME_EMPTY);
     } else if (request.getName().length() > NAME_LENGTH_MAX) {
@@ -513,7 +518,8 @@ final class AuthService {
             reply.fail(AuthErrors.of(AuthAnswer.Refusal.ROLE_NOT_FOUND));
             return;
           }
-          AuthRoleGetResponse.Builder answer = AuthRoleGetResponse.newBuilder().setHeader(header());
+          AuthRoleGetResponse.Builder answer =
+              AuthRoleGetResponse.newBuilder().setHeader(header(reply));
           if (request.getRole().equals(AuthState.ROOT)) {
             answer.addPerm(message(KeyRange.all(selected), Permission.READ_WRITE));
           } else {
@@ -529,18 +535,19 @@ final class AuthService {
         });
   }
 
-  private void listRoles(AuthRoleListRequest request, Reply<AuthRoleListResponse> reply) {
+  private void listRoles(AuthRoleListRequest request, UnaryCall<?, AuthRoleListResponse> reply) {
     read(
         reply,
         state ->
             reply.answer(
                 AuthRoleListResponse.newBuilder()
-                    .setHeader(header())
+                    .setHeader(header(reply))
                     .addAllRoles(state.roles().keySet())
                     .build()));
   }
 
-  private void deleteRole(AuthRoleDeleteRequest request, Reply<AuthRoleDeleteResponse> reply) {
+  private void deleteRole(
+      AuthRoleDeleteRequest request, UnaryCall<?, AuthRoleDeleteResponse> reply) {
     change(
         new AuthCommand.DeleteRole(request.getRole()),
         reply,

@@ -18,8 +18,10 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.auth.Access.General;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
+import io.quorate.server.call.Call;
 import io.quorate.server.call.Effect;
 import io.quorate.server.call.Handler;
+import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.call.UnaryCall;
@@ -29,9 +31,7 @@ import io.quorate.server.cluster.Membership;
 import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
-import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.rpc.OpenCall;
-import io.quorate.server.rpc.Reply;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,12 +43,12 @@ final class ClusterService {
   /// servers.
   static final int URLS_MAX = 16;
 
-  private final Keyspace keyspace;
+  private final KeyspaceSelector selector;
   private final Membership membership;
   private final KeyspaceUrls keyspaceUrls;
 
-  ClusterService(Keyspace keyspace, Membership membership, KeyspaceUrls keyspaceUrls) {
-    this.keyspace = keyspace;
+  ClusterService(KeyspaceSelector selector, Membership membership, KeyspaceUrls keyspaceUrls) {
+    this.selector = selector;
     this.membership = membership;
     this.keyspaceUrls = keyspaceUrls;
   }
@@ -122,24 +122,25 @@ final class ClusterService {
                 members ->
                     address.ifPresentOrElse(
                         name -> listAtAddress(name, members, reply),
-                        () -> reply.answer(listOf(members).build()))));
+                        () -> reply.answer(listOf(members, reply).build()))));
   }
 
-  private MemberListResponse.Builder listOf(List<Member> members) {
+  private MemberListResponse.Builder listOf(List<Member> members, Call<?, ?> reply) {
     return MemberListResponse.newBuilder()
-        .setHeader(keyspace.header())
+        .setHeader(selector.clusterHeader(reply.keyspace()))
         .addAllMembers(messages(members));
   }
 
   /// Clients replace their endpoints by the listed URLs, so these must lead to the same keyspace. A
   /// member of release 0.4 keeps the URLs that it lists itself, so clients must not do that before
   /// the upgrade has ended.
-  private void listAtAddress(String name, List<Member> members, Reply<MemberListResponse> reply) {
+  private void listAtAddress(
+      String name, List<Member> members, UnaryCall<?, MemberListResponse> reply) {
     keyspaceUrls.refresh(
         name,
         members,
         () -> {
-          MemberListResponse.Builder list = listOf(members);
+          MemberListResponse.Builder list = listOf(members, reply);
           list.getMembersBuilderList().stream()
               .filter(member -> keyspaceUrls.canBeAsked(member.getID()))
               .forEach(member ->
@@ -148,7 +149,7 @@ final class ClusterService {
         });
   }
 
-  private void add(MemberAddRequest request, Reply<MemberAddResponse> reply) {
+  private void add(MemberAddRequest request, UnaryCall<?, MemberAddResponse> reply) {
     urls(request.getPeerURLsList(), reply)
         .ifPresent(urls -> {
           List<String> texts = HttpUrl.texts(urls);
@@ -160,7 +161,7 @@ final class ClusterService {
                   members ->
                       reply.answer(
                           MemberAddResponse.newBuilder()
-                              .setHeader(keyspace.header())
+                              .setHeader(selector.clusterHeader(reply.keyspace()))
                               .setMember(
                                   members.stream()
                                       .filter(member -> member.peerUrls().equals(texts))
@@ -172,7 +173,7 @@ final class ClusterService {
         });
   }
 
-  private void remove(MemberRemoveRequest request, Reply<MemberRemoveResponse> reply) {
+  private void remove(MemberRemoveRequest request, UnaryCall<?, MemberRemoveResponse> reply) {
     membership.remove(
         request.getID(),
         changed(
@@ -180,12 +181,12 @@ final class ClusterService {
             members ->
                 reply.answer(
                     MemberRemoveResponse.newBuilder()
-                        .setHeader(keyspace.header())
+                        .setHeader(selector.clusterHeader(reply.keyspace()))
                         .addAllMembers(messages(members))
                         .build())));
   }
 
-  private void update(MemberUpdateRequest request, Reply<MemberUpdateResponse> reply) {
+  private void update(MemberUpdateRequest request, UnaryCall<?, MemberUpdateResponse> reply) {
     urls(request.getPeerURLsList(), reply)
         .ifPresent(urls ->
             membership.move(
@@ -196,12 +197,12 @@ final class ClusterService {
                     members ->
                         reply.answer(
                             MemberUpdateResponse.newBuilder()
-                                .setHeader(keyspace.header())
+                                .setHeader(selector.clusterHeader(reply.keyspace()))
                                 .addAllMembers(messages(members))
                                 .build()))));
   }
 
-  private void promote(MemberPromoteRequest request, Reply<MemberPromoteResponse> reply) {
+  private void promote(MemberPromoteRequest request, UnaryCall<?, MemberPromoteResponse> reply) {
     membership.promote(
         request.getID(),
         changed(
@@ -209,7 +210,7 @@ final class ClusterService {
             members ->
                 reply.answer(
                     MemberPromoteResponse.newBuilder()
-                        .setHeader(keyspace.header())
+                        .setHeader(selector.clusterHeader(reply.keyspace()))
                         .addAllMembers(messages(members))
                         .build())));
   }

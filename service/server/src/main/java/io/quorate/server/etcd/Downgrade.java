@@ -3,8 +3,8 @@ package io.quorate.server.etcd;
 import io.grpc.Status;
 import io.quorate.api.etcd.DowngradeRequest;
 import io.quorate.api.etcd.DowngradeResponse;
+import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.server.flags.EtcdVersion;
-import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.rpc.Reply;
 import java.util.regex.Pattern;
 
@@ -24,7 +24,8 @@ final class Downgrade {
 
   private Downgrade() {}
 
-  static void answer(Keyspace keyspace, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+  static void answer(
+      ResponseHeader header, DowngradeRequest request, Reply<DowngradeResponse> reply) {
     switch (request.getAction()) {
       case VALIDATE, ENABLE ->
           reply.fail(
@@ -32,7 +33,7 @@ final class Downgrade {
       case CANCEL -> // as in etcd, it also succeeds if there is nothing to cancel
           reply.answer(
               DowngradeResponse.newBuilder()
-                  .setHeader(keyspace.header())
+                  .setHeader(header)
                   .setVersion(EtcdVersion.MINOR)
                   .build());
       case UNRECOGNIZED -> reply.fail(UNKNOWN_ACTION);

@@ -59,9 +59,9 @@ public record EtcdServices(List<ApiMethod<?, ?>> methods, WatchService watches) 
                 new LeaseService(
                         selector, keyspaces.leaseSupport(), keyspaces.scheduler(), electionTimeout)
                     .methods(),
-                new ClusterService(keyspace, membership, keyspaceUrls).methods(),
+                new ClusterService(selector, membership, keyspaceUrls).methods(),
                 auth.methods(),
-                new MaintenanceService(keyspace, selector, membership, alarms, workers).methods(),
+                new MaintenanceService(selector, membership, alarms, workers).methods(),
                 LockService.methods(selector, queues),
                 ElectionService.methods(selector, queues, watches::dispatcher))
             .flatMap(List::stream)

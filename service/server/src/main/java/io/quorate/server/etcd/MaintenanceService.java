@@ -52,19 +52,13 @@ import java.util.function.Function;
 /// etcd's `Maintenance` service: status, alarms, hashes for comparing replicas, transfer of
 /// leadership, and downgrades. All but downgrades concern the selected keyspace.
 final class MaintenanceService {
-  private final Keyspace defaultKeyspace;
   private final KeyspaceSelector selector;
   private final Membership membership;
   private final Alarms alarms;
   private final WorkerThreads workers;
 
   MaintenanceService(
-      Keyspace defaultKeyspace,
-      KeyspaceSelector selector,
-      Membership membership,
-      Alarms alarms,
-      WorkerThreads workers) {
-    this.defaultKeyspace = defaultKeyspace;
+      KeyspaceSelector selector, Membership membership, Alarms alarms, WorkerThreads workers) {
     this.selector = selector;
     this.membership = membership;
     this.alarms = alarms;
@@ -148,8 +142,8 @@ final class MaintenanceService {
                     .with("action", downgrade.getAction())
                     .withText("version", downgrade.getVersion())),
             List.of("maintenance/downgrade"),
-            Handler.atMember(
-                (request, reply) -> Downgrade.answer(defaultKeyspace, request, reply))));
+            Handler.atMember((request, reply) ->
+                Downgrade.answer(selector.clusterHeader(reply.keyspace()), request, reply))));
   }
 
   private static boolean isQuestion(AlarmRequest request) {

@@ -10,7 +10,9 @@ import io.quorate.runtime.Divergence;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.ReplicaStatus;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.AlarmRaiser;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.flags.AutoCompaction;
 import io.quorate.server.keyspace.request.KeyspaceHistory;
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// One keyspace on this server: its group, what the server needs to serve it, and its regular
 /// maintenance.
@@ -41,6 +44,7 @@ import java.util.function.LongSupplier;
 public final class Keyspace {
   private volatile KeyspaceEntry entry;
   private final long clusterId;
+  private final Supplier<ClusterVersion> version;
   private final KvGroup keys;
   private final LocalKeys local;
   private final Account responses;
@@ -70,7 +74,9 @@ public final class Keyspace {
       OpenViews views,
       KeyspaceVisits visits,
       LongSupplier now,
+      Supplier<ClusterVersion> version,
       Executor nodeThread) {
+    this.version = version;
     this.entry = entry;
     this.clusterId = clusterId;
     this.keys = keys;
@@ -137,7 +143,16 @@ public final class Keyspace {
             sessions ->
                 node.host(entry.group(), EngineKind.of(entry.engine()), founders, sessions));
     return new Keyspace(
-        entry, clusterId, keys, local, memory, views, visits, node::now, nodeThread);
+        entry,
+        clusterId,
+        keys,
+        local,
+        memory,
+        views,
+        visits,
+        node::now,
+        node::clusterVersion,
+        nodeThread);
   }
 
   /// What the catalogue says about this keyspace.
@@ -363,19 +378,23 @@ public final class Keyspace {
 
   /// A response header with the ids of the cluster and this member, the term, and a revision.
   public ResponseHeader header(long revision) {
-    return headerBuilder().setRevision(revision).build();
-  }
-
-  /// A response header without a revision.
-  public ResponseHeader header() {
-    return headerBuilder().build();
-  }
-
-  private ResponseHeader.Builder headerBuilder() {
     ReplicaStatus status = keys.group().status();
     return ResponseHeader.newBuilder()
         .setClusterId(clusterId)
         .setMemberId(status.engine().self().value())
-        .setRaftTerm(status.engine().epoch());
+        .setRevision(revision)
+        .setRaftTerm(term(status.engine().epoch(), revision))
+        .build();
+  }
+
+  /// A response header without a revision.
+  public ResponseHeader header() {
+    return header(0);
+  }
+
+  /// See [ClientTerm]. Members of earlier releases report the epoch, so all do during an upgrade.
+  private long term(long epoch, long revision) {
+    long reached = Math.max(Math.max(revision, changes().revision()), keys.floor().revision());
+    return ClusterState.supportsTimelines(version.get()) ? ClientTerm.of(epoch, reached) : epoch;
   }
 }

@@ -104,7 +104,7 @@ public final class ReplicaService {
     long now = settings.now().getAsLong();
     DescribeResponse.Builder builder =
         DescribeResponse.newBuilder()
-            .setHeader(keyspace.header(revision))
+            .setHeader(keyspace.header(revision).toBuilder().setRaftTerm(status.engine().epoch()))
             .setRole(status.engine().role())
             .setLeader(status.engine().leader().map(NodeId::value).orElse(0L))
             .addAllVoters(values(status.engine().configuration().voters()))
