@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The headers of a stream's answers name its group, and its history if the client asks for that
 /// ([StreamGroup]). [ReadMetadata] has the entries of reads and sessions.
 public final class CallMetadata {
-  public static final Metadata.Key<String> KEYSPACE = key(KeyspaceSelector.NAME);
-  public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  private static final Metadata.Key<String> KEYSPACE = key(KeyspaceSelector.NAME);
+  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
   static final Metadata.Key<String> GROUP = key("quorate-keyspace-group");
 
   /// Without a number, it asks for the entry in the answer.

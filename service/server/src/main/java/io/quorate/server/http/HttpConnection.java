@@ -9,6 +9,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -27,7 +28,6 @@ import io.quorate.grpc.LongAnswer;
 import io.quorate.memory.AbandonedRequest;
 import io.quorate.memory.Account;
 import io.quorate.server.auth.ClientCertificate;
-import io.quorate.server.call.KeyspaceSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,9 +44,6 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /// Event that tells a connection that the port is closing.
   static final Object DRAIN = new Object();
-
-  /// Passes a token as gRPC metadata; etcd's gateway accepts it, too.
-  private static final String TOKEN = "grpc-metadata-token";
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
@@ -323,10 +320,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               request.method(),
               uri.path(),
               uri.parameters(),
-              request.headers().get(KeyspaceSelector.NAME, ""),
-              request
-                  .headers()
-                  .get(TOKEN, request.headers().get(HttpHeaderNames.AUTHORIZATION, "")),
+              request.headers(),
               ClientCertificate.commonName(context.channel()),
               Optional.empty(),
               content),
@@ -367,6 +361,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           new StreamedResponse(context, memory, timeout, onReady, onClose, () -> finish(context));
       context.executor().execute(() -> begin(context, number, begun));
       return begun;
+    }
+
+    @Override
+    public void addHeaders(Consumer<HttpHeaders> source) {
+      writer.addToNextHead(source);
     }
 
     @Override

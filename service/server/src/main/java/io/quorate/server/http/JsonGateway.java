@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Provides the API as JSON over HTTP for clients without gRPC. It uses etcd's paths and errors,
 /// and the JSON mapping of protocol buffers with the field names of the `.proto` files.
-/// `Content-Type` is ignored. As in gRPC metadata, a header selects the keyspace.
+/// `Content-Type` is ignored. Headers take the place of [metadata][GatewayMetadata].
 ///
 /// One generic handler serves all methods that have [paths][ApiMethod#paths].
 public final class JsonGateway {
@@ -181,16 +180,11 @@ public final class JsonGateway {
 
   private CallHead head(ApiMethod<?, ?> method, Request request, Responder reply)
       throws InvalidMetadataException {
-    Metadata headers = new Metadata();
-    if (!request.keyspace().isEmpty()) {
-      headers.put(CallMetadata.KEYSPACE, request.keyspace());
-    }
-    if (!request.authorization().isEmpty()) {
-      headers.put(CallMetadata.AUTHORIZATION, request.authorization());
-    }
+    CallMetadata metadata = new CallMetadata(method, GatewayMetadata.of(request.headers()));
+    reply.addHeaders(headers -> GatewayMetadata.addTo(headers, metadata));
     return api.head(
         new Api.Connection(reply.clientAddress(), request.certificate(), request.address()),
-        new CallMetadata(method, headers));
+        metadata);
   }
 
   /// Executes all requests in the body, one after the other, and streams the answers. The client

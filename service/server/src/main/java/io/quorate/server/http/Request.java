@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.quorate.bytes.Bytes;
 import io.quorate.server.auth.Credentials;
@@ -11,23 +12,19 @@ import java.util.Optional;
 ///
 /// @param path decoded path without the query
 /// @param parameters decoded query parameters; the empty text if a parameter has no value
-/// @param keyspace name of the selected keyspace, or the empty text
-/// @param authorization the header with the client's token, or the empty text
 /// @param certificate the name in the client's certificate, if it could name a user
 /// @param address the keyspace whose address has received the request
 public record Request(
     HttpMethod method,
     String path,
     Map<String, List<String>> parameters,
-    String keyspace,
-    String authorization,
+    HttpHeaders headers,
     Optional<Credentials.CommonName> certificate,
     Optional<String> address,
     Bytes body) {
   /// This request at the address of a keyspace.
   Request atAddressOf(String name) {
-    return new Request(
-        method, path, parameters, keyspace, authorization, certificate, Optional.of(name), body);
+    return new Request(method, path, parameters, headers, certificate, Optional.of(name), body);
   }
 
   /// The first value of a parameter, or the empty text.

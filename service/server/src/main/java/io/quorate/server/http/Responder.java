@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.netty.handler.codec.http.HttpHeaders;
 import io.quorate.bytes.Bytes;
 import io.quorate.grpc.ClientAddress;
 import io.quorate.grpc.LongAnswer;
@@ -17,6 +18,9 @@ public interface Responder extends Consumer<Response> {
   default ResponseStream stream(Runnable onReady, Runnable onClose) {
     throw new UnsupportedOperationException("this connection has no streams");
   }
+
+  /// Sets what adds further headers, when the response begins.
+  default void addHeaders(Consumer<HttpHeaders> source) {}
 
   /// Whether [#sendInParts] is possible.
   default boolean takesLongAnswers() {

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.quorate.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the responses of an [HttpConnection]. Used only by the connection's event loop.
@@ -26,10 +28,16 @@ final class ResponseWriter {
 
   private final Origins origins;
   private final ClientTimeout timeout;
+  private volatile @Nullable Consumer<HttpHeaders> moreHeaders;
 
   ResponseWriter(Origins origins, ClientTimeout timeout) {
     this.origins = origins;
     this.timeout = timeout;
+  }
+
+  /// May be called by any thread.
+  void addToNextHead(Consumer<HttpHeaders> source) {
+    moreHeaders = source;
   }
 
   /// Writes a complete response.
@@ -76,6 +84,11 @@ final class ResponseWriter {
         .set("x-content-type-options", "nosniff");
     if (request != null) {
       origins.addTo(head.headers(), request.headers());
+    }
+    Consumer<HttpHeaders> source = moreHeaders;
+    moreHeaders = null;
+    if (source != null) {
+      source.accept(head.headers());
     }
     if (isLast) {
       head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.quorate.bytes.Bytes;
 import java.util.List;
@@ -40,8 +41,7 @@ class HealthPagesTest {
             method,
             path,
             Map.<String, List<String>>of(),
-            "",
-            "",
+            EmptyHttpHeaders.INSTANCE,
             Optional.empty(),
             Optional.empty(),
             Bytes.EMPTY),

@@ -2,6 +2,8 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.etcd.KVGrpc;
@@ -69,8 +71,7 @@ class JsonGatewayTest {
             HttpMethod.POST,
             path,
             Map.of(),
-            "",
-            "",
+            EmptyHttpHeaders.INSTANCE,
             Optional.empty(),
             Optional.empty(),
             Bytes.utf8(body)),
@@ -80,7 +81,13 @@ class JsonGatewayTest {
   private void ask(HttpMethod method, String path) {
     pages.handle(
         new Request(
-            method, path, Map.of(), "", "", Optional.empty(), Optional.empty(), Bytes.EMPTY),
+            method,
+            path,
+            Map.of(),
+            EmptyHttpHeaders.INSTANCE,
+            Optional.empty(),
+            Optional.empty(),
+            Bytes.EMPTY),
         responses::add);
   }
 
@@ -129,8 +136,7 @@ class JsonGatewayTest {
             HttpMethod.POST,
             "/v3/kv/put",
             Map.of(),
-            "",
-            "token",
+            new DefaultHttpHeaders().set("authorization", "token"),
             Optional.of(new Credentials.CommonName("ann")),
             Optional.empty(),
             Bytes.utf8("{}"));
