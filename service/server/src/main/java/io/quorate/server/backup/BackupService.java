@@ -47,7 +47,7 @@ public final class BackupService {
         (_, _) -> General.TENANT,
         (_, _) -> Effect.INSPECT.work(),
         _ -> Repeat.ALWAYS,
-        Audit.never(),
+        new Audit.Download<>(),
         List.of("maintenance/snapshot"),
         Handler.with(Handler.streamAtReplica(this::begin), Trait.AT_LEARNERS, Trait.FIXED_STATE));
   }

@@ -8,12 +8,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the audit log records of a method. A request that [changes nothing][Effect#isChange] is not
-/// recorded, unless it is a login.
+/// recorded, unless it is a login or a download.
 public sealed interface Audit<Q, A> {
   record Never<Q, A>() implements Audit<Q, A> {}
 
   /// @param user the name that a request tries
   record Login<Q, A>(Function<Q, String> user) implements Audit<Q, A> {}
+
+  /// A stream with all keys of the selected keyspaces, and the hashes of passwords.
+  record Download<Q, A>() implements Audit<Q, A> {}
 
   record Changes<Q, A>(Topic topic, Fields<Q, A> fields) implements Audit<Q, A> {}
 

@@ -3,6 +3,7 @@ package io.quorate.server.steps;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.quorate.grpc.ClientAddress;
+import io.quorate.server.audit.AdministrationFields;
 import io.quorate.server.audit.AuditLine;
 import io.quorate.server.audit.AuditLine.Result;
 import io.quorate.server.audit.AuditLog;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// Records the calls of gRPC and JSON clients. It surrounds all checks and the forwarding, so it
 /// sees refused calls, and runs on the member that has the client's connection.
 ///
-/// Administrative changes and failed logins also go to the server's log, with or without an audit
-/// log.
+/// Administrative changes, backups and failed logins also go to the server's log, with or without
+/// an audit log.
 
 final class CallAudit {
   private static final Logger LOG = LoggerFactory.getLogger(CallAudit.class);
@@ -44,13 +45,15 @@ final class CallAudit {
   void listen(Call<?, ?> call) {
     if (call instanceof UnaryCall<?, ?> unary && isRecorded(unary)) {
       call.listen(new Recording<>(unary));
+    } else if (call.method().audit() instanceof Audit.Download<?, ?>) {
+      call.listen(new Download(call));
     }
     call.proceed();
   }
 
   private boolean isRecorded(UnaryCall<?, ?> call) {
     return switch (call.method().audit()) {
-      case Audit.Never<?, ?> _ -> false;
+      case Audit.Never<?, ?> _, Audit.Download<?, ?> _ -> false;
       case Audit.Login<?, ?> _ -> true;
       case Audit.Changes<?, ?>(Topic topic, _) ->
           (topic == Topic.ADMINISTRATION || log.records(topic)) && call.work().effect().isChange();
@@ -88,8 +91,8 @@ final class CallAudit {
 
     Recording(UnaryCall<Q, A> call) {
       this.call = call;
-      this.operation = call.method().shortName().replace('/', '.');
-      this.ip = ClientAddress.host(call.head().address());
+      this.operation = operation(call);
+      this.ip = ip(call);
       this.user =
           call.method().audit() instanceof Audit.Login<Q, A>(var name)
               ? name.apply(call.request())
@@ -167,18 +170,65 @@ final class CallAudit {
     }
 
     private AuditLine line(AuditLine subject, Result result, Status status) {
-      AuditLine line =
-          new AuditLine()
-              .withText("user", user)
-              .with("ip", ip)
-              .with("operation", operation)
-              .withAll(subject)
-              .with(result);
-      return status.isOk()
-          ? line
-          : line.withText(
-              "error",
-              Objects.requireNonNullElse(status.getDescription(), status.getCode().name()));
+      return CallAudit.line(call, user, subject, result, status);
     }
+  }
+
+  /// Writes one line: before the first byte is sent, since a client may take nearly everything and
+  /// then stall or cancel, or else when the call has failed.
+  private final class Download implements CallListener {
+    private final Call<?, ?> call;
+    private final AtomicBoolean isWritten = new AtomicBoolean();
+
+    Download(Call<?, ?> call) {
+      this.call = call;
+    }
+
+    @Override
+    public void onSent(long bytes) {
+      if (!isWritten.getAndSet(true)) {
+        write(Result.SUCCESS, Status.OK).log(LOG.atInfo(), "a backup is downloaded");
+      }
+    }
+
+    @Override
+    public void onEnd(Status status) {
+      if (!isWritten.getAndSet(true) && log.admitsAttempt(ip(call), operation(call))) {
+        write(Result.FAILURE, status).log(LOG.atWarn(), "a backup has failed");
+      }
+    }
+
+    private AuditLine write(Result result, Status status) {
+      AuditLine subject = AdministrationFields.keyspace(call.keyspace());
+      AuditLine line = line(call, call.head().identity().user(), subject, result, status);
+      if (log.records(Topic.ADMINISTRATION)) {
+        log.note(line);
+      }
+      return line;
+    }
+  }
+
+  /// Such as `Auth.UserAdd`.
+  private static String operation(Call<?, ?> call) {
+    return call.method().shortName().replace('/', '.');
+  }
+
+  private static String ip(Call<?, ?> call) {
+    return ClientAddress.host(call.head().address());
+  }
+
+  private static AuditLine line(
+      Call<?, ?> call, String user, AuditLine subject, Result result, Status status) {
+    AuditLine line =
+        new AuditLine()
+            .withText("user", user)
+            .with("ip", ip(call))
+            .with("operation", operation(call))
+            .withAll(subject)
+            .with(result);
+    return status.isOk()
+        ? line
+        : line.withText(
+            "error", Objects.requireNonNullElse(status.getDescription(), status.getCode().name()));
   }
 }
