@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the certificate of the other side. The message for a rejected certificate names it.
 ///
-/// Java checks the authorities and the validity period. Host names are checked as in Go
-/// ([AlternativeNames]), which ignores common names.
+/// Chains ([Authorities]) and host names ([AlternativeNames]) are checked as in Go, which ignores
+/// common names.
 final class CertificateCheck extends X509ExtendedTrustManager {
   private static final int SUBJECT_CHARS_MAX = 100;
 
@@ -34,7 +34,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     this.allowed = allowed;
   }
 
-  /// Java's check of a certificate chain.
+  /// The check of a certificate chain.
   @FunctionalInterface
   private interface Judgement {
     void pass() throws CertificateException;
@@ -71,7 +71,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
   }
 
   private void check(X509Certificate[] chain, Judgement judgement) throws CertificateException {
-    requireNow(chain[0]);
+    requireNow(chain[0], "the certificate " + describe(chain[0]));
     try {
       judgement.pass();
     } catch (CertificateException e) {
@@ -88,17 +88,16 @@ final class CertificateCheck extends X509ExtendedTrustManager {
     }
   }
 
-  private static void requireNow(X509Certificate certificate) throws CertificateException {
+  /// @param name what the message calls the certificate
+  static void requireNow(X509Certificate certificate, String name) throws CertificateException {
     try {
       certificate.checkValidity();
     } catch (CertificateExpiredException e) {
       throw new CertificateExpiredException(
-          text(certificate, "expired at " + certificate.getNotAfter().toInstant() + clock()));
+          name + " expired at " + certificate.getNotAfter().toInstant() + clock());
     } catch (CertificateNotYetValidException e) {
       throw new CertificateNotYetValidException(
-          text(
-              certificate,
-              "is not valid before " + certificate.getNotBefore().toInstant() + clock()));
+          name + " is not valid before " + certificate.getNotBefore().toInstant() + clock());
     }
   }
 
@@ -119,11 +118,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
   }
 
   private static CertificateException refused(X509Certificate certificate, String why) {
-    return new CertificateException(text(certificate, why));
-  }
-
-  private static String text(X509Certificate certificate, String why) {
-    return "the certificate %s %s".formatted(describe(certificate), why);
+    return new CertificateException("the certificate %s %s".formatted(describe(certificate), why));
   }
 
   /// Subject and serial number. The subject is untrusted text.

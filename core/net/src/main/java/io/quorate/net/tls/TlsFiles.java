@@ -109,29 +109,22 @@ record TlsFiles(
     return KeyMatch.matches(pair.key, pair.chain.get(0).getPublicKey());
   }
 
-  /// Java's trust manager for these authorities.
+  /// The trust manager for these authorities, or else Java's for those of the system.
   X509TrustManager judge() {
+    if (!authorities.isEmpty()) {
+      return new Authorities(authorities);
+    }
     try {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(authorities.isEmpty() ? null : store(authorities));
+      factory.init((KeyStore) null);
       for (TrustManager manager : factory.getTrustManagers()) {
         if (manager instanceof X509TrustManager judge) {
           return judge;
         }
       }
       throw new IllegalStateException("Java judges no X.509 certificates");
-    } catch (GeneralSecurityException | IOException e) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform judges chains of certificates", e);
     }
-  }
-
-  private static KeyStore store(List<X509Certificate> certificates)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (int i = 0; i < certificates.size(); i++) {
-      store.setCertificateEntry(Integer.toString(i), certificates.get(i));
-    }
-    return store;
   }
 }
