@@ -138,7 +138,7 @@ final class CallTracer implements CallConnection {
 
   @Override
   public void assignTo(String keyspace) {
-    channel.attr(ClientHeadroom.TENANT).set(keyspace);
+    ClientHeadroom.assign(channel, keyspace);
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.quorate.grpc;
 
+import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.memory.Account;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,8 +13,8 @@ import org.slf4j.LoggerFactory;
 public final class ClientHeadroom {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHeadroom.class);
 
-  /// The keyspace to which the last confined call of a connection was confined.
-  public static final AttributeKey<String> TENANT =
+  /// Receives the keyspace of a connection's client, or the empty text for an operator.
+  public static final AttributeKey<Consumer<String>> TENANT =
       AttributeKey.valueOf(ClientHeadroom.class, "tenant");
 
   /// Each call may hold this much, whatever the other calls hold.
@@ -22,6 +24,14 @@ public final class ClientHeadroom {
   private static final AtomicLong NEXT_WARNING = new AtomicLong(System.nanoTime());
 
   private ClientHeadroom() {}
+
+  /// Says to which tenant a connection belongs; see [#TENANT].
+  public static void assign(Channel connection, String keyspace) {
+    Consumer<String> tenant = connection.attr(TENANT).get();
+    if (tenant != null) {
+      tenant.accept(keyspace);
+    }
+  }
 
   /// Whether an eighth of the account stays free with these additional bytes.
   public static boolean hasRoomFor(Account account, long bytes) {

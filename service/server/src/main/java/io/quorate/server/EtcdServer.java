@@ -302,6 +302,8 @@ public final class EtcdServer implements AutoCloseable {
                   services.api(), workers, ClientPort.messageBytesMax(options), core::requiresUsers)
               .pages());
     }
+    ports.limit().keepReserveIf(core::hasTenants);
+    ports.shareMemoryWith(services.forwarded()::holders);
     ports.openForClients(calls, services.grpc(), pages);
     ports.openForMonitoring(monitoring);
   }

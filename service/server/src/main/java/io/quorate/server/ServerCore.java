@@ -516,6 +516,7 @@ public final class ServerCore {
             name -> !hasBeenWithoutLeader(name),
             audit,
             users,
+            this::hasKeyspace,
             activity,
             forwarder,
             membership::isLearner,
@@ -579,6 +580,12 @@ public final class ServerCore {
 
   GroupHealthSummary summary() {
     return keyspaces.summary(options.timing().electionTimeout());
+  }
+
+  /// Whether there are keyspaces beside those that come with etcd's and ZooKeeper's ports.
+  boolean hasTenants() {
+    Map<String, KeyspaceEntry> named = state.catalogue().byName();
+    return named.size() > (named.containsKey(Keyspaces.OF_TREES) ? 1 : 0);
   }
 
   /// Whether a keyspace exists, as far as this server knows.

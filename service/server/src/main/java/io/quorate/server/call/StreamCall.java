@@ -99,6 +99,11 @@ public final class StreamCall<Q, A> extends Call<Q, A> implements Answers<A> {
   }
 
   @Override
+  public void assignTo(String keyspace) {
+    transport.assignTo(keyspace);
+  }
+
+  @Override
   public Object client() {
     return transport.client();
   }

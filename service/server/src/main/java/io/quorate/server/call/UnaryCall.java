@@ -145,6 +145,11 @@ public final class UnaryCall<Q, A> extends Call<Q, A> implements Reply<A> {
   }
 
   @Override
+  public void assignTo(String keyspace) {
+    transport.assignTo(keyspace);
+  }
+
+  @Override
   public Object client() {
     return transport.client();
   }

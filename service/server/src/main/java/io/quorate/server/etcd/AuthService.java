@@ -279,12 +279,6 @@ final class AuthService {
         : header.toBuilder().setRevision(keyspace.changes().revision()).build();
   }
 
-  private ResponseHeader loginHeader(Call<?, ?> call, Optional<KeyspaceBinding> binding) {
-    return binding.isPresent()
-        ? selector.clusterHeader(call.scope().address().orElse(binding.get().keyspace()))
-        : header(call);
-  }
-
   /// Answers from the current users.
   private <A> void read(UnaryCall<?, A> reply, Consumer<AuthState> done) {
     users.refresh(outcome -> reply.continueRead(outcome, latest -> done.accept(latest.state())));
@@ -365,13 +359,21 @@ final class AuthService {
                   whenDone(
                       logins.login(request.getName(), request.getPassword(), state),
                       reply,
-                      token ->
-                          reply.answer(
-                              AuthenticateResponse.newBuilder()
-                                  .setHeader(loginHeader(reply, state.binding(request.getName())))
-                                  .setToken(token)
-                                  .build())));
+                      token -> answerLogin(token, state.binding(request.getName()), reply)));
         });
+  }
+
+  /// The connection of a bound user counts for its tenant even if it makes no further call.
+  private void answerLogin(
+      String token, Optional<KeyspaceBinding> binding, UnaryCall<?, AuthenticateResponse> reply) {
+    Optional<String> tenant =
+        reply.scope().address().or(() -> binding.map(KeyspaceBinding::keyspace));
+    tenant.ifPresent(reply::assignTo);
+    reply.answer(
+        AuthenticateResponse.newBuilder()
+            .setHeader(tenant.map(selector::clusterHeader).orElseGet(() -> header(reply)))
+            .setToken(token)
+            .build());
   }
 
   private static <T> void whenDone(CompletableFuture<T> future, OpenCall reply, Consumer<T> done) {

@@ -266,7 +266,8 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       refuse(watchers, "mvcc: watcher range is empty");
     } else if (id != 0 && watchers.has(known, id)) {
       refuse(watchers, "mvcc: duplicate watch ID provided on the WatchStream");
-    } else if (!client.hold(bytes, keyspace.watcherShare().covers(bytes))) {
+    } else if (keyspace.watcherShare().refuses(bytes)
+        || !client.hold(bytes, keyspace.watcherShare().covers(bytes))) {
       counts.refused.increment();
       refuse(watchers, TOO_MANY);
     } else {

@@ -1,6 +1,7 @@
 package io.quorate.server.forward;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.memory.Account;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.ReplicaStatus;
@@ -11,12 +12,15 @@ import io.quorate.server.call.Step;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.peer.MemberStream;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.MemoryHolder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -26,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 /// It only chooses whether to take a call. Workers parse, authorise and execute the requests, those
 /// of one client's connection in their order, as on the client's port.
 ///
-/// Owned by the node's thread, except for [#stop] and [#awaitDrained].
+/// Owned by the node's thread, except for [#holders], [#stop] and [#awaitDrained].
 public final class ForwardedService {
   /// A stopping member declines calls for at least this long, so that callers choose another
   /// replica while their outcomes are still certain.
@@ -43,6 +47,41 @@ public final class ForwardedService {
   /// @param count at least 1
   private record OpenCalls(Executor inOrder, int count) {}
 
+  /// This member cannot close the client's connection, so it cancels the call.
+  private static final class Holder implements MemoryHolder {
+    private final String keyspace;
+    private final Account memory;
+    private final MemberStream stream;
+    private volatile boolean isEvicted;
+
+    Holder(String keyspace, Account memory, MemberStream stream) {
+      this.keyspace = keyspace;
+      this.memory = memory;
+      this.stream = stream;
+    }
+
+    @Override
+    public String tenant() {
+      return keyspace;
+    }
+
+    @Override
+    public long bytes() {
+      return isEvicted ? 0 : memory.bytes();
+    }
+
+    @Override
+    public void evict() {
+      isEvicted = true;
+      stream.cancel();
+    }
+
+    @Override
+    public String toString() {
+      return "a forwarded call of keyspace " + keyspace;
+    }
+  }
+
   private final ForwardingParts parts;
   private final List<Step> steps;
   private final Map<String, ApiMethod<?, ?>> methods = new HashMap<>();
@@ -52,6 +91,7 @@ public final class ForwardedService {
   private final Map<String, Integer> openCalls = new HashMap<>();
 
   private final Map<Connection, OpenCalls> connections = new HashMap<>();
+  private final Set<MemoryHolder> holders = ConcurrentHashMap.newKeySet();
   private boolean hasDeclinedLongEnough;
   private volatile boolean wasCalled;
   private volatile boolean isStopped;
@@ -72,13 +112,18 @@ public final class ForwardedService {
     NodeId leader = replica.flatMap(found -> found.status().engine().leader()).orElse(self);
     Connection client = new Connection(caller, request.client());
     Executor inOrder = callBegins(client);
+    Holder holder = new Holder(head.keyspace(), parts.clients().part(), stream);
+    holders.add(holder);
     ReplicaEnd end =
         new ReplicaEnd(
             stream,
             leader,
             metadata,
-            parts.clients().part(),
-            () -> callEnded(head.keyspace(), client));
+            holder.memory,
+            () -> {
+              holders.remove(holder);
+              callEnded(head.keyspace(), client);
+            });
     wasCalled = true;
     int otherCalls = openCalls.merge(head.keyspace(), 1, Integer::sum) - 1;
 
@@ -131,8 +176,7 @@ public final class ForwardedService {
     };
   }
 
-  /// This member cannot close the connections of forwarded calls. Instead, the keyspace with most
-  /// calls is refused first, when a quarter of the account is left.
+  /// The keyspace with most calls is refused first, when a quarter of the account is left.
   private boolean leavesRoomForOthers(int calls) {
     return parts.clients().room()
         >= Math.min(calls * RESERVE_BYTES_PER_CALL, parts.clients().bytesMax() / 4);
@@ -158,6 +202,11 @@ public final class ForwardedService {
     if (hasDeclinedLongEnough && openCalls.isEmpty()) {
       parts.scheduler().execute(() -> drained.complete(true)); // after the last result is sent
     }
+  }
+
+  /// The open calls.
+  public List<MemoryHolder> holders() {
+    return List.copyOf(holders);
   }
 
   /// Declines all further calls.

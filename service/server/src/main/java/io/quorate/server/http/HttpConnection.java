@@ -418,7 +418,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
-    public Object connection() {
+    public void assignTo(String keyspace) {
+      ClientHeadroom.assign(connection(), keyspace);
+    }
+
+    @Override
+    public Channel connection() {
       Channel channel = context.channel();
       return channel instanceof HttpStream ? channel.parent() : channel;
     }

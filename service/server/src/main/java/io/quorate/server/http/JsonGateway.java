@@ -245,6 +245,11 @@ public final class JsonGateway {
       }
 
       @Override
+      public void assignTo(String keyspace) {
+        reply.assignTo(keyspace);
+      }
+
+      @Override
       public Object client() {
         return reply.connection();
       }

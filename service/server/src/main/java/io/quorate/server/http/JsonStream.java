@@ -59,6 +59,11 @@ final class JsonStream<A> implements Answers<A> {
   }
 
   @Override
+  public void assignTo(String keyspace) {
+    responder.assignTo(keyspace);
+  }
+
+  @Override
   public boolean hold(long bytes, boolean isAssured) {
     return responder.hold(bytes, isAssured);
   }

@@ -58,6 +58,9 @@ public interface Responder extends Consumer<Response> {
     return ClientAddress.LOCAL;
   }
 
+  /// See [io.quorate.server.rpc.OpenCall#assignTo].
+  default void assignTo(String keyspace) {}
+
   /// The same object for all requests of a connection.
   default Object connection() {
     return this;

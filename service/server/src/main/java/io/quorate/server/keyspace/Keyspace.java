@@ -86,7 +86,7 @@ public final class Keyspace {
     this.idleFlush = new IdleFlush(keys, now.getAsLong());
     this.local = local;
     this.responses = memory.accounts().of(Share.RESPONSES).part();
-    this.watcherShare = new WatcherShare(memory.accounts().of(Share.CLIENTS).bytesMax());
+    this.watcherShare = new WatcherShare(memory.accounts().of(Share.CLIENTS));
     this.views = views;
     this.size = new KeyspaceSize(entry, keys, memory.resident());
     ReadReservations reservations = new ReadReservations(keys, now);

@@ -1,5 +1,6 @@
 package io.quorate.server.port;
 
+import io.grpc.Attributes;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -17,6 +18,7 @@ import io.quorate.server.rpc.RequestLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.function.Function;
 
 /// A port for clients or for monitoring. Serves gRPC, JSON and pages on the same address, also on
 /// the same connection.
@@ -63,6 +65,7 @@ public final class ClientPort implements ServerPort {
 
   /// Opens the port.
   ///
+  /// @param attributes what the calls of a connection know about its client
   /// @param http handles the requests that are no calls of gRPC
   /// @throws IOException if the port cannot listen on its address
   static ClientPort open(
@@ -71,16 +74,12 @@ public final class ClientPort implements ServerPort {
       GrpcLimits limits,
       CallCounts calls,
       GrpcMethods methods,
+      Function<Channel, Attributes> attributes,
       HttpConnections http)
       throws IOException {
     GrpcConnections grpc =
         new GrpcConnections(
-            methods,
-            limits,
-            calls,
-            GrpcTransport::attributesOf,
-            listener.tls().isPresent(),
-            http::takeStream);
+            methods, limits, calls, attributes, listener.tls().isPresent(), http::takeStream);
     ServerBootstrap server =
         new ServerBootstrap()
             .group(loops)

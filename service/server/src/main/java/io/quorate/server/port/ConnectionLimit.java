@@ -8,24 +8,26 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.util.AttributeKey;
+import io.quorate.bytes.ControlCharacters;
+import io.quorate.grpc.ClientHeadroom;
 import io.quorate.memory.Account;
 import io.quorate.net.ConnectionLog;
 import io.quorate.net.FailedAccepts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
+import io.quorate.server.metrics.MetricsText.Kind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// A single host can use at most three quarters of the connections. A client that leaks connections
 /// therefore does not block clients on other hosts.
+///
+/// If the cluster has several tenants, the last eighth of both limits is a reserve for operators,
+/// probes, and connections whose tenant is not known yet. Beyond that, the tenant with the most
+/// connections loses its newest one.
 ///
 /// The [FileBudget] lowers the limit as the files of the data grow.
 ///
@@ -54,23 +60,22 @@ public final class ConnectionLimit implements MetricSource {
   private final Account clients;
   private final ConnectionLog failures = new ConnectionLog(LOG, System::nanoTime);
   private final int connectionsMax;
-  private final Map<InetAddress, Host> byHost = new HashMap<>();
-  private final Set<Channel> connections = new HashSet<>();
+
+  /// These three lack the connections that are being closed to make room.
+  private final Set<ClientConnection> connections = new HashSet<>();
+
+  private final ConnectionsByKey<InetAddress> byHost = new ConnectionsByKey<>();
+  private final ConnectionsByKey<String> byTenant = new ConnectionsByKey<>();
+  private volatile BooleanSupplier hasTenants = () -> false;
   private long taken;
   private int filesMax = Integer.MAX_VALUE;
   private boolean isCut;
   private long refused;
+  private long displaced;
 
   /// Set when a connection is refused, and reset when half of the whole is free. Avoids repeated
   /// warnings.
   private boolean isReached;
-
-  private static final class Host {
-    /// The oldest first, without those that are being closed to free their files.
-    private final SequencedSet<Channel> connections = new LinkedHashSet<>();
-
-    private long taken;
-  }
 
   /// @param connectionsMax how many connections of most ports there can be
   /// @param clients the account of all clients
@@ -84,16 +89,14 @@ public final class ConnectionLimit implements MetricSource {
     return connection.attr(ACCOUNT).get();
   }
 
-  /// A copy of the set of open connections.
-  synchronized List<Channel> connections() {
-    return List.copyOf(connections);
+  /// Sets what tells whether the cluster has several tenants.
+  public void keepReserveIf(BooleanSupplier condition) {
+    hasTenants = condition;
   }
 
-  /// Closes a connection without a graceful shutdown of its protocol or of TLS.
-  static void abort(Channel connection) {
-    connection
-        .eventLoop()
-        .execute(() -> connection.unsafe().close(connection.unsafe().voidPromise()));
+  /// A copy of the set of open connections.
+  synchronized List<ClientConnection> connections() {
+    return List.copyOf(connections);
   }
 
   /// Sets how many file descriptors connections may take. Beyond `kept`, this closes the newest
@@ -101,30 +104,30 @@ public final class ConnectionLimit implements MetricSource {
   ///
   /// @param accepted up to this number, further connections are accepted
   void limitByFiles(int accepted, int kept) {
-    List<Channel> excess = takeExcess(accepted, kept);
+    List<ClientConnection> excess = takeExcess(accepted, kept);
     if (!excess.isEmpty()) {
       failures.warn(
           "clients",
           "files",
           "closing %d client connections, because the data need their file descriptors; raise the limit of open files (ulimit -n, LimitNOFILE)"
               .formatted(excess.size()));
-      excess.forEach(ConnectionLimit::abort);
+      excess.forEach(ClientConnection::evict);
     }
   }
 
-  private synchronized List<Channel> takeExcess(int accepted, int kept) {
+  private synchronized List<ClientConnection> takeExcess(int accepted, int kept) {
     filesMax = accepted;
     if (connections.size() <= kept) {
       return List.of();
     }
-    Queue<Host> hosts =
+    Queue<ConnectionsByKey.Group> hosts =
         new PriorityQueue<>(Comparator.comparingInt(host -> -host.connections.size()));
-    hosts.addAll(byHost.values());
-    int open = hosts.stream().mapToInt(host -> host.connections.size()).sum();
-    List<Channel> excess = new ArrayList<>();
-    for (; open > kept; open--) {
-      Host largest = hosts.remove();
-      excess.add(largest.connections.removeLast());
+    hosts.addAll(byHost.all().values());
+    List<ClientConnection> excess = new ArrayList<>();
+    while (connections.size() > kept) {
+      ConnectionsByKey.Group largest = hosts.remove();
+      excess.add(largest.connections.getLast());
+      remove(excess.getLast());
       hosts.add(largest);
     }
     return excess;
@@ -134,7 +137,12 @@ public final class ConnectionLimit implements MetricSource {
   ///
   /// @param max how many there can be if no other port has any
   Entrance entrance(int max) {
-    return new Entrance(share(max));
+    return entrance(max, "");
+  }
+
+  /// As [#entrance(int)], for a port whose clients are all of one keyspace.
+  Entrance entrance(int max, String tenant) {
+    return new Entrance(share(max), tenant);
   }
 
   private static long share(int max) {
@@ -145,8 +153,10 @@ public final class ConnectionLimit implements MetricSource {
   @ChannelHandler.Sharable
   final class Entrance extends ChannelInboundHandlerAdapter {
     private final long share;
+    private final String tenant;
 
-    private Entrance(long share) {
+    private Entrance(long share, String tenant) {
+      this.tenant = tenant;
       this.share = share;
     }
 
@@ -162,38 +172,103 @@ public final class ConnectionLimit implements MetricSource {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-      Channel connection = (Channel) accepted;
+      Channel channel = (Channel) accepted;
       InetAddress host =
-          connection.remoteAddress() instanceof InetSocketAddress remote
+          channel.remoteAddress() instanceof InetSocketAddress remote
               ? remote.getAddress()
               : InetAddress.getLoopbackAddress();
-      if (!enter(host, connection, share)) {
-        connection.unsafe().closeForcibly();
+      ClientConnection connection = new ClientConnection(channel, host, share, clients.part());
+      connection.setTenant(tenant);
+      if (!enter(connection)) {
+        channel.unsafe().closeForcibly();
         return;
       }
-      connection.closeFuture().addListener(_ -> leave(host, connection, share));
-      context.fireChannelRead(connection);
+      channel.attr(ACCOUNT).set(connection.account);
+      channel.attr(ClientHeadroom.TENANT).set(keyspace -> assign(connection, keyspace));
+      channel.closeFuture().addListener(_ -> leave(connection));
+      context.fireChannelRead(channel);
+      keepReserve(host);
     }
+  }
+
+  private void assign(ClientConnection connection, String keyspace) {
+    if (!connection.tenant().equals(keyspace)) {
+      move(connection, keyspace);
+      keepReserve(connection.host);
+    }
+  }
+
+  private synchronized void move(ClientConnection connection, String keyspace) {
+    if (byTenant.remove(connection.tenant(), connection)) {
+      byTenant.add(keyspace, connection);
+    }
+    connection.setTenant(keyspace);
+  }
+
+  private void keepReserve(InetAddress host) {
+    if (hasTenants.getAsBoolean()) {
+      takeFromLargestTenant(host)
+          .ifPresent(connection -> {
+            failures.warn(
+                "clients",
+                "tenant",
+                "closing the newest connections of keyspace %s, which has the most, to keep room for others; close its unused connections, or raise QUORATE_MEMORY and the limit of open files"
+                    .formatted(ControlCharacters.escape(connection.tenant())));
+            connection.evict();
+          });
+    }
+  }
+
+  /// Nothing if the reserve is free, or if connections of no tenant are the largest group.
+  private synchronized Optional<ClientConnection> takeFromLargestTenant(InetAddress address) {
+    ConnectionsByKey.Group host = byHost.of(address);
+    boolean isAllShort = isInReserve(taken, WHOLE) || isInReserve(connections.size(), filesMax);
+    if (!isAllShort
+        && !isInReserve(host.taken, HOST_MAX)
+        && !isInReserve(host.connections.size(), hostFilesMax())) {
+      return Optional.empty();
+    }
+    Optional<ClientConnection> newest =
+        byTenant.all().values().stream()
+            .max(Comparator.comparingLong(tenant -> tenant.taken))
+            .stream()
+            .flatMap(tenant -> tenant.connections.reversed().stream())
+            .filter(connection -> isAllShort || connection.host.equals(address))
+            .findFirst()
+            .filter(connection -> !connection.tenant().isEmpty());
+    newest.ifPresent(connection -> {
+      remove(connection);
+      displaced++;
+    });
+    return newest;
+  }
+
+  private static boolean isInReserve(long used, long max) {
+    return used > max - max / 8;
+  }
+
+  private int hostFilesMax() {
+    return filesMax - filesMax / 4;
   }
 
   /// Breaks all connections, now and in future. Their handlers cannot send anything before, not
   /// even a farewell of their protocol.
   public void cut() {
-    cutNewConnections().forEach(ConnectionLimit::abort);
+    cutNewConnections().forEach(ClientConnection::evict);
   }
 
-  private synchronized List<Channel> cutNewConnections() {
+  private synchronized List<ClientConnection> cutNewConnections() {
     isCut = true;
     return connections();
   }
 
-  private synchronized boolean enter(InetAddress address, Channel connection, long share) {
+  private synchronized boolean enter(ClientConnection connection) {
     if (isCut) {
       return false;
     }
-    Host host = byHost.getOrDefault(address, new Host());
+    ConnectionsByKey.Group host = byHost.of(connection.host);
     boolean lacksFiles =
-        connections.size() >= filesMax || host.connections.size() >= filesMax - filesMax / 4;
+        connections.size() >= filesMax || host.connections.size() >= hostFilesMax();
     if (lacksFiles || taken >= WHOLE || host.taken >= HOST_MAX) {
       refused++;
       if (!isReached) {
@@ -203,33 +278,31 @@ public final class ConnectionLimit implements MetricSource {
                 + " 75 % of the limit; close unused connections. {}",
             connections.size(),
             host.connections.size(),
-            address.getHostAddress(),
+            connection.host.getHostAddress(),
             lacksFiles
                 ? "A higher limit of open files (ulimit -n, LimitNOFILE) allows more"
                 : "At client ports, a higher QUORATE_MEMORY allows more");
       }
       return false;
     }
-    connection.attr(ACCOUNT).set(clients.part());
     connections.add(connection);
-    taken += share;
-    host.connections.add(connection);
-    host.taken += share;
-    byHost.put(address, host);
+    taken += connection.share;
+    byHost.add(connection.host, connection);
+    byTenant.add(connection.tenant(), connection);
     return true;
   }
 
-  private synchronized void leave(InetAddress address, Channel connection, long share) {
-    accountOf(connection).close();
-    connections.remove(connection);
-    taken -= share;
-    byHost.computeIfPresent(
-        address,
-        (_, host) -> {
-          host.connections.remove(connection);
-          host.taken -= share;
-          return host.taken == 0 ? null : host;
-        });
+  private void leave(ClientConnection connection) {
+    connection.account.close();
+    remove(connection);
+  }
+
+  private synchronized void remove(ClientConnection connection) {
+    if (connections.remove(connection)) {
+      taken -= connection.share;
+      var _ = byHost.remove(connection.host, connection);
+      var _ = byTenant.remove(connection.tenant(), connection);
+    }
     isReached &= taken > WHOLE / 2 || connections.size() > filesMax / 2;
   }
 
@@ -244,7 +317,12 @@ public final class ConnectionLimit implements MetricSource {
         "Maximum number of client connections.");
     text.counter(
         "quorate_client_connections_refused_total",
-        refused,
-        "Client connections that were refused because there were too many.");
+        refused + displaced,
+        "Client connections that were refused or closed because there were too many.");
+    text.family(
+        "quorate_keyspace_connections", Kind.GAUGE, "Open client connections of each tenant.");
+    new TreeMap<>(byTenant.all())
+        .tailMap("", false)
+        .forEach((name, tenant) -> text.sample(tenant.connections.size(), "keyspace", name));
   }
 }

@@ -67,6 +67,11 @@ final class GrpcReply<A> implements Reply<A> {
   }
 
   @Override
+  public void assignTo(String keyspace) {
+    connection.assignTo(keyspace);
+  }
+
+  @Override
   public Object client() {
     return connection.identity();
   }

@@ -91,6 +91,11 @@ final class GrpcStream<Q, A> implements Answers<A> {
   }
 
   @Override
+  public void assignTo(String keyspace) {
+    unread.assignTo(keyspace);
+  }
+
+  @Override
   public Object client() {
     return unread.identity();
   }

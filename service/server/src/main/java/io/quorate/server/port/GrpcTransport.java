@@ -12,6 +12,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.netty.channel.Channel;
 import io.quorate.grpc.CallConnection;
+import io.quorate.grpc.ClientHeadroom;
 import io.quorate.server.auth.ClientCertificate;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.call.Api;
@@ -21,7 +22,6 @@ import io.quorate.server.call.CallMetadata;
 import io.quorate.server.call.CallScope;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.InvalidMetadataException;
-import io.quorate.server.call.Reach;
 import io.quorate.server.call.StreamCall;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.rpc.BoundedMarshaller;
@@ -49,10 +49,12 @@ public record GrpcTransport(Api api, Hint hint, int requestBytesMax) {
     return Attributes.newBuilder().set(COMMON_NAME, name).build();
   }
 
-  static Attributes attributesOf(Channel connection) {
-    return ClientCertificate.commonName(connection)
-        .map(GrpcTransport::attributes)
-        .orElse(Attributes.EMPTY);
+  /// A certificate may name a tenant before any call does.
+  Attributes attributesOf(Channel connection) {
+    Optional<Credentials.CommonName> name = ClientCertificate.commonName(connection);
+    name.flatMap(found -> api.identities().of(found).binding())
+        .ifPresent(binding -> ClientHeadroom.assign(connection, binding.keyspace()));
+    return name.map(GrpcTransport::attributes).orElse(Attributes.EMPTY);
   }
 
   /// The services for one port.
@@ -96,9 +98,6 @@ public record GrpcTransport(Api api, Hint hint, int requestBytesMax) {
                 Optional.ofNullable(call.getAttributes().get(COMMON_NAME)),
                 keyspace),
             metadata);
-    if (head.scope().isConfined() && method.reach() != Reach.EVERYBODY) {
-      connection.assignTo(head.scope().keyspace());
-    }
     ServerCallHandler<Q, A> handler =
         switch (method.handler()) {
           case Handler.Unary<Q, A> _ -> unary(method, head, connection);

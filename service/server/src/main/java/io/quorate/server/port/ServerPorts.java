@@ -1,5 +1,6 @@
 package io.quorate.server.port;
 
+import io.grpc.Attributes;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.grpc.GrpcMethods;
@@ -17,8 +18,10 @@ import io.quorate.server.http.HttpLimits;
 import io.quorate.server.http.Origins;
 import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.process.ServerLimits;
+import io.quorate.server.rpc.MemoryHolder;
 import io.quorate.server.rpc.RequestParser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The ports for clients and monitoring.
 public final class ServerPorts implements AutoCloseable {
@@ -43,6 +47,7 @@ public final class ServerPorts implements AutoCloseable {
   private final Optional<TlsHandshakes> tlsOfOthers;
   private final ConnectionLimit limit;
   private final ConnectionLimit monitoring;
+  private final Eviction eviction;
   private final List<ServerPort> forClients = new ArrayList<>();
   private final List<ServerPort> forMonitoring = new ArrayList<>();
 
@@ -65,7 +70,15 @@ public final class ServerPorts implements AutoCloseable {
     this.tlsOfOthers = tls.zooKeeper().map(contexts -> new TlsHandshakes(contexts, false));
     this.limit = new ConnectionLimit(bounds.connectionsMax(), memory);
     this.monitoring = new ConnectionLimit(MONITORING_CONNECTIONS_MAX, memory);
-    memory.onOverdraft(new ConnectionEviction(memory.bytesMax(), List.of(limit, monitoring)));
+    this.eviction = new Eviction(memory.bytesMax());
+    eviction.add(limit::connections);
+    eviction.add(monitoring::connections);
+    memory.onOverdraft(eviction);
+  }
+
+  /// Lets further holders of the clients' memory be evicted as connections are.
+  public void shareMemoryWith(Supplier<List<MemoryHolder>> holders) {
+    eviction.add(holders);
   }
 
   /// The limit for client connections.
@@ -81,19 +94,14 @@ public final class ServerPorts implements AutoCloseable {
       throws IOException {
     PortCheck.requireKeyspaceNames(options);
     List<ServerUrl> separate = options.addresses().listenHttp();
-    RequestParser.Limits parsing =
-        new RequestParser.Limits(bounds.bytes(Share.RESPONSES), bounds.bytes(Share.CLIENTS));
-    GrpcMethods methods = new GrpcMethods(grpc.services(Optional.empty(), parsing));
     PageRouter router = new PageRouter(separate.isEmpty() ? pages : List.of());
     for (ServerUrl url : options.addresses().listenClients()) {
-      openWithGrpc(url, calls, methods, router);
+      openWithGrpc(url, Optional.empty(), calls, grpc, router);
     }
     for (Addresses.OfKeyspace address : options.addresses().listenKeyspaces()) {
+      String keyspace = address.keyspace();
       openWithGrpc(
-          address.url(),
-          calls,
-          new GrpcMethods(grpc.services(Optional.of(address.keyspace()), parsing)),
-          new PageRouter(pages, address.keyspace()));
+          address.url(), Optional.of(keyspace), calls, grpc, new PageRouter(pages, keyspace));
     }
     for (ServerUrl url : separate) {
       open(
@@ -104,11 +112,20 @@ public final class ServerPorts implements AutoCloseable {
     }
   }
 
-  private void openWithGrpc(ServerUrl url, CallCounts calls, GrpcMethods methods, PageRouter pages)
+  /// @param keyspace the one whose address this is
+  private void openWithGrpc(
+      ServerUrl url,
+      Optional<String> keyspace,
+      CallCounts calls,
+      GrpcTransport grpc,
+      PageRouter pages)
       throws IOException {
+    RequestParser.Limits parsing =
+        new RequestParser.Limits(bounds.bytes(Share.RESPONSES), bounds.bytes(Share.CLIENTS));
+    GrpcMethods methods = new GrpcMethods(grpc.services(keyspace, parsing));
     open(
         url,
-        limit.entrance(bounds.connectionsMax()),
+        limit.entrance(bounds.connectionsMax(), keyspace.orElse("")),
         forClients,
         listener ->
             ClientPort.open(
@@ -117,6 +134,7 @@ public final class ServerPorts implements AutoCloseable {
                 ClientPort.limits(options, bounds),
                 calls,
                 methods,
+                grpc::attributesOf,
                 connections(pages)));
   }
 
@@ -142,7 +160,9 @@ public final class ServerPorts implements AutoCloseable {
       throws IOException {
     open(
         new HttpUrl(address.tls(), address.host(), address.port()),
-        limit.entrance(address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax()),
+        limit.entrance(
+            address.tls() ? bounds.connectionsMax() : bounds.smallConnectionsMax(),
+            Keyspaces.OF_TREES),
         forClients,
         listener ->
             new TcpPort(
@@ -161,6 +181,7 @@ public final class ServerPorts implements AutoCloseable {
         ClientPort.limits(options, bounds),
         new CallCounts(List.of()),
         new GrpcMethods(List.of()),
+        _ -> Attributes.EMPTY,
         connections(new PageRouter(pages)));
   }
 

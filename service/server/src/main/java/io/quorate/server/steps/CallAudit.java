@@ -201,9 +201,7 @@ final class CallAudit {
     private AuditLine write(Result result, Status status) {
       AuditLine subject = AdministrationFields.keyspace(call.keyspace());
       AuditLine line = line(call, call.head().identity().user(), subject, result, status);
-      if (log.records(Topic.ADMINISTRATION)) {
-        log.note(line);
-      }
+      log.note(line);
       return line;
     }
   }

@@ -36,6 +36,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
       Predicate<String> knewLeader,
       AuditLog audit,
       AuthStore users,
+      Predicate<String> hasKeyspace,
       RequestActivity activity,
       Forwarder forwarder,
       BooleanSupplier isLearner,
@@ -50,7 +51,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
         List.of(
             requireLeader(parts.knowsLeader, parts.knewLeader),
             new CallAudit(parts.audit, parts.users::latest)::listen,
-            new Boundary(parts.users)::check,
+            new Boundary(parts.users, parts.hasKeyspace)::check,
             RecordedCall.step(parts.activity),
             route,
             call -> refuseAtLearner(call, parts),

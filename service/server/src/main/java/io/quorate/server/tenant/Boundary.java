@@ -2,27 +2,48 @@ package io.quorate.server.tenant;
 
 import io.grpc.Status;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Identity;
 import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.CallScope;
+import io.quorate.server.call.Handler;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.UnaryCall;
 import io.quorate.server.call.Work;
 import io.quorate.server.guard.AccessGuard;
+import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Keeps calls within their [CallScope]. It runs before a call is forwarded, so a refused call
 /// never reaches another keyspace. An allowed call still needs the rights of its user.
-public record Boundary(AuthStore users) {
+///
+/// @param exists whether this member knows a keyspace with this name
+public record Boundary(AuthStore users, Predicate<String> exists) {
   /// A [io.quorate.server.call.Step].
   public void check(Call<?, ?> call) {
+    chargeConnection(call);
     if (!call.scope().isConfined() || call.method().reach() == Reach.EVERYBODY) {
       call.proceed();
     } else {
       refusal(call).ifPresentOrElse(error -> refuse(call, error), call::proceed);
+    }
+  }
+
+  /// A connection belongs to the tenant of its last call in a keyspace. That of `root` belongs to
+  /// none, so that operators get in whatever the tenants hold.
+  private void chargeConnection(Call<?, ?> call) {
+    if (call.scope().isConfined()) {
+      call.assignTo(call.scope().keyspace());
+    } else if (call.method().has(Handler.Trait.AT_REPLICA)) {
+      Authorization known = users.latest();
+      boolean isRoot =
+          known.state().enabled() && known.rights(call.head().identity().user()).isRoot();
+      call.assignTo(
+          isRoot ? "" : (exists.test(call.keyspace()) ? call.keyspace() : Keyspaces.DEFAULT));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.StringValue;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -80,6 +81,7 @@ class ClientPortTest {
                 time),
             new CallCounts(List.of()),
             new GrpcMethods(List.of(service())),
+            _ -> Attributes.EMPTY,
             new HttpConnections(
                 HttpLimits.forMessages(100_000, time),
                 new Origins(List.of()),

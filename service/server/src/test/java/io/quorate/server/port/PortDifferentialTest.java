@@ -3,6 +3,7 @@ package io.quorate.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.StringValue;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -105,6 +106,7 @@ class PortDifferentialTest {
         LIMITS,
         new CallCounts(List.of()),
         new GrpcMethods(List.of(service())),
+        _ -> Attributes.EMPTY,
         new HttpConnections(
             HttpLimits.forMessages(MESSAGE_BYTES_MAX, Duration.ofSeconds(20)),
             new Origins(List.of()),

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ConnectionEvictionTest {
+class EvictionTest {
   private final Account memory = new Account(100);
   private final ConnectionLimit clients = new ConnectionLimit(100, memory);
   private final ConnectionLimit monitoring = new ConnectionLimit(100, memory);
@@ -17,8 +17,11 @@ class ConnectionEvictionTest {
   private final Account firstShare = accept(clients, first);
   private final Account secondShare = accept(monitoring, second);
 
-  ConnectionEvictionTest() {
-    memory.onOverdraft(new ConnectionEviction(memory.bytesMax(), List.of(clients, monitoring)));
+  EvictionTest() {
+    Eviction eviction = new Eviction(memory.bytesMax());
+    eviction.add(clients::connections);
+    eviction.add(monitoring::connections);
+    memory.onOverdraft(eviction);
   }
 
   private static Account accept(ConnectionLimit limit, EmbeddedChannel connection) {

@@ -1,0 +1,90 @@
+package io.quorate.server.port;
+
+import io.quorate.server.rpc.MemoryHolder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reclaims memory when the clients' account is overdrawn. It ends the connections and forwarded
+/// calls that hold most until a quarter of the account is free. So a client that floods the server
+/// or does not read its responses is affected first. Each of them is one of the tenant that holds
+/// most, so many small ones do not displace another tenant. Thread-safe.
+final class Eviction implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
+  private static final long WARNING_NANOS = 1_000_000_000;
+
+  private record Measured(MemoryHolder holder, long bytes) {}
+
+  private static final class Tenant {
+    final PriorityQueue<Measured> largestFirst =
+        new PriorityQueue<>(Comparator.comparingLong(Measured::bytes).reversed());
+    long bytes;
+  }
+
+  private final long bytesMax;
+  private final List<Supplier<? extends List<? extends MemoryHolder>>> sources = new ArrayList<>();
+  private long nextWarning = System.nanoTime();
+
+  Eviction(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// @param holders returns the present ones
+  synchronized void add(Supplier<? extends List<? extends MemoryHolder>> holders) {
+    sources.add(holders);
+  }
+
+  @Override
+  public synchronized void run() {
+    List<Measured> holders =
+        sources.stream()
+            .flatMap(source -> source.get().stream())
+            .map(holder -> new Measured(holder, holder.bytes()))
+            .toList();
+    long kept = holders.stream().mapToLong(Measured::bytes).sum();
+    if (kept <= bytesMax) {
+      return;
+    }
+    PriorityQueue<Tenant> tenants = largestTenantFirst(holders);
+    while (kept > bytesMax - bytesMax / 4) {
+      Tenant tenant = tenants.remove();
+      Measured largest = tenant.largestFirst.remove();
+      tenant.bytes -= largest.bytes;
+      tenants.add(tenant);
+      kept -= largest.bytes;
+      evict(largest);
+    }
+  }
+
+  private static PriorityQueue<Tenant> largestTenantFirst(List<Measured> holders) {
+    Map<String, Tenant> byKeyspace = new TreeMap<>();
+    for (Measured each : holders) {
+      Tenant tenant = byKeyspace.computeIfAbsent(each.holder.tenant(), _ -> new Tenant());
+      tenant.largestFirst.add(each);
+      tenant.bytes += each.bytes;
+    }
+    PriorityQueue<Tenant> tenants =
+        new PriorityQueue<>(Comparator.comparingLong(tenant -> -tenant.bytes));
+    tenants.addAll(byKeyspace.values());
+    return tenants;
+  }
+
+  private void evict(Measured largest) {
+    long now = System.nanoTime();
+    if (now - nextWarning >= 0) {
+      nextWarning = now + WARNING_NANOS;
+      LOG.warn(
+          "client connections use more than {} bytes: closed {}, which used {}",
+          bytesMax,
+          largest.holder,
+          largest.bytes);
+    }
+    largest.holder.evict();
+  }
+}
