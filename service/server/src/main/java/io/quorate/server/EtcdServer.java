@@ -299,7 +299,11 @@ public final class EtcdServer implements AutoCloseable {
     if (options.limits().json()) {
       pages.addAll(
           new JsonGateway(
-                  services.api(), workers, ClientPort.messageBytesMax(options), core::requiresUsers)
+                  services.api(),
+                  calls,
+                  workers,
+                  ClientPort.messageBytesMax(options),
+                  core::requiresUsers)
               .pages());
     }
     ports.limit().keepReserveIf(core::hasTenants);

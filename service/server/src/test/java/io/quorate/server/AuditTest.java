@@ -3,10 +3,6 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.AuthDisableRequest;
@@ -14,14 +10,10 @@ import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.server.flags.LogOptions;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 /// All servers of a JVM share their loggers.
 @Isolated
@@ -29,37 +21,8 @@ class AuditTest {
   private static final String ON = "--audit-log=stderr";
 
   @TempDir private Path folder;
-  private final Capture audit = new Capture(LogOptions.AUDIT);
-  private final Capture serverLog = new Capture("io.quorate.server.steps.CallAudit");
-
-  private static final class Capture extends AppenderBase<ILoggingEvent> {
-    final List<String> lines = new CopyOnWriteArrayList<>();
-    final List<String> threadNames = new CopyOnWriteArrayList<>();
-    private final Logger logger;
-
-    Capture(String loggerName) {
-      logger = (Logger) LoggerFactory.getLogger(loggerName);
-      logger.setLevel(Level.INFO);
-      logger.setAdditive(false);
-      logger.addAppender(this);
-      start();
-    }
-
-    @Override
-    protected void append(ILoggingEvent event) {
-      threadNames.add(event.getThreadName());
-      lines.add(
-          event.getKeyValuePairs().stream()
-              .map(field -> field.key + "=" + field.value)
-              .collect(Collectors.joining(" ")));
-    }
-
-    void detach() {
-      logger.detachAppender(this);
-      logger.setLevel(null);
-      logger.setAdditive(true);
-    }
-  }
+  private final LogCapture audit = new LogCapture(LogOptions.AUDIT);
+  private final LogCapture serverLog = new LogCapture("io.quorate.server.steps.CallAudit");
 
   @AfterEach
   void detach() {
@@ -152,7 +115,7 @@ class AuditTest {
 
   @Test
   void audit_lines_and_slow_requests_are_written_by_threads_that_serve_nothing_else() {
-    Capture slow = new Capture("io.quorate.server.activity.SlowLog");
+    LogCapture slow = new LogCapture("io.quorate.server.activity.SlowLog");
     try (TestServer server =
         TestServer.alone(folder, TestServer.TIGHT, ON, "--warning-unary-request-duration=1us")) {
       post(server, "auth/role/add", "{'name':'reader'}");

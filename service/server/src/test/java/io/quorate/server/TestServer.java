@@ -68,6 +68,9 @@ public final class TestServer implements AutoCloseable {
             .with(Share.CACHES, 32 << 20));
   }
 
+  /// Stands for the server's client URL in a flag.
+  static final String OWN_URL = "{url}";
+
   /// Hides gRPC's log messages about broken connections.
   private static final Logger GRPC = Logger.getLogger("io.grpc");
 
@@ -100,7 +103,7 @@ public final class TestServer implements AutoCloseable {
     flags.add("--heartbeat-interval=10");
     flags.add("--election-timeout=100");
     flags.add("--initial-cluster=a=" + url(ports.get(1)));
-    flags.addAll(moreFlags);
+    moreFlags.forEach(flag -> flags.add(flag.replace(OWN_URL, url(port))));
     this.server = EtcdServer.start(ServerOptions.parse(flags), bounds);
     this.channel = newChannel();
   }

@@ -9,11 +9,13 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.JsonText;
+import io.quorate.grpc.CallCounter;
 import io.quorate.grpc.ErrorText;
 import io.quorate.grpc.LongAnswer;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.server.call.Api;
 import io.quorate.server.call.ApiMethod;
+import io.quorate.server.call.Call;
 import io.quorate.server.call.CallHead;
 import io.quorate.server.call.CallMetadata;
 import io.quorate.server.call.Handler;
@@ -80,6 +82,7 @@ public final class JsonGateway {
               + " expected\n");
 
   private final Api api;
+  private final CallCounter counter;
   private final JsonTasks tasks;
   private final BooleanSupplier requiresUsers;
 
@@ -87,8 +90,13 @@ public final class JsonGateway {
   /// @param messageBytesMax the length of the longest request
   /// @param requiresUsers whether clients must log in
   public JsonGateway(
-      Api api, WorkerThreads workers, int messageBytesMax, BooleanSupplier requiresUsers) {
+      Api api,
+      CallCounter counter,
+      WorkerThreads workers,
+      int messageBytesMax,
+      BooleanSupplier requiresUsers) {
     this.api = api;
+    this.counter = counter;
     this.tasks = new JsonTasks(workers, (long) ANSWER_FACTOR * messageBytesMax);
     this.requiresUsers = requiresUsers;
   }
@@ -165,8 +173,13 @@ public final class JsonGateway {
     @SuppressWarnings("unchecked") // the prototype has the type of the request
     Q message = (Q) builder.build();
     if (claim(QueueKeys.bytesFor(message), reply)) {
-      api.begin(new UnaryCall<>(method, head, message, replyTo(reply)));
+      begin(new UnaryCall<>(method, head, message, replyTo(reply)));
     }
+  }
+
+  private void begin(Call<?, ?> call) {
+    CountedCall.count(call, counter);
+    api.begin(call);
   }
 
   /// Charges the connection for memory beside the text of its request, or refuses the request.
@@ -205,7 +218,7 @@ public final class JsonGateway {
     }
     JsonStream<A> answers = new JsonStream<>(reply, message);
     StreamCall<Q, A> call = new StreamCall<>(method, head, answers);
-    api.begin(call);
+    begin(call);
     answers.begin(call.requests());
     new StreamedRequests<>(call.requests(), prototype, reply, tasks)
         .begin(requests, request.body());

@@ -16,6 +16,7 @@ import io.quorate.memory.Account;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.call.Handler;
 import io.quorate.server.call.TestCalls;
+import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.WorkerThreads;
 import java.util.ArrayDeque;
@@ -52,6 +53,7 @@ class JsonGatewayTest {
                           Handler.atMember(
                               (_, reply) -> reply.answer(LockResponse.getDefaultInstance())),
                           "lock/lock")),
+                  new CallCounts(List.of()),
                   WorkerThreads.of(later, account),
                   1,
                   () -> requiresUsers)

@@ -10,6 +10,7 @@ import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
+import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.zookeeper.status.CommandPages;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ final class HttpSurface {
     pages.addAll(
         new JsonGateway(
                 new Api(TestServer.methodTable(), TestCalls.IDENTITIES, List.of()),
+                new CallCounts(List.of()),
                 WorkerThreads.of(Runnable::run),
                 1,
                 () -> false)
