@@ -43,6 +43,7 @@ import io.quorate.client.wire.ProtoBytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -683,7 +684,17 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws EtcdException if no node answers, or with an error
   @API(status = API.Status.INTERNAL)
   public <Q, R> R readWithProgress(MethodDescriptor<Q, R> method, Q request, Consumer<R> progress) {
-    return ProgressRead.run(calls, method, request, progress);
+    return ProgressRead.run(calls, method, request, () -> {}, progress);
+  }
+
+  /// Sends a read with several responses, and returns all of one node. The timeout applies to each.
+  ///
+  /// @throws EtcdException if no node answers, or with an error
+  @API(status = API.Status.INTERNAL)
+  public <Q, R> List<R> readAll(MethodDescriptor<Q, R> method, Q request) {
+    List<R> responses = new ArrayList<>();
+    ProgressRead.run(calls, method, request, responses::clear, responses::add);
+    return responses;
   }
 
   /// Writes a backup of all keyspaces, in which no transaction is half applied. Otherwise as

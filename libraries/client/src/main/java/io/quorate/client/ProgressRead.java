@@ -30,13 +30,18 @@ final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
   }
 
   static <Q, R> R run(
-      UnaryCalls calls, MethodDescriptor<Q, R> method, Q request, Consumer<R> progress) {
+      UnaryCalls calls,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Runnable begins,
+      Consumer<R> progress) {
     Nodes nodes = calls.nodes();
     int first = nodes.preferred();
     int attempts = nodes.attempts(first);
     for (int attempt = 0; ; attempt++) {
       int node = (first + attempt) % nodes.count();
       var read = new ProgressRead<>(calls, calls.newCall(node, method));
+      begins.run();
       Status status = read.receiveAll(request, progress);
       if (status.isOk() && read.lastResponse != null) {
         return read.lastResponse;

@@ -48,8 +48,9 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
   private static final Status CANCELLED =
       Status.CANCELLED.withDescription("the client has cancelled the call");
 
+  /// Only the metrics see it. As in etcd, a client that leaves is no failure of the server.
   private static final Status DISCONNECTED =
-      Status.UNAVAILABLE.withDescription("the client has disconnected");
+      Status.CANCELLED.withDescription("the client has disconnected");
 
   private static final AsciiString POST = AsciiString.cached(GrpcUtil.HTTP_METHOD);
 
@@ -333,7 +334,7 @@ final class GrpcConnection extends ByteToMessageDecoder implements Http2Session.
 
     @Override
     public void onPingTimeout() {
-      closeNow(Status.UNAVAILABLE.withDescription("the client does not answer pings"));
+      closeNow(Status.CANCELLED.withDescription("the client does not answer pings"));
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.server.flags.LogOptions;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,24 @@ class AuditTest {
     assertThat(serverLog.lines)
         .hasSizeBetween(3 + 60, 3 + 120)
         .allMatch(line -> line.length() < 500);
+  }
+
+  @Test
+  void a_backup_and_a_refused_attempt_are_recorded() {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT, ON)) {
+      post(server, "maintenance/snapshot", "{}");
+      enableUsers(server);
+      post(server, "maintenance/snapshot", "{}");
+      server.server().core().audit().flush();
+
+      String request = "user= ip=127.0.0.1 operation=Maintenance.Snapshot keyspace=default result=";
+      for (LogCapture log : List.of(audit, serverLog)) {
+        assertThat(log.lines)
+            .filteredOn(line -> line.contains("Snapshot"))
+            .containsExactly(
+                request + "success", request + "failure error=etcdserver: user name is empty");
+      }
+    }
   }
 
   @Test

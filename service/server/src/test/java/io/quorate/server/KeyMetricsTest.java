@@ -31,11 +31,20 @@ class KeyMetricsTest {
       assertThat(
               server.metric("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"))
           .isOne();
+      assertThat(server.metric("etcd_debugging_mvcc_db_compaction_keys_total")).isZero();
+      var _ = server.kv().compact(CompactionRequest.newBuilder().setRevision(4).build());
+      server.await(
+          "the first version of a",
+          () -> server.metric("etcd_debugging_mvcc_db_compaction_keys_total") == 1);
+      assertThat(
+              server.metric(
+                  "etcd_server_request_duration_seconds_count{success=\"true\",type=\"Compaction\"}"))
+          .isEqualTo(2);
       assertThat(server.metric(APPLIED.formatted("Put", true))).isEqualTo(3);
       assertThat(
               server.metric(
                   "etcd_server_client_requests_total{client_api_version=\"unknown\",type=\"unary\"}"))
-          .isEqualTo(4);
+          .isEqualTo(5);
     }
   }
 

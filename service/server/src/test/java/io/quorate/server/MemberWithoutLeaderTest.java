@@ -20,6 +20,10 @@ import io.quorate.api.usage.UsageRequest;
 import io.quorate.backup.EtcdBackup;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -84,6 +88,19 @@ class MemberWithoutLeaderTest {
     }
     assertThat(last)
         .hasToString("io.grpc.StatusRuntimeException: UNAVAILABLE: etcdserver: no leader");
+  }
+
+  @Test
+  void it_ends_watches_of_the_json_gateway_that_require_a_leader() throws Exception {
+    HttpRequest watch =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d/v3/watch".formatted(server.port())))
+            .header("Grpc-Metadata-hasleader", "true")
+            .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"aw==\"}}"))
+            .build();
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      assertThat(http.send(watch, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("etcdserver: no leader");
+    }
   }
 
   private static BlockingQueue<Object> watch(Metadata headers) {

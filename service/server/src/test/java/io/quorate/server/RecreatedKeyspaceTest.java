@@ -89,6 +89,14 @@ class RecreatedKeyspaceTest {
   }
 
   @Test
+  void the_term_of_a_name_does_not_fall() {
+    server.await("a timeline", () -> server.server().core().clusterState().timeline() != 0);
+    long before = kv.range(READ).getHeader().getRaftTerm();
+    recreate();
+    assertThat(kv.range(READ).getHeader().getRaftTerm()).isGreaterThan(before + 100_000);
+  }
+
+  @Test
   void requests_without_a_group_are_accepted() {
     OpenResponse session = sessions.open(OpenRequest.getDefaultInstance());
     var _ = sessions.execute(put(session, 1, "v").toBuilder().clearGroup().build());

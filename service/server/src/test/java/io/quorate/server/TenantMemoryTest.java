@@ -92,6 +92,28 @@ class TenantMemoryTest {
     }
   }
 
+  /// Each of the streams holds less than any call may.
+  @Test
+  void watchers_on_many_forwarded_streams_leave_room_for_another_keyspace() throws Exception {
+    try (PlacedCluster cluster = new PlacedCluster(2, folder)) {
+      cluster.create("loud", 1);
+      cluster.create("quiet", 1);
+      List<BlockingClientCall<WatchRequest, WatchResponse>> streams = new ArrayList<>();
+      for (int i = 0; i < 450; i++) {
+        streams.add(open(cluster.channel(0, "loud")));
+        assertThat(addWatcher(streams.getLast(), 1)).isTrue();
+      }
+      int refused = 0;
+      for (var stream : streams) {
+        refused += addWatcher(stream, 60_000) ? 0 : 1;
+      }
+
+      assertThat(refused).isPositive();
+      assertThat(addWatcher(open(cluster.channel(0, "quiet")), LARGE_KEY_BYTES)).isTrue();
+      var _ = cluster.kv(0, "quiet").put(PutRequest.newBuilder().setKey(bytes("k")).build());
+    }
+  }
+
   @Test
   void many_small_connections_of_one_tenant_do_not_evict_the_large_one_of_another()
       throws Exception {

@@ -52,7 +52,8 @@ public record Access(
   public static Endpoint advertised(String url, Endpoint named) {
     Endpoint member = Endpoint.parse(url);
     Optional<Tls> tls = member.tls().map(byJava -> named.tls().orElse(byJava));
-    return new Endpoint(member.host(), member.port(), tls, named.credentials());
+    return new Endpoint(
+        member.host(), member.port(), tls, named.credentials(), named.interceptors());
   }
 
   /// Reads a user as etcdctl does: with a separate password the whole text is the name, otherwise

@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
 import io.quorate.net.tls.TlsFileException;
@@ -28,6 +30,14 @@ public final class ConnectionFlags {
           "Password of the user, which may contain ':'. Others can see it in the list of processes:"
               + " prefer ETCDCTL_PASSWORD.")
   private @Nullable String password;
+
+  @Option(
+      names = "--auth-jwt-token",
+      paramLabel = "TOKEN",
+      description =
+          "Token to send instead of logging in with --user. Others can see it in the list of"
+              + " processes: prefer ETCDCTL_AUTH_JWT_TOKEN.")
+  private @Nullable String token;
 
   @Option(
       names = "--cacert",
@@ -92,7 +102,21 @@ public final class ConnectionFlags {
             unverified || "true".equals(environment.apply("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")));
     return access.to(endpoints).stream()
         .map(each -> allowsPlaintext ? each : secure(each))
+        .map(this::withToken)
         .toList();
+  }
+
+  private Endpoint withToken(Endpoint endpoint) {
+    String given = token == null ? variable("ETCDCTL_AUTH_JWT_TOKEN") : token;
+    if (given == null) {
+      return endpoint;
+    }
+    if (endpoint.credentials().isPresent()) {
+      throw new IllegalArgumentException("give either --auth-jwt-token or --user");
+    }
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), given.strip());
+    return endpoint.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   private static Endpoint secure(Endpoint endpoint) {

@@ -49,6 +49,7 @@ public final class KeyTree extends KeyMap {
   private boolean hadWideKeys;
   private Runnable awaitTurn = () -> {};
   private long keptDeletions;
+  private long droppedVersions;
   private boolean usesNewestPages;
 
   /// Null until a key has a lease.
@@ -632,6 +633,11 @@ public final class KeyTree extends KeyMap {
     return keptDeletions;
   }
 
+  /// How many versions compactions have dropped from this object.
+  public long droppedVersions() {
+    return droppedVersions;
+  }
+
   private void countDeletionsAt(Leaf leaf, long revision) {
     for (int i = 0; leaf.live() < leaf.size() && i < leaf.size(); i++) {
       if (!leaf.isLiving(i) && leaf.revision(i) == revision) {
@@ -656,6 +662,7 @@ public final class KeyTree extends KeyMap {
     Version newest = Version.newest(leaf, at);
     int first = newest.firstNeeded(revision);
     int older = Math.min(first, newest.age());
+    droppedVersions += first > older ? older + 1 : older;
     if (older > 0) {
       footprint -= leaf.older().drop(at, older) + older * KeyValue.footprint(0);
       memory -= (long) OLDER_VERSION_MEMORY * older;

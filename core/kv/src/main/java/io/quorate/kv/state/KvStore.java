@@ -406,6 +406,11 @@ public final class KvStore {
     return obsolete.keptDeletions();
   }
 
+  /// How many obsolete versions this object has dropped.
+  public long droppedVersions() {
+    return keys.droppedVersions();
+  }
+
   /// Whether all obsolete versions have been dropped.
   public boolean isCompactionDone() {
     return obsolete.isEmpty();

@@ -85,6 +85,9 @@ public final class RecordedCall implements CallListener, FinishedRequest {
     code = status.getCode();
     long now = activity.now();
     activity.record(keyspace, this, timer, now - begunAt, now);
+    if (kind() != Kind.WAIT) {
+      activity.durations.add(call, status.isOk(), now - begunAt);
+    }
   }
 
   @Override

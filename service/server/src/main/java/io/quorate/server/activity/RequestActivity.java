@@ -54,6 +54,7 @@ public final class RequestActivity implements MetricSource {
   private final KeyspaceTraffic cluster = new KeyspaceTraffic("", NO_GROUP);
   private final AtomicReferenceArray<@Nullable SampledSecond> seconds =
       new AtomicReferenceArray<>(WINDOW_SECONDS_MAX + 1);
+  final RequestDurations durations = new RequestDurations();
   private final SlowLog slowLog = new SlowLog();
   private final RecentlyUsed<LeaseId, Requester> leaseOwners = new RecentlyUsed<>(LEASES_MAX);
 
@@ -212,5 +213,6 @@ public final class RequestActivity implements MetricSource {
   public void writeTo(MetricsText text) {
     forgetDropped(); // a request may have counted just after the drop
     KeyspaceTraffic.write(List.copyOf(new TreeMap<>(keyspaces).values()), text);
+    durations.writeTo(text);
   }
 }

@@ -73,6 +73,9 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
   /// The messages that the present run of the dispatcher has not sent yet.
   private List<WatchMessage> batch = new ArrayList<>();
 
+  private int batchEvents;
+  private boolean batchHasProgress;
+
   /// A response that has only the header of this revision, encoded.
   private byte[] header = {};
 
@@ -327,6 +330,7 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
       dispatcher.pendingMessages().addBatch(this::sendBatch);
     }
     batch.add(message);
+    batchEvents += message.events().size();
     dispatcher.pendingMessages().addMessage(message.length());
   }
 
@@ -335,8 +339,12 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
     batch = new ArrayList<>();
     headerRevision = NO_REVISION; // the term may change
     if (!closed && !messages.isEmpty()) {
+      long begunAt = System.nanoTime();
       client.sendAll(messages);
+      counts.sent(System.nanoTime() - begunAt, batchEvents, batchHasProgress);
     }
+    batchEvents = 0;
+    batchHasProgress = false;
   }
 
   /// Encodes a response without its events. The watchers of a call share the encoded header.
@@ -454,12 +462,13 @@ final class WatchCall implements Requests<io.quorate.api.etcd.WatchRequest>, Wat
 
   @Override
   public void progress(long id, long revision) {
+    batchHasProgress = true;
     send(response(id, revision));
   }
 
   @Override
   public void progress(long revision) {
-    send(response(NO_WATCHER, revision));
+    progress(NO_WATCHER, revision);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.grpc.CallCounter;
 import io.quorate.server.call.Call;
@@ -19,6 +20,7 @@ final class CountedCall implements CallListener {
   }
 
   static void count(Call<?, ?> call, CallCounter counter) {
+    counter.ofClient(new Metadata()).accept(call.method().descriptor());
     CallCounter.OfMethod counts = counter.started(call.method().descriptor());
     boolean isUnary = call instanceof UnaryCall<?, ?>;
     if (isUnary) {

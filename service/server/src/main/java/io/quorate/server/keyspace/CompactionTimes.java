@@ -7,6 +7,7 @@ import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
 import java.time.Instant;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /// Times the compactions of a keyspace, from their command until all obsolete versions are dropped.
@@ -14,6 +15,8 @@ import java.util.function.LongSupplier;
 final class CompactionTimes implements MetricSource {
   private final LongSupplier now;
   private final Histogram durations = new Histogram(100_000_000, 14, 1e6);
+  private final LongAdder dropped = new LongAdder();
+  private long droppedByStore;
   private OptionalLong runningSince = OptionalLong.empty();
   private volatile OptionalLong endedAt = OptionalLong.empty();
 
@@ -26,7 +29,16 @@ final class CompactionTimes implements MetricSource {
     runningSince = OptionalLong.of(runningSince.orElse(time));
   }
 
+  /// Another store has replaced the one whose dropped versions were counted.
+  void loaded(KvStore store) {
+    droppedByStore = store.droppedVersions();
+  }
+
   void endIfDone(KvStore store) {
+    if (store.droppedVersions() != droppedByStore) {
+      dropped.add(store.droppedVersions() - droppedByStore);
+      droppedByStore = store.droppedVersions();
+    }
     if (runningSince.isPresent() && store.isCompactionDone()) {
       long end = now.getAsLong();
       durations.add(end - runningSince.getAsLong());
@@ -42,6 +54,10 @@ final class CompactionTimes implements MetricSource {
             "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
             Kind.HISTOGRAM,
             "Time from a compaction until its obsolete versions are dropped."));
+    text.counter(
+        "etcd_debugging_mvcc_db_compaction_keys_total",
+        dropped.sum(),
+        "Versions of keys that compactions have dropped.");
     OptionalLong end = endedAt;
     text.gauge(
         "etcd_debugging_mvcc_db_compaction_last",

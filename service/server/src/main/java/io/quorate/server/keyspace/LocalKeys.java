@@ -127,6 +127,7 @@ final class LocalKeys implements KvStateMachine.Listener {
 
   @Override
   public void onLoaded(KvStateMachine keys) {
+    compactions.loaded(keys.store());
     views.clear();
     views.charge(keys.store());
     changes.publish(keys.store().changes());

@@ -3,11 +3,13 @@ package io.quorate.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.grpc.ClientHeadroom;
 import io.quorate.memory.Account;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.process.ServerLimits;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,43 @@ class ConnectionLimitTest {
     assertThat(connections)
         .map(EmbeddedChannel::isOpen)
         .containsExactly(true, true, false, false, false, true, true);
+  }
+
+  private List<EmbeddedChannel> connectAs(String tenant, int... hosts) {
+    List<EmbeddedChannel> connections = new ArrayList<>();
+    for (int host : hosts) {
+      connections.add(connect(host).getFirst());
+      ClientHeadroom.assign(connections.getLast(), tenant);
+    }
+    return connections;
+  }
+
+  private static long open(List<EmbeddedChannel> connections) {
+    connections.forEach(EmbeddedChannel::runPendingTasks);
+    return connections.stream().filter(EmbeddedChannel::isOpen).count();
+  }
+
+  @Test
+  void the_tenant_with_most_connections_makes_room_for_others() {
+    limit.keepReserveIf(() -> true);
+    List<EmbeddedChannel> red = connectAs("red", 1, 2, 3, 1, 2, 3, 1, 2, 3, 1, 2, 3);
+    assertThat(open(red)).isBetween(6L, 7L);
+    List<EmbeddedChannel> blue = connectAs("blue", 4, 4);
+    List<EmbeddedChannel> operator = connect(5);
+    assertThat(open(blue) + open(operator)).isEqualTo(3);
+    assertThat(red.getFirst().isOpen()).as("the newest ones are closed").isTrue();
+  }
+
+  @Test
+  void a_tenant_leaves_room_for_others_on_its_host() {
+    limit.keepReserveIf(() -> true);
+    connectAs("red", 1, 1, 1, 1, 1, 1, 1, 1);
+    assertThat(open(connectAs("blue", 1, 1))).isEqualTo(2);
+  }
+
+  @Test
+  void the_only_tenant_may_use_all_connections() {
+    assertThat(open(connectAs("default", 1, 1, 1, 1, 2, 2, 2, 2))).isEqualTo(8);
   }
 
   @Test

@@ -127,7 +127,12 @@ public final class ClusterActivity implements AutoCloseable {
           others.add(
               new Advertised(
                   member.id(),
-                  new Endpoint(parsed.host(), parsed.port(), first.tls(), first.credentials())));
+                  new Endpoint(
+                      parsed.host(),
+                      parsed.port(),
+                      first.tls(),
+                      first.credentials(),
+                      first.interceptors())));
         } catch (IllegalArgumentException e) {
           merger.addFailure(url, String.valueOf(e.getMessage()));
         }

@@ -4,10 +4,12 @@ import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeRequest.SortOrder;
 import io.quorate.api.etcd.RangeRequest.SortTarget;
+import io.quorate.api.etcd.RangeResponse;
 import io.quorate.api.etcd.RequestOp;
 import io.quorate.cli.OutputForm;
 import io.quorate.cli.ValueWriter;
 import io.quorate.cli.operate.Messages;
+import io.quorate.client.EtcdClient;
 import io.quorate.client.Found;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -125,6 +127,11 @@ public final class GetCommand extends KeyCommand {
       description = "Omit keys created after this revision.")
   private long createdMax;
 
+  @Option(
+      names = "--stream",
+      description = "Receive the keys in parts, which has no limit of size. Not with --session.")
+  private boolean streams;
+
   enum Order {
     ASCEND,
     DESCEND
@@ -148,10 +155,19 @@ public final class GetCommand extends KeyCommand {
     if (level != ReadLevel.LINEARIZABLE && level != ReadLevel.SERIALIZABLE && !isInSession()) {
       throw usageError("--consistency %s needs --session".formatted(consistency));
     }
+    if (streams && isInSession()) {
+      throw usageError("--stream does not work with --session");
+    }
     OutputForm form = form();
     RangeRequest request = request();
     return ask(
-        client -> send(client, each -> each.read(KVGrpc.getRangeMethod(), request, level)),
+        client ->
+            send(
+                client,
+                each ->
+                    streams
+                        ? inParts(each, request)
+                        : each.read(KVGrpc.getRangeMethod(), request, level)),
         response -> {
           if (form.isForPrograms() && !json()) {
             print(response, form);
@@ -159,6 +175,14 @@ public final class GetCommand extends KeyCommand {
           }
           return print(Found.of(response), range, content());
         });
+  }
+
+  private static RangeResponse inParts(EtcdClient client, RangeRequest request) {
+    RangeResponse.Builder whole = RangeResponse.newBuilder();
+    client
+        .readAll(KVGrpc.getRangeStreamMethod(), request)
+        .forEach(part -> whole.mergeFrom(part.getRangeResponse()));
+    return whole.build();
   }
 
   @Override

@@ -133,7 +133,9 @@ public final class ClusterMonitor implements AutoCloseable {
     return member.clientUrls().stream()
         .findFirst()
         .map(Endpoint::parse)
-        .map(each -> new Endpoint(each.host(), each.port(), first.tls(), first.credentials()));
+        .map(each ->
+            new Endpoint(
+                each.host(), each.port(), first.tls(), first.credentials(), first.interceptors()));
   }
 
   private static boolean isSame(Endpoint one, Endpoint other) {
