@@ -25,6 +25,10 @@ class AuthoritiesTest {
     return new CertificateBuilder().subject("CN=ann");
   }
 
+  private static byte[] dnsName(String name) {
+    return Der.tagged(0x82, name.getBytes(StandardCharsets.US_ASCII));
+  }
+
   private static String judged(X509Bundle client, X509Bundle... trusted) {
     List<X509Certificate> certificates =
         List.of(trusted).stream().map(X509Bundle::getCertificate).toList();
@@ -65,14 +69,15 @@ class AuthoritiesTest {
 
   @Test
   void name_constraints_concern_alternative_names_and_not_the_common_name() throws Exception {
-    byte[] name = Der.tagged(0x82, "good.test".getBytes(StandardCharsets.US_ASCII));
-    byte[] permitted = Der.sequence(Der.explicit(0, Der.sequence(name)));
+    byte[] permitted = Der.sequence(Der.explicit(0, Der.sequence(dnsName("good.test"))));
     X509Bundle narrow =
         authority("narrow").addExtensionOctetString("2.5.29.30", true, permitted).buildSelfSigned();
 
     assertThat(judged(client().addSanDnsName("other.test").buildIssuedBy(narrow), narrow))
         .endsWith("do not allow other.test");
-    assertThat(judged(client().addSanDnsName("*.good.test").buildIssuedBy(narrow), narrow))
+    byte[] wildcard = Der.sequence(dnsName("*.good.test"));
+    CertificateBuilder anyHost = client().addExtensionOctetString("2.5.29.17", false, wildcard);
+    assertThat(judged(anyHost.buildIssuedBy(narrow), narrow))
         .isEqualTo(ADMITTED);
     assertThat(judged(client().addSanIpAddress("10.0.0.1").buildIssuedBy(narrow), narrow))
         .isEqualTo(ADMITTED);
