@@ -40,4 +40,9 @@ public interface Backup extends Closeable {
   default Bytes settings() throws IOException {
     return Bytes.EMPTY;
   }
+
+  /// The term or epoch that the source had reached; 0 if it is not known.
+  default long term() throws IOException {
+    return 0;
+  }
 }

@@ -228,6 +228,12 @@ public final class EtcdBackup implements Backup {
   }
 
   @Override
+  public long term() throws IOException {
+    long ofEtcd = entries(Buckets.META).getOrDefault(Buckets.LOG_TERM, Bytes.EMPTY).word(0);
+    return Math.max(ofEtcd, origin.map(Origin::epoch).orElse(0L));
+  }
+
+  @Override
   public Bytes usedRevisions() throws IOException {
     return entries(Buckets.META).getOrDefault(Buckets.USED_REVISIONS, Bytes.EMPTY);
   }

@@ -276,6 +276,7 @@ public final class EtcdServer implements AutoCloseable {
                 calls,
                 held,
                 ports.limit(),
+                ports.memoryMetrics(),
                 services.watches().metrics(),
                 services.forwarder().metrics()));
     List<Page> monitoring = new ArrayList<>();

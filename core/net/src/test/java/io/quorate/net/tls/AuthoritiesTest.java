@@ -77,8 +77,7 @@ class AuthoritiesTest {
         .endsWith("do not allow other.test");
     byte[] wildcard = Der.sequence(dnsName("*.good.test"));
     CertificateBuilder anyHost = client().addExtensionOctetString("2.5.29.17", false, wildcard);
-    assertThat(judged(anyHost.buildIssuedBy(narrow), narrow))
-        .isEqualTo(ADMITTED);
+    assertThat(judged(anyHost.buildIssuedBy(narrow), narrow)).isEqualTo(ADMITTED);
     assertThat(judged(client().addSanIpAddress("10.0.0.1").buildIssuedBy(narrow), narrow))
         .isEqualTo(ADMITTED);
     assertThat(judged(client().buildIssuedBy(narrow), narrow)).isEqualTo(ADMITTED);

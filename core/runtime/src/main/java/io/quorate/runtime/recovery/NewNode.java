@@ -171,12 +171,13 @@ public final class NewNode implements AutoCloseable {
     addGroup(group, index, 0, state.view(), kind);
   }
 
-  /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group on only some of the
-  /// founders.
-  public void addGroup(
-      long group, long index, StateMachine<?> state, EngineKind kind, Configuration voters)
+  /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group that may be on only some of
+  /// the founders, or begin in a later epoch.
+  ///
+  /// @param head the epoch and index of the last entry that the state covers, and the voters
+  public void addGroup(long group, SnapshotHead head, StateMachine<?> state, EngineKind kind)
       throws IOException {
-    writeGroup(group, new SnapshotHead(EPOCH, index, voters), 0, state.view(), kind);
+    writeGroup(group, head, 0, state.view(), kind);
   }
 
   /// As [#addGroup(long, long, StateMachine, EngineKind)], for a group whose clock continues.
@@ -190,7 +191,7 @@ public final class NewNode implements AutoCloseable {
       throws IOException {
     SnapshotContent.write(snapshots, group, new SnapshotMetadata(head, millis, 0), state, false);
     NodeId self = new NodeId(identity.nodeId());
-    records.addAll(kind.rebuilt(codec, group, self, new Engine.Epoch(EPOCH, self), head));
+    records.addAll(kind.rebuilt(codec, group, self, new Engine.Epoch(head.epoch(), self), head));
   }
 
   /// Makes the node refuse peers that have begun with other backups.

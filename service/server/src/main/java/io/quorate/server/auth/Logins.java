@@ -78,8 +78,10 @@ public final class Logins {
     if (user.passwordHash().isEmpty()) {
       return CompletableFuture.failedFuture(WITHOUT_PASSWORD.asRuntimeException());
     }
+    Optional<KeyspaceBinding> binding = state.binding(name);
     return passwords
-        .matches(name, user.passwordHash().get(), password)
+        .matches(
+            binding.isPresent() ? binding.get() : name, name, user.passwordHash().get(), password)
         .thenApply(matches -> {
           if (!matches) {
             throw Errors.AUTH_FAILED.asRuntimeException();

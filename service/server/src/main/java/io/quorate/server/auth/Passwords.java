@@ -34,12 +34,12 @@ final class Passwords {
   private static final Status TOO_LONG =
       Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
 
-  /// With several wrong passwords at the same time, a client would keep out all other users.
-  private static final int OF_USER_MAX = WorkerThreads.PASSWORDS_WAITING_MAX / 8;
+  /// With several wrong passwords at the same time, a tenant would keep out all other users.
+  private static final int OF_TENANT_MAX = WorkerThreads.PASSWORDS_WAITING_MAX / 8;
 
   private static final int REMEMBERED_MAX = 10_000;
 
-  private record Check(String user, CompletableFuture<Boolean> result) {}
+  private record Check(Object tenant, CompletableFuture<Boolean> result) {}
 
   private final int cost;
   private final Executor workers;
@@ -73,6 +73,13 @@ final class Passwords {
   ///
   /// @param hash the stored hash
   CompletableFuture<Boolean> matches(String user, String hash, String password) {
+    return matches(user, user, hash, password);
+  }
+
+  /// As [#matches(String, String, String)], for one of several users that share a limit.
+  ///
+  /// @param tenant equal for all of them
+  CompletableFuture<Boolean> matches(Object tenant, String user, String hash, String password) {
     Bytes code =
         Hmac.of(key, new Encoder().bytes(Bytes.utf8(hash)).bytes(Bytes.utf8(password)).toBytes());
     Bytes last = correct.get(user);
@@ -88,8 +95,9 @@ final class Passwords {
           return matches;
         });
     boolean hasTooMany =
-        checks.values().stream().filter(each -> each.user.equals(user)).count() >= OF_USER_MAX;
-    Check same = checks.putIfAbsent(code, new Check(user, check.result));
+        checks.values().stream().filter(each -> each.tenant.equals(tenant)).count()
+            >= OF_TENANT_MAX;
+    Check same = checks.putIfAbsent(code, new Check(tenant, check.result));
     if (same != null) {
       return same.result.copy();
     }

@@ -150,7 +150,8 @@ public final class KeyspaceBackup {
 
   private Origin originOf(Keyspace keyspace) {
     return Origin.of(keyspace.entry().name(), keyspace.header().getClusterId())
-        .withTimeline(state.timeline());
+        .withTimeline(state.timeline())
+        .withEpoch(keyspace.status().engine().epoch());
   }
 
   private Check check(Client read) {

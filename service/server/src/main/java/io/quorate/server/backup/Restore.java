@@ -15,6 +15,7 @@ import io.quorate.memory.Share;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
+import io.quorate.protocol.SnapshotHead;
 import io.quorate.runtime.EngineKind;
 import io.quorate.runtime.recovery.NewNode;
 import io.quorate.server.auth.AuthState;
@@ -64,6 +65,9 @@ import java.util.zip.CRC32C;
 public final class Restore {
   /// The index of the last entry that the restored keys cover.
   private static final long FIRST_INDEX = 1;
+
+  /// How often the source may have elected a leader since its backup.
+  private static final long ELECTIONS_AFTER_BACKUP_MAX = 1000;
 
   /// File systems have this directory.
   private static final String LOST_AND_FOUND = "lost+found";
@@ -404,7 +408,8 @@ public final class Restore {
             StoreOptions.LOADING, PageMemory.withCaches(PageMemory.DEFAULT_CACHE_BYTES));
     keys.useFiles(node.files(group));
     KeyspaceLoader.Loaded loaded = loader.load(keys, loader.users(), more);
-    node.addGroup(group, FIRST_INDEX, keys.withSessions(), EngineKind.of(engineOf(name)), voters);
+    SnapshotHead head = new SnapshotHead(firstEpoch(loader.backup()), FIRST_INDEX, voters);
+    node.addGroup(group, head, keys.withSessions(), EngineKind.of(engineOf(name)));
     KvStore store = keys.store();
     return new Restored(
         BackupUsers.restore(loaded.users(), name, addedRevisions),
@@ -417,6 +422,14 @@ public final class Restore {
         loaded.missingLeases(),
         store.bytesInUse(),
         store.residentMemory());
+  }
+
+  /// The same flags give the cluster the id of its source, so its clients must not see a lower
+  /// term. A jump of the revision raises that by itself.
+  private long firstEpoch(Backup backup) throws IOException {
+    return addedRevisions >= UsedRevisions.MARGIN
+        ? 1
+        : Math.clamp(backup.term(), 0, Integer.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
   }
 
   /// @throws IOException if a restore would refuse this data directory

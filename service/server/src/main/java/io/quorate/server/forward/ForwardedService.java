@@ -38,6 +38,9 @@ public final class ForwardedService {
 
   private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
 
+  /// What a waiting call holds beside its request, as at the client port.
+  private static final long CALL_BYTES = 8 << 10;
+
   /// An eighth of the window of a call.
   private static final long RESERVE_BYTES_PER_CALL = 32 << 10;
 
@@ -139,7 +142,8 @@ public final class ForwardedService {
         && replica.isPresent()
         && isLeaderless(replica.get(), method)) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
-    } else if (!leavesRoomForOthers(otherCalls) || !end.memory().tryAdd(encoded.length())) {
+    } else if (!leavesRoomForOthers(otherCalls)
+        || !end.memory().tryAdd(CALL_BYTES + encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
       return execute(method, request, client, inOrder, end);

@@ -100,7 +100,7 @@ public final class ConnectionLimit implements MetricSource {
   }
 
   /// Sets how many file descriptors connections may take. Beyond `kept`, this closes the newest
-  /// connections of the hosts that have the most.
+  /// connections of the tenants, or else the hosts, that have the most.
   ///
   /// @param accepted up to this number, further connections are accepted
   void limitByFiles(int accepted, int kept) {
@@ -120,15 +120,15 @@ public final class ConnectionLimit implements MetricSource {
     if (connections.size() <= kept) {
       return List.of();
     }
-    Queue<ConnectionsByKey.Group> hosts =
-        new PriorityQueue<>(Comparator.comparingInt(host -> -host.connections.size()));
-    hosts.addAll(byHost.all().values());
+    Queue<ConnectionsByKey.Group> groups =
+        new PriorityQueue<>(Comparator.comparingInt(group -> -group.connections.size()));
+    groups.addAll((hasTenants.getAsBoolean() ? byTenant : byHost).all().values());
     List<ClientConnection> excess = new ArrayList<>();
     while (connections.size() > kept) {
-      ConnectionsByKey.Group largest = hosts.remove();
+      ConnectionsByKey.Group largest = groups.remove();
       excess.add(largest.connections.getLast());
       remove(excess.getLast());
-      hosts.add(largest);
+      groups.add(largest);
     }
     return excess;
   }

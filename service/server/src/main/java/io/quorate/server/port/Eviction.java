@@ -1,10 +1,13 @@
 package io.quorate.server.port;
 
+import io.quorate.server.metrics.MetricSource;
+import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.MemoryHolder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// calls that hold most until a quarter of the account is free. So a client that floods the server
 /// or does not read its responses is affected first. Each of them is one of the tenant that holds
 /// most, so many small ones do not displace another tenant. Thread-safe.
-final class Eviction implements Runnable {
+final class Eviction implements Runnable, MetricSource {
   private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
   private static final long WARNING_NANOS = 1_000_000_000;
 
@@ -42,11 +45,7 @@ final class Eviction implements Runnable {
 
   @Override
   public synchronized void run() {
-    List<Measured> holders =
-        sources.stream()
-            .flatMap(source -> source.get().stream())
-            .map(holder -> new Measured(holder, holder.bytes()))
-            .toList();
+    List<Measured> holders = measure();
     long kept = holders.stream().mapToLong(Measured::bytes).sum();
     if (kept <= bytesMax) {
       return;
@@ -60,6 +59,24 @@ final class Eviction implements Runnable {
       kept -= largest.bytes;
       evict(largest);
     }
+  }
+
+  private synchronized List<Measured> measure() {
+    return sources.stream()
+        .flatMap(source -> source.get().stream())
+        .map(holder -> new Measured(holder, holder.bytes()))
+        .toList();
+  }
+
+  @Override
+  public void writeTo(MetricsText text) {
+    NavigableMap<String, Long> byTenant = new TreeMap<>();
+    measure().forEach(each -> byTenant.merge(each.holder.tenant(), each.bytes, Long::sum));
+    text.family(
+        "quorate_keyspace_client_bytes",
+        MetricsText.Kind.GAUGE,
+        "Memory of a tenant's connections, calls, watchers and unread responses.");
+    byTenant.tailMap("", false).forEach((name, bytes) -> text.sample(bytes, "keyspace", name));
   }
 
   private static PriorityQueue<Tenant> largestTenantFirst(List<Measured> holders) {

@@ -20,6 +20,7 @@ import io.quorate.server.http.Page;
 import io.quorate.server.http.PageRouter;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.metrics.CallCounts;
+import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.rpc.MemoryHolder;
 import io.quorate.server.rpc.RequestParser;
@@ -79,6 +80,10 @@ public final class ServerPorts implements AutoCloseable {
   /// Lets further holders of the clients' memory be evicted as connections are.
   public void shareMemoryWith(Supplier<List<MemoryHolder>> holders) {
     eviction.add(holders);
+  }
+
+  public MetricSource memoryMetrics() {
+    return eviction;
   }
 
   /// The limit for client connections.

@@ -144,11 +144,11 @@ class PasswordsTest {
 
   @SlowTest
   @Test
-  void wrong_passwords_of_one_user_do_not_keep_out_the_others() {
+  void wrong_passwords_of_one_tenant_do_not_keep_out_the_others() {
     String hash = passwords.hash("secret").join();
     List<CompletableFuture<Boolean>> guesses = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      guesses.add(passwords.matches("ann", SLOW, "guess " + i));
+      guesses.add(passwords.matches("shop", "user " + i, SLOW, "guess " + i));
     }
     assertThat(guesses).filteredOn(guess -> !guess.isCompletedExceptionally()).hasSize(8);
     assertThat(passwords.matches("bob", hash, "secret").join()).isTrue();

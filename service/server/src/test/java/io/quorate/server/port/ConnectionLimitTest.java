@@ -140,6 +140,15 @@ class ConnectionLimitTest {
   }
 
   @Test
+  void files_are_taken_from_the_tenant_with_most_connections() {
+    limit.keepReserveIf(() -> true);
+    List<EmbeddedChannel> red = connectAs("red", 1, 2, 3, 4);
+    List<EmbeddedChannel> blue = connectAs("blue", 5, 5);
+    limit.limitByFiles(4, 4);
+    assertThat(List.of(open(red), open(blue))).containsExactly(2L, 2L);
+  }
+
+  @Test
   void the_only_tenant_may_use_all_connections() {
     assertThat(open(connectAs("default", 1, 1, 1, 1, 2, 2, 2, 2))).isEqualTo(8);
   }

@@ -59,6 +59,11 @@ public final class KeyspaceMetrics implements MetricSource {
         "Quota of the keyspace in bytes; -1 for no limit.");
     samples(text, all, keyspace -> keyspace.size().quota().number());
     text.family(
+        "quorate_keyspace_resident_bytes",
+        Kind.GAUGE,
+        "What the keyspace's leases and indexes take of the account resident.");
+    samples(text, all, keyspace -> keyspace.keys().replica().residentBytes());
+    text.family(
         "quorate_keyspace_has_leader",
         Kind.GAUGE,
         "1 if a leader of the keyspace is known, else 0.");
