@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Servers that start in directories that etcd's tools have written.
 @SystemTest
@@ -78,13 +80,19 @@ class EtcdDirectoryStartTest {
     }
   }
 
-  /// `create-etcdutl-restore.sh` has written the directory.
-  @Test
-  void the_bumped_revision_and_the_compaction_of_etcdutl_are_imported() throws Exception {
+  /// `create-etcdutl-restore.sh` has written the directory. From 3.8 on, etcd writes no files of
+  /// its version 2 store.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_bumped_revision_and_the_compaction_of_etcdutl_are_imported(boolean hasV2Store)
+      throws Exception {
     Path archive = Path.of(getClass().getResource("restored-by-etcdutl-3.6.14.tar.gz").toURI());
     Child.of("tar", "xzf", archive.toString())
         .in(Files.createDirectory(folder.resolve("m0")))
         .runChecked();
+    if (!hasV2Store) {
+      Files.delete(folder.resolve("m0/member/snap/0000000000000001-0000000000000001.snap"));
+    }
     try (EtcdServer server = start(0)) {
       assertThat(read(server, 0).value().toUtf8()).isEqualTo("new");
       assertThat(Etcdctl.fails(endpoint(0).toString(), "get", "k", "--rev=1000000002"))

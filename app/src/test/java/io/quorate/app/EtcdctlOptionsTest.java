@@ -124,6 +124,8 @@ class EtcdctlOptionsTest {
     assertThat(etcdctl("get a z --max-mod-rev 3").result()).isEqualTo("b\n2\n");
     assertThat(etcdctl("get a z --min-create-rev 3").result()).isEqualTo("b\n2\n");
     assertThat(etcdctl("get a z --max-create-rev 2").result()).isEqualTo("a\n3\n");
+    assertThat(etcdctl("get a z --stream").result()).isEqualTo("a\n3\nb\n2\n");
+    assertThat(etcdctl("get a z --stream --rev 3 --limit 1").result()).isEqualTo("a\n1\n");
     assertThat(etcdctl("member list --consistency s").result()).contains("started");
     assertThat(etcdctl("endpoint --cluster health").result()).contains("is healthy");
   }

@@ -2,10 +2,17 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthenticateRequest;
+import io.quorate.cli.Program;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.ReadLevel;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SystemTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,10 +42,23 @@ class UsersTest {
       assertThat(Etcdctl.fails(at, ann, "get", "other")).contains(DENIED);
       assertThat(Etcdctl.fails(at, ann, "watch", "other")).contains(DENIED);
       assertThat(Etcdctl.run(at, ann, "endpoint", "health")).contains("is healthy");
+      String get = "--endpoints=%s get shop/tea --auth-jwt-token=".formatted(at);
+      assertThat(CommandRun.of(Program.ETCDCTL, get + tokenOfAnn(at)).result()).contains("green");
+      assertThat(CommandRun.of(Program.ETCDCTL, get + "x").err()).contains("invalid auth token");
+
       Etcdctl.run(at, root, "user", "revoke-role", "ann", "shop");
       assertThat(Etcdctl.fails(at, ann, "get", "shop/tea")).contains(DENIED);
       assertThat(Etcdctl.run(at, root, "auth", "disable")).endsWith("Authentication Disabled");
       assertThat(Etcdctl.run(at, "get", "shop/tea")).contains("green");
+    }
+  }
+
+  private static String tokenOfAnn(String at) {
+    try (EtcdClient client = EtcdClient.of(Endpoint.parse(at), Duration.ofSeconds(20))) {
+      var login = AuthenticateRequest.newBuilder().setName("ann").setPassword("a").build();
+      return client
+          .read(AuthGrpc.getAuthenticateMethod(), login, ReadLevel.LINEARIZABLE)
+          .getToken();
     }
   }
 }

@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups that clients save with etcd's `Snapshot`, and new clusters that are restored from them.
 class BackupTest {
@@ -133,6 +135,33 @@ class BackupTest {
         assertThat(written.getHeader().getRevision()).isEqualTo(KEYS + 1 + 1000 + start);
       }
     }
+  }
+
+  /// Restored with the same flags, it has the same cluster id.
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1_000_000_000})
+  void a_restored_cluster_has_a_higher_term_than_its_source(long addedRevisions)
+      throws IOException {
+    long termOfSource = 0;
+    for (int start = 0; start < 3; start++) {
+      try (TestServer server = TestServer.alone(data, TestServer.TIGHT)) {
+        server.put("a", 1);
+        if (start == 1) {
+          save(server);
+        }
+        termOfSource = term(server);
+      }
+    }
+    Path restored = folder.resolve("restored");
+    restore(restored, addedRevisions);
+    try (TestServer server = TestServer.alone(restored, TestServer.TIGHT)) {
+      assertThat(term(server)).isGreaterThan(termOfSource);
+    }
+  }
+
+  private static long term(TestServer server) {
+    RangeRequest any = RangeRequest.newBuilder().setKey(TestServer.bytes("a")).build();
+    return server.kv().range(any).getHeader().getRaftTerm();
   }
 
   /// Releases may number the groups of keyspaces differently. Members with different numbers would

@@ -13,18 +13,11 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.quorate.api.etcd.AuthEnableRequest;
-import io.quorate.api.etcd.AuthGrpc;
-import io.quorate.api.etcd.AuthUserAddRequest;
-import io.quorate.api.etcd.AuthUserGrantRoleRequest;
-import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.api.etcd.WatchResponse;
-import io.quorate.client.Credentials;
-import io.quorate.client.EtcdClient;
 import io.quorate.server.CallWay.Answer;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Handler;
@@ -157,26 +150,11 @@ class CallMatrixTest {
       LeaseGrpc.newBlockingStub(cluster.channel(0, keyspace))
           .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
     }
-    enableUsers();
+    cluster.bindUser("shop");
     Route plainest = new Route(Caller.ROOT_BY_HEADER, false, 1);
     CallWay way = way(plainest);
     for (ApiMethod<?, ?> method : methods(plainest)) {
       EXPECTED.put(method.shortName(), call(way, method));
-    }
-  }
-
-  private static void enableUsers() {
-    var auth = AuthGrpc.newBlockingStub(cluster.server(0).channel());
-    for (String name : List.of("root", "shop")) {
-      auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
-    }
-    auth.userGrantRole(
-        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-    auth.authEnable(AuthEnableRequest.getDefaultInstance());
-    Credentials root = new Credentials("root", "root");
-    try (EtcdClient client =
-        EtcdClient.of(cluster.endpoint(0).withCredentials(root), PlacedCluster.TIMEOUT)) {
-      client.keyspaceAdmin().bindUser("shop", "shop");
     }
   }
 
@@ -211,13 +189,7 @@ class CallMatrixTest {
       entries.put("quorate-keyspace", "shop");
     }
     if (route.caller != Caller.BOUND_BY_CERTIFICATE) {
-      String user = route.caller.user();
-      entries.put(
-          "token",
-          AuthGrpc.newBlockingStub(cluster.server(route.member).channel())
-              .authenticate(
-                  AuthenticateRequest.newBuilder().setName(user).setPassword(user).build())
-              .getToken());
+      entries.put("token", cluster.token(route.member, route.caller.user()));
     }
     String url =
         switch (route.caller) {

@@ -2,12 +2,21 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.etcd.WatchProgressRequest;
 import io.quorate.api.etcd.WatchRequest;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +101,49 @@ class KeyMetricsTest {
           "a slow watcher", () -> server.metric("etcd_debugging_mvcc_slow_watcher_total") == 1);
       assertThat(server.metric("etcd_debugging_mvcc_pending_events_total")).isBetween(1.0, 100.0);
       assertThat(server.metric("etcd_debugging_mvcc_events_total")).isBetween(1.0, 100.0);
+    }
+  }
+
+  @Test
+  void a_watch_times_its_responses_and_is_canceled_when_its_client_disconnects() throws Exception {
+    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
+      EventLoopGroup network = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress("127.0.0.1", server.port())
+              .usePlaintext()
+              .eventLoopGroup(network)
+              .channelType(NioSocketChannel.class)
+              .build();
+      var watch = WatchGrpc.newBlockingV2Stub(channel).watch();
+      watch.write(
+          WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestServer.bytes("k")))
+              .build());
+      assertThat(watch.read().getCreated()).isTrue();
+      server.put("k", 1);
+      assertThat(watch.read().getEventsCount()).isOne();
+      watch.write(
+          WatchRequest.newBuilder()
+              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+              .build());
+      assertThat(watch.read().getWatchId()).isEqualTo(-1);
+      for (String kind : List.of("control_stream", "watch_stream", "progress")) {
+        String name = "etcd_debugging_server_watch_send_loop_%s_duration_seconds_count";
+        server.await(kind, () -> server.metric(name.formatted(kind)) == 1);
+      }
+
+      network.shutdownGracefully(0, 0, TimeUnit.SECONDS); // closes the socket without a word
+      Supplier<List<String>> ends =
+          () ->
+              server
+                  .get("/metrics")
+                  .body()
+                  .lines()
+                  .filter(line -> line.matches("grpc_server_handled_total.*\"Watch\".* 1"))
+                  .toList();
+      server.await("the end of the call", () -> !ends.get().isEmpty());
+      assertThat(ends.get()).singleElement().asString().contains("grpc_code=\"Canceled\"");
+      channel.shutdownNow();
     }
   }
 }

@@ -4,8 +4,15 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.api.etcd.AuthEnableRequest;
+import io.quorate.api.etcd.AuthGrpc;
+import io.quorate.api.etcd.AuthUserAddRequest;
+import io.quorate.api.etcd.AuthUserGrantRoleRequest;
+import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.KVGrpc;
+import io.quorate.client.Credentials;
 import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
@@ -101,6 +108,29 @@ final class PlacedCluster implements AutoCloseable {
                       .flatMap(found -> found.status().engine().leader())
                       .isPresent());
     }
+  }
+
+  /// Enables users: root, and one who is bound to the keyspace of the same name. Each password is
+  /// the user's name.
+  void bindUser(String keyspace) {
+    var auth = AuthGrpc.newBlockingStub(server(0).channel());
+    for (String name : List.of("root", keyspace)) {
+      auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
+    }
+    auth.userGrantRole(
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+    auth.authEnable(AuthEnableRequest.getDefaultInstance());
+    Credentials root = new Credentials("root", "root");
+    try (EtcdClient client = EtcdClient.of(endpoint(0).withCredentials(root), TIMEOUT)) {
+      client.keyspaceAdmin().bindUser(keyspace, keyspace);
+    }
+  }
+
+  /// Logs in a user of [#bindUser].
+  String token(int member, String user) {
+    return AuthGrpc.newBlockingStub(server(member).channel())
+        .authenticate(AuthenticateRequest.newBuilder().setName(user).setPassword(user).build())
+        .getToken();
   }
 
   void submit(ClusterCommand command) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -121,6 +122,35 @@ class ZooKeeperSettingsTest {
 
       user.call(RawTreeClient.AUTH, new Record().i32(0).text("digest").text("ann:secret"));
       assertThat(user.create("/a", "").error()).isZero();
+    }
+  }
+
+  @Test
+  void writes_wait_for_their_turn_while_another_keyspace_is_active() throws IOException {
+    String waiting = "quorate_keyspace_waiting_requests{keyspace=\"zookeeper\"}";
+    List<RawTreeClient> clients = new ArrayList<>();
+    try (TestServer server = start("--quorate-keyspace-window=1")) {
+      for (int i = 0; i < 30; i++) {
+        clients.add(RawTreeClient.connected(port));
+      }
+      clients.getFirst().create("/a", "");
+      boolean hasWaited = false;
+      for (int round = 0; round < 300 && !hasWaited; round++) {
+        server.put("k", 1);
+        for (RawTreeClient client : clients) {
+          client.send(
+              RawTreeClient.SET_DATA, new Record().text("/a").text("x".repeat(20_000)).i32(-1));
+        }
+        hasWaited = server.metric(waiting) > 0;
+        for (RawTreeClient client : clients) {
+          assertThat(client.read().error()).isZero();
+        }
+      }
+      assertThat(hasWaited).isTrue();
+    } finally {
+      for (RawTreeClient client : clients) {
+        client.close();
+      }
     }
   }
 

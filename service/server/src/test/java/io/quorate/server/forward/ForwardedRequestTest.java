@@ -12,6 +12,7 @@ import io.quorate.server.call.TestCalls;
 import io.quorate.server.keyspace.request.ReadOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,5 +53,26 @@ class ForwardedRequestTest {
     found.stream().servingHistory().accept(5);
     ResponseMetadata.apply(results.take(), sent);
     assertThat(responseHeaders).containsExactly(1000L, 5L);
+  }
+
+  @Test
+  void a_request_of_release_0_5_is_read_and_written_unchanged() {
+    Bytes ofRelease =
+        Bytes.wrap(
+            HexFormat.of()
+                .parseHex(
+                    "0003066f72646572730a31302e302e302e373a35066f7264657273000103742e3101000100000000006acfc008000100000000000003e801000000000000000903612f62046a736f6e000000636d"));
+    ForwardedRequest request =
+        ForwardedRequest.decode(ofRelease, TestCalls.IDENTITIES, new ResponseMetadata());
+    assertThat(request.head().keyspace()).isEqualTo("orders");
+    assertThat(request.head().address()).isEqualTo("10.0.0.7:5");
+    assertThat(request.head().scope().address()).contains("orders");
+    assertThat(request.head().identity().credentials()).isEqualTo(new Credentials.Token("t.1"));
+    assertThat(request.isAuthenticated()).isTrue();
+    assertThat(request.head().requiresLeader()).isFalse();
+    assertThat(request.head().read().minRevision()).isEqualTo(8);
+    assertThat(request.body())
+        .isEqualTo(new ForwardedRequest.Body("a/b", "json", 99, Bytes.utf8("m")));
+    assertThat(request.encode()).isEqualTo(ofRelease);
   }
 }
