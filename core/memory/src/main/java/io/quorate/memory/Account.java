@@ -40,6 +40,7 @@ public final class Account {
   private final SequencedMap<Account, Queue<Waiter>> waiters;
   private volatile boolean hasWaiters;
   private volatile @Nullable Runnable reclaim;
+  private volatile long reclaimsBelow;
 
   /// Whether a thread is granting reservations. Guarded by `waiters`.
   private boolean isServing;
@@ -86,6 +87,12 @@ public final class Account {
 
   /// Sets what the root does when [#add] has exceeded its limit. It runs on the thread that adds.
   public void onOverdraft(Runnable action) {
+    onShortage(0, action);
+  }
+
+  /// As [#onOverdraft], but as soon as [#add] has left less than this room.
+  public void onShortage(long roomMin, Runnable action) {
+    root.reclaimsBelow = roomMin;
     root.reclaim = action;
   }
 
@@ -94,7 +101,7 @@ public final class Account {
     count(change);
     if (change < 0) {
       root.serveWaiters();
-    } else if (change > 0 && room() < 0) {
+    } else if (change > 0 && room() < root.reclaimsBelow) {
       Runnable action = root.reclaim;
       if (action != null) {
         action.run();

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The tenant `loud` exhausts a resource, and `quiet` keeps working. Member 1 has both replicas,
 /// and member 0 forwards. Each has room for 800 connections, and 24 MiB for clients.
 @SlowTest
-@Timeout(120)
+@Timeout(60)
 class SharedResourcesTest {
   private static final RangeRequest ALL =
       RangeRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("z")).build();
@@ -111,8 +111,17 @@ class SharedResourcesTest {
     }
   }
 
+  /// 0 while the tenant holds nothing.
   private double ofLoud(int member, String metric) {
-    return cluster.server(member).metric(metric + "{keyspace=\"loud\"}");
+    String name = metric + "{keyspace=\"loud\"} ";
+    return cluster
+        .server(member)
+        .get("/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .sum();
   }
 
   @Test
@@ -157,7 +166,7 @@ class SharedResourcesTest {
   private void awaitCalm() throws InterruptedException {
     for (double before = -1, held = 0; held != before; Thread.sleep(300)) {
       before = held;
-      held = ofLoud(1, "quorate_keyspace_streams") + ofLoud(1, "quorate_keyspace_bytes");
+      held = ofLoud(1, "quorate_keyspace_client_bytes") + ofLoud(1, "quorate_keyspace_bytes");
     }
   }
 
@@ -187,9 +196,9 @@ class SharedResourcesTest {
   void unread_responses(int member) throws Exception {
     var _ = cluster.kv(1, "loud").put(put("k", 200_000));
     CompletableFuture<Status> refusal = new CompletableFuture<>();
-    for (int connection = 0; connection < 10; connection++) {
+    for (int connection = 0; connection < 30; connection++) {
       Channel loud = newLoudConnection(member);
-      for (int i = 0; i < 50; i++) {
+      for (int i = 0; i < 100; i++) {
         var call = loud.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
         call.start(endingIn(refusal), new Metadata()); // and never requests the response
         call.sendMessage(ALL);
@@ -197,6 +206,7 @@ class SharedResourcesTest {
       }
     }
     assertThat(refusal.get().isOk()).isFalse();
+    awaitCalm();
     assertQuietWorks();
   }
 

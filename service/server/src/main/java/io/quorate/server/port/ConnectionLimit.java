@@ -94,6 +94,10 @@ public final class ConnectionLimit implements MetricSource {
     hasTenants = condition;
   }
 
+  boolean keepsReserve() {
+    return hasTenants.getAsBoolean();
+  }
+
   /// A copy of the set of open connections.
   synchronized List<ClientConnection> connections() {
     return List.copyOf(connections);

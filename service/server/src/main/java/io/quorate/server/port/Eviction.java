@@ -1,5 +1,6 @@
 package io.quorate.server.port;
 
+import io.quorate.memory.Account;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.MemoryHolder;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +19,11 @@ import org.slf4j.LoggerFactory;
 /// Reclaims memory when the clients' account is overdrawn. It ends the connections and forwarded
 /// calls that hold most until a quarter of the account is free. So a client that floods the server
 /// or does not read its responses is affected first. Each of them is one of the tenant that holds
-/// most, so many small ones do not displace another tenant. Thread-safe.
-final class Eviction implements Runnable, MetricSource {
+/// most, so many small ones do not displace another tenant.
+///
+/// Memory is free only when its holder has ended. So among several tenants this happens an eighth
+/// of the account earlier, and the others' requests find room meanwhile. Thread-safe.
+final class Eviction implements MetricSource {
   private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
   private static final long WARNING_NANOS = 1_000_000_000;
 
@@ -30,12 +35,22 @@ final class Eviction implements Runnable, MetricSource {
     long bytes;
   }
 
-  private final long bytesMax;
+  private final Account memory;
+  private final long reserveBytes;
+  private final BooleanSupplier hasTenants;
   private final List<Supplier<? extends List<? extends MemoryHolder>>> sources = new ArrayList<>();
   private long nextWarning = System.nanoTime();
 
-  Eviction(long bytesMax) {
-    this.bytesMax = bytesMax;
+  private Eviction(Account memory, BooleanSupplier hasTenants) {
+    this.memory = memory;
+    this.reserveBytes = memory.bytesMax() / 8;
+    this.hasTenants = hasTenants;
+  }
+
+  static Eviction guarding(Account memory, BooleanSupplier hasTenants) {
+    Eviction eviction = new Eviction(memory, hasTenants);
+    memory.onShortage(eviction.reserveBytes, eviction::onShortage);
+    return eviction;
   }
 
   /// @param holders returns the present ones
@@ -43,15 +58,25 @@ final class Eviction implements Runnable, MetricSource {
     sources.add(holders);
   }
 
-  @Override
-  public synchronized void run() {
+  /// An account with tenants may also be short of what no holder has, such as frames on their way.
+  private void onShortage() {
+    long bytesMax = memory.bytesMax();
+    long keptMax = bytesMax - bytesMax / 4;
+    if (hasTenants.getAsBoolean()) {
+      evictAbove(keptMax - reserveBytes, keptMax - reserveBytes);
+    } else if (memory.room() < 0) {
+      evictAbove(bytesMax, keptMax);
+    }
+  }
+
+  private synchronized void evictAbove(long heldMax, long keptMax) {
     List<Measured> holders = measure();
     long kept = holders.stream().mapToLong(Measured::bytes).sum();
-    if (kept <= bytesMax) {
+    if (kept <= heldMax) {
       return;
     }
     PriorityQueue<Tenant> tenants = largestTenantFirst(holders);
-    while (kept > bytesMax - bytesMax / 4) {
+    while (kept > keptMax) {
       Tenant tenant = tenants.remove();
       Measured largest = tenant.largestFirst.remove();
       tenant.bytes -= largest.bytes;
@@ -98,7 +123,7 @@ final class Eviction implements Runnable, MetricSource {
       nextWarning = now + WARNING_NANOS;
       LOG.warn(
           "client connections use more than {} bytes: closed {}, which used {}",
-          bytesMax,
+          hasTenants.getAsBoolean() ? memory.bytesMax() - reserveBytes : memory.bytesMax(),
           largest.holder,
           largest.bytes);
     }

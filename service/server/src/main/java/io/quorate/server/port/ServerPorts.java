@@ -71,10 +71,9 @@ public final class ServerPorts implements AutoCloseable {
     this.tlsOfOthers = tls.zooKeeper().map(contexts -> new TlsHandshakes(contexts, false));
     this.limit = new ConnectionLimit(bounds.connectionsMax(), memory);
     this.monitoring = new ConnectionLimit(MONITORING_CONNECTIONS_MAX, memory);
-    this.eviction = new Eviction(memory.bytesMax());
+    this.eviction = Eviction.guarding(memory, limit::keepsReserve);
     eviction.add(limit::connections);
     eviction.add(monitoring::connections);
-    memory.onOverdraft(eviction);
   }
 
   /// Lets further holders of the clients' memory be evicted as connections are.

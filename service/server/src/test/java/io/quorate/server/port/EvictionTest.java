@@ -18,10 +18,9 @@ class EvictionTest {
   private final Account secondShare = accept(monitoring, second);
 
   EvictionTest() {
-    Eviction eviction = new Eviction(memory.bytesMax());
+    Eviction eviction = Eviction.guarding(memory, clients::keepsReserve);
     eviction.add(clients::connections);
     eviction.add(monitoring::connections);
-    memory.onOverdraft(eviction);
   }
 
   private static Account accept(ConnectionLimit limit, EmbeddedChannel connection) {
@@ -60,6 +59,16 @@ class EvictionTest {
     assertThat(isOpen(first)).isFalse();
     assertThat(isOpen(second)).isTrue();
     assertThat(secondShare.room()).isPositive();
+  }
+
+  @Test
+  void among_tenants_the_largest_is_closed_while_the_others_still_have_room() {
+    clients.keepReserveIf(() -> true);
+    firstShare.add(80);
+    assertThat(isOpen(first)).isTrue();
+    assertThat(secondShare.claim(10)).isTrue();
+    assertThat(isOpen(first)).isFalse();
+    assertThat(isOpen(second)).isTrue();
   }
 
   @Test
