@@ -129,7 +129,7 @@ public final class Admission implements MetricSource, KeyspaceDuty {
     KeyspaceTurns own = turns.get(keyspace);
     RequestWindow window =
         own != null && areSeveralActive && windowMin > 0 ? own.window(effect) : null;
-    boolean isTaken = window == null || window.offer(bytes, begin::accept);
+    boolean isTaken = window == null || window.offer(bytes, begin);
     if (window == null) {
       begin.accept(null);
     }

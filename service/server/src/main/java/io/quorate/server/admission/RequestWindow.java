@@ -61,7 +61,7 @@ final class RequestWindow {
   /// One request, from its arrival to its answer.
   final class Turn implements CallListener {
     private final int bytes;
-    private final Consumer<Turn> request;
+    private final Consumer<? super Turn> request;
 
     /// When the request began to wait, or to run.
     private long since;
@@ -69,7 +69,7 @@ final class RequestWindow {
     /// Counts the places of this request while it runs.
     private final AtomicReference<@Nullable AtomicInteger> counter = new AtomicReference<>();
 
-    private Turn(int bytes, Consumer<Turn> request) {
+    private Turn(int bytes, Consumer<? super Turn> request) {
       this.bytes = bytes;
       this.request = request;
     }
@@ -124,7 +124,7 @@ final class RequestWindow {
   /// is taken: the other half is for the requests that run.
   ///
   /// @param request must not throw
-  boolean offer(int messageBytes, Consumer<Turn> request) {
+  boolean offer(int messageBytes, Consumer<? super Turn> request) {
     Turn turn = new Turn(CALL_BYTES + messageBytes, request);
     if (hasFreePlace() && waiting.isEmpty() && !isBeginning.get()) {
       turn.begin();
