@@ -29,6 +29,7 @@ final class EtcdctlOptions {
           "--key",
           "--user",
           "--password",
+          "--auth-jwt-token",
           "--hex",
           "--insecure-skip-tls-verify",
           "--insecure-transport",

@@ -43,6 +43,7 @@ class SupportCommandTest {
             cannot reach http://ann:hunter2@10.0.0.1:2379/
             password=hunter2 and "password": "hunter2 b" and Authorization: Bearer hunter2
             quorate get k --password hunter2
+            quorate get k --auth-jwt-token hunter2
             elected a leader
             """);
     Path archive = folder.resolve("support.zip");
