@@ -22,7 +22,7 @@ final class Redaction {
           Pattern.compile("(://)[^/@\\s\"]+(?=@)"),
           Pattern.compile("(?i)((?:authorization|bearer)[\"']?\\s*[:= ]\\s*).*"),
           Pattern.compile(
-              "(?i)((?:password|passwd|secret|token|digest)(?:[\"']?\\s*[=:]\\s*)|--[\\w-]*password )"
+              "(?i)((?:password|passwd|secret|token|digest)(?:[\"']?\\s*[=:]\\s*)|--[\\w-]*(?:password|token) )"
                   + WORD));
 
   private Redaction() {}

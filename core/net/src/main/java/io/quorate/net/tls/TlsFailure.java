@@ -54,6 +54,10 @@ public final class TlsFailure {
           Map.entry("protocol", "it speaks no version of TLS that is allowed here"),
           Map.entry("NO_SHARED_CIPHER", "it speaks no cipher suite that is allowed here"),
           Map.entry("no cipher suites in common", "it speaks no cipher suite that is allowed here"),
+          Map.entry(
+              "KEY_USAGE_BIT_INCORRECT",
+              "the key usage of its certificate lacks digitalSignature; issue a new one, or give this"
+                  + " JVM -Dio.netty.handler.ssl.noOpenSsl=true"),
           Map.entry("HTTP_REQUEST", "it speaks HTTP without TLS"));
 
   private TlsFailure() {}

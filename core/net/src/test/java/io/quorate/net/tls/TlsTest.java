@@ -149,7 +149,25 @@ class TlsTest {
       wire.dial(tls(new Setup().own(server).trusting(authority)));
       assertThat(wire.accepted())
           .startsWith("the certificate CN=server-only ")
-          .contains("is not trusted: Extended key usage does not permit use for TLS client");
+          .contains("is not trusted: its extended key usage does not include clients");
+    }
+  }
+
+  @Test
+  void a_certificate_only_for_encipherment_needs_the_tls_of_java() throws Exception {
+    KeyPairFiles client =
+        authority.store(
+            "encipherment",
+            authority.bundle(
+                "encipherment",
+                connection ->
+                    new CertificateBuilder()
+                        .subject("CN=encipherment")
+                        .setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment)));
+    try (Wire wire = new Wire(tls(member("server")))) {
+      TlsOptions options = tls(new Setup().own(client).trusting(authority)).options();
+      wire.dial(new Tls("tests", options, () -> SslProvider.JDK, nanos::get));
+      assertThat(wire.accepted()).contains(provider == SslProvider.JDK ? "ok" : "noOpenSsl=true");
     }
   }
 
