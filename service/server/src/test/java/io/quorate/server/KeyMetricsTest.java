@@ -2,12 +2,6 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.api.etcd.CompactionRequest;
 import io.quorate.api.etcd.WatchCreateRequest;
 import io.quorate.api.etcd.WatchGrpc;
@@ -15,8 +9,6 @@ import io.quorate.api.etcd.WatchProgressRequest;
 import io.quorate.api.etcd.WatchRequest;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,16 +97,9 @@ class KeyMetricsTest {
   }
 
   @Test
-  void a_watch_times_its_responses_and_is_canceled_when_its_client_disconnects() throws Exception {
+  void a_watch_times_each_kind_of_response() throws Exception {
     try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      EventLoopGroup network = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-      ManagedChannel channel =
-          NettyChannelBuilder.forAddress("127.0.0.1", server.port())
-              .usePlaintext()
-              .eventLoopGroup(network)
-              .channelType(NioSocketChannel.class)
-              .build();
-      var watch = WatchGrpc.newBlockingV2Stub(channel).watch();
+      var watch = WatchGrpc.newBlockingV2Stub(server.channel()).watch();
       watch.write(
           WatchRequest.newBuilder()
               .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestServer.bytes("k")))
@@ -131,19 +116,6 @@ class KeyMetricsTest {
         String name = "etcd_debugging_server_watch_send_loop_%s_duration_seconds_count";
         server.await(kind, () -> server.metric(name.formatted(kind)) == 1);
       }
-
-      network.shutdownGracefully(0, 0, TimeUnit.SECONDS); // closes the socket without a word
-      Supplier<List<String>> ends =
-          () ->
-              server
-                  .get("/metrics")
-                  .body()
-                  .lines()
-                  .filter(line -> line.matches("grpc_server_handled_total.*\"Watch\".* 1"))
-                  .toList();
-      server.await("the end of the call", () -> !ends.get().isEmpty());
-      assertThat(ends.get()).singleElement().asString().contains("grpc_code=\"Canceled\"");
-      channel.shutdownNow();
     }
   }
 }

@@ -114,7 +114,8 @@ class LostKeyspaceTest {
           .hasMessageContaining("--replace");
       Origin origin =
           Origin.of("orders", before.getHeader().getClusterId())
-              .withTimeline(client.versions().timeline());
+              .withTimeline(client.versions().timeline())
+              .withEpoch(before.getHeader().getRaftTerm());
       assertThat(
               new KeyspaceUpload(client.keyspaceAdmin(), "orders").run(file, "orders", true, 1000))
           .isEqualTo(new KeyspaceUpload.Result(8, 1, 14, 1_000_000_000, true, Optional.of(origin)));

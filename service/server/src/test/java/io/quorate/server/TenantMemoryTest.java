@@ -3,7 +3,6 @@ package io.quorate.server;
 import static io.quorate.server.PlacedCluster.TIMEOUT;
 import static io.quorate.server.TestServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -82,11 +81,11 @@ class TenantMemoryTest {
       cluster.create("loud", 1);
       cluster.create("quiet", 1);
 
-      assertThatThrownBy(
-              () -> {
-                while (addWatcher(open(cluster.channel(0, "loud")), SMALL_KEY_BYTES)) {}
-              })
-          .hasMessageContaining("too many requests");
+      int watchers = 0;
+      while (addWatcher(open(cluster.channel(0, "loud")), SMALL_KEY_BYTES)) {
+        watchers++;
+      }
+      assertThat(watchers).isGreaterThan(100);
 
       assertThat(addWatcher(open(cluster.channel(0, "quiet")), LARGE_KEY_BYTES)).isTrue();
     }

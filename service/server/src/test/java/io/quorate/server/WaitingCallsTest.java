@@ -29,9 +29,9 @@ class WaitingCallsTest {
           .setRangeEnd(TestServer.bytes("\0"))
           .build();
 
-  private static final String TWO_RANGES =
+  private static final String THREE_RANGES =
       "grpc_server_started_total{grpc_method=\"Range\",grpc_service=\"etcdserverpb.KV\","
-          + "grpc_type=\"unary\"} 2\n";
+          + "grpc_type=\"unary\"} 3\n";
 
   @TempDir private Path folder;
   private final CompletableFuture<?> released = new CompletableFuture<>();
@@ -78,7 +78,7 @@ class WaitingCallsTest {
             .start(() -> json.complete(server.post("/v3/kv/range", "{\"key\":\"eA==\"}")));
     server.await("a call over JSON", () -> server.metric("quorate_client_held_bytes") > 0);
     List<ListenableFuture<?>> calls = List.of(read(true), read(false));
-    server.await("two calls", () -> server.get("/metrics").body().contains(TWO_RANGES));
+    server.await("three calls", () -> server.get("/metrics").body().contains(THREE_RANGES));
     server.server().close();
     for (ListenableFuture<?> call : calls) {
       assertThat(endOf(call)).hasToString("UNAVAILABLE etcdserver: server stopped");

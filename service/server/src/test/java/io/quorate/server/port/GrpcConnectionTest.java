@@ -120,11 +120,11 @@ class GrpcConnectionTest {
   }
 
   @Test
-  void the_calls_of_a_broken_connection_count_as_unavailable() {
+  void the_calls_of_a_broken_connection_count_as_canceled_as_in_etcd() {
     beginCall();
     channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
     MetricsText text = new MetricsText();
     counts.writeTo(text);
-    assertThat(text.toString()).containsPattern("grpc_code=\"Unavailable\".* 1\n");
+    assertThat(text.toString()).containsPattern("grpc_code=\"Canceled\".* 1\n");
   }
 }
