@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientHeadroom {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHeadroom.class);
 
-  /// Receives the keyspace of a connection's client, or the empty text for an operator.
+  /// Receives the tenant of a connection's client.
   public static final AttributeKey<Consumer<String>> TENANT =
       AttributeKey.valueOf(ClientHeadroom.class, "tenant");
 

@@ -156,6 +156,9 @@ class BackupTest {
     restore(restored, addedRevisions);
     try (TestServer server = TestServer.alone(restored, TestServer.TIGHT)) {
       assertThat(term(server)).isGreaterThan(termOfSource);
+      assertThat(server.keyspaces().find("default").orElseThrow().status().engine().epoch())
+          .as("the term while a member is missing")
+          .isGreaterThan(termOfSource);
     }
   }
 

@@ -135,6 +135,14 @@ class SharedResourcesTest {
     assertQuietWorks();
   }
 
+  @Test
+  void a_client_without_rights_is_not_charged_to_the_tenant_that_it_names() {
+    cluster.bindUser("loud");
+    assertThatThrownBy(() -> cluster.kv(1, "loud").range(ALL))
+        .hasMessageContaining("user name is empty");
+    assertThat(ofLoud(1, "quorate_keyspace_connections")).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void streams(int member) throws Exception {

@@ -53,7 +53,7 @@ final class KeyspaceTurns {
     return switch (effect) {
       case LOCAL_READ -> localReads;
       case READ -> reads;
-      case OPEN_SESSION, FREE, ADD -> writes;
+      case SESSION, FREE, ADD -> writes;
       case WAIT, LOCAL_REPORT, REPORT, INSPECT, FOLLOW, ADMINISTER -> null;
     };
   }

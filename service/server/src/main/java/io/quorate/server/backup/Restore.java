@@ -31,6 +31,7 @@ import io.quorate.server.cluster.UsedRevisions;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.keyspace.ClientTerm;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.store.KvStateMachine;
 import io.quorate.store.PageMemory;
@@ -425,11 +426,10 @@ public final class Restore {
   }
 
   /// The same flags give the cluster the id of its source, so its clients must not see a lower
-  /// term. A jump of the revision raises that by itself.
-  private long firstEpoch(Backup backup) throws IOException {
-    return addedRevisions >= UsedRevisions.MARGIN
-        ? 1
-        : Math.clamp(backup.term(), 0, Integer.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
+  /// term. Until all members have started, the term is the epoch.
+  private static long firstEpoch(Backup backup) throws IOException {
+    long term = ClientTerm.of(backup.term(), backup.revision());
+    return Math.clamp(term, 0, Integer.MAX_VALUE / 2) + ELECTIONS_AFTER_BACKUP_MAX;
   }
 
   /// @throws IOException if a restore would refuse this data directory

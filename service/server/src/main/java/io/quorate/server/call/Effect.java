@@ -11,7 +11,7 @@ import java.util.List;
 /// | [#REPORT], [#ADMINISTER] | | | |
 /// | [#INSPECT], [#FOLLOW] | | | known users decide, if no leader answers |
 /// | [#LOCAL_READ] | rate, window | | known users decide |
-/// | [#READ], [#OPEN_SESSION] | rate, window | | |
+/// | [#READ], [#SESSION] | rate, window | | |
 /// | [#FREE] | window | `CORRUPT` | |
 /// | [#ADD] | rate, window | both alarms | |
 /// | [#WAIT] | rate | both alarms | |
@@ -37,8 +37,9 @@ public enum Effect {
   /// Changes members, users or keyspaces, or renews or ends what a client holds.
   ADMINISTER,
 
-  /// Works on a full keyspace, too, since a client needs a session to delete keys.
-  OPEN_SESSION,
+  /// Opens a session, or reads in one through the log. It works on a full keyspace, too, since a
+  /// client needs a session to delete keys.
+  SESSION,
 
   /// A write that only frees room or a lock.
   FREE,
@@ -71,7 +72,7 @@ public enum Effect {
   public boolean isChange() {
     return switch (this) {
       case LOCAL_REPORT, REPORT, INSPECT, FOLLOW, LOCAL_READ, READ -> false;
-      case ADMINISTER, OPEN_SESSION, FREE, ADD, WAIT -> true;
+      case ADMINISTER, SESSION, FREE, ADD, WAIT -> true;
     };
   }
 
@@ -88,7 +89,7 @@ public enum Effect {
   public boolean usesKeyspace() {
     return switch (this) {
       case LOCAL_REPORT, REPORT, INSPECT, FOLLOW, ADMINISTER -> false;
-      case LOCAL_READ, READ, OPEN_SESSION, FREE, ADD, WAIT -> true;
+      case LOCAL_READ, READ, SESSION, FREE, ADD, WAIT -> true;
     };
   }
 

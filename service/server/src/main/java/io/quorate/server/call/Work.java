@@ -29,8 +29,8 @@ public record Work(Effect effect, RequestKeys keys, List<Part> parts) {
 
   /// Of an operation that goes through the log, even if it only reads.
   public static Work ofOperation(RequestOp operation) {
-    return (effect(operation) == Effect.FREE ? Effect.FREE : Effect.ADD)
-        .on(RequestKeys.of(operation));
+    Effect effect = effect(operation);
+    return (effect == Effect.READ ? Effect.SESSION : effect).on(RequestKeys.of(operation));
   }
 
   /// Of a transaction over several keyspaces.

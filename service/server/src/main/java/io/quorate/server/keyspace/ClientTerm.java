@@ -6,7 +6,7 @@ package io.quorate.server.keyspace;
 /// A keyspace's epoch begins again when it is restored, or dropped and created, and may fall back
 /// in a recovery. Each of these makes its revision jump by a billion. So the term grows with the
 /// revision, too, and all replicas agree on it without any further state.
-final class ClientTerm {
+public final class ClientTerm {
   private static final long REVISIONS_PER_STEP = 100_000_000;
 
   /// A jump outweighs nearly a million elections.
@@ -14,7 +14,7 @@ final class ClientTerm {
 
   private ClientTerm() {}
 
-  static long of(long epoch, long revision) {
+  public static long of(long epoch, long revision) {
     return epoch + revision / REVISIONS_PER_STEP * TERMS_PER_STEP;
   }
 }

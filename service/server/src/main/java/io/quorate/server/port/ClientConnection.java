@@ -14,7 +14,7 @@ final class ClientConnection implements MemoryHolder {
   final long share;
 
   final Account account;
-  private volatile String tenant = "";
+  private volatile String tenant = STRANGER;
   private volatile boolean isEvicted;
 
   ClientConnection(Channel channel, InetAddress host, long share, Account account) {

@@ -16,6 +16,7 @@ import io.quorate.net.FailedAccepts;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.metrics.MetricsText.Kind;
+import io.quorate.server.rpc.MemoryHolder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -39,7 +40,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// If the cluster has several tenants, the last eighth of both limits is a reserve for operators,
 /// probes, and connections whose tenant is not known yet. Beyond that, the tenant with the most
-/// connections loses its newest one.
+/// connections loses its newest one. Strangers and operators are a tenant each, and lose their
+/// oldest one, so that the next of them always gets in.
 ///
 /// The [FileBudget] lowers the limit as the files of the data grow.
 ///
@@ -141,7 +143,7 @@ public final class ConnectionLimit implements MetricSource {
   ///
   /// @param max how many there can be if no other port has any
   Entrance entrance(int max) {
-    return entrance(max, "");
+    return entrance(max, MemoryHolder.STRANGER);
   }
 
   /// As [#entrance(int)], for a port whose clients are all of one keyspace.
@@ -216,14 +218,22 @@ public final class ConnectionLimit implements MetricSource {
             failures.warn(
                 "clients",
                 "tenant",
-                "closing the newest connections of keyspace %s, which has the most, to keep room for others; close its unused connections, or raise QUORATE_MEMORY and the limit of open files"
-                    .formatted(ControlCharacters.escape(connection.tenant())));
+                "closing connections of %s, the largest holder, to keep room for others; close unused connections, or raise QUORATE_MEMORY and the limit of open files"
+                    .formatted(describe(connection.tenant())));
             connection.evict();
           });
     }
   }
 
-  /// Nothing if the reserve is free, or if connections of no tenant are the largest group.
+  private static String describe(String tenant) {
+    return switch (tenant) {
+      case MemoryHolder.STRANGER -> "clients that have shown no rights";
+      case MemoryHolder.OPERATOR -> "root";
+      default -> "keyspace " + ControlCharacters.escape(tenant);
+    };
+  }
+
+  /// Nothing if the reserve is free.
   private synchronized Optional<ClientConnection> takeFromLargestTenant(InetAddress address) {
     ConnectionsByKey.Group host = byHost.of(address);
     boolean isAllShort = isInReserve(taken, WHOLE) || isInReserve(connections.size(), filesMax);
@@ -232,19 +242,25 @@ public final class ConnectionLimit implements MetricSource {
         && !isInReserve(host.connections.size(), hostFilesMax())) {
       return Optional.empty();
     }
-    Optional<ClientConnection> newest =
-        byTenant.all().values().stream()
-            .max(Comparator.comparingLong(tenant -> tenant.taken))
-            .stream()
-            .flatMap(tenant -> tenant.connections.reversed().stream())
-            .filter(connection -> isAllShort || connection.host.equals(address))
-            .findFirst()
-            .filter(connection -> !connection.tenant().isEmpty());
-    newest.ifPresent(connection -> {
+    ConnectionsByKey<String> tenants = byTenant;
+    if (!isAllShort) {
+      tenants = new ConnectionsByKey<>();
+      for (ClientConnection connection : host.connections) {
+        tenants.add(connection.tenant(), connection);
+      }
+    }
+    Optional<ClientConnection> victim =
+        tenants.all().entrySet().stream()
+            .max(Comparator.comparingLong(tenant -> tenant.getValue().taken))
+            .map(largest ->
+                MemoryHolder.isKeyspace(largest.getKey())
+                    ? largest.getValue().connections.getLast()
+                    : largest.getValue().connections.getFirst());
+    victim.ifPresent(connection -> {
       remove(connection);
       displaced++;
     });
-    return newest;
+    return victim;
   }
 
   private static boolean isInReserve(long used, long max) {
@@ -326,7 +342,10 @@ public final class ConnectionLimit implements MetricSource {
     text.family(
         "quorate_keyspace_connections", Kind.GAUGE, "Open client connections of each tenant.");
     new TreeMap<>(byTenant.all())
-        .tailMap("", false)
-        .forEach((name, tenant) -> text.sample(tenant.connections.size(), "keyspace", name));
+        .forEach((name, tenant) -> {
+          if (MemoryHolder.isKeyspace(name)) {
+            text.sample(tenant.connections.size(), "keyspace", name);
+          }
+        });
   }
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -95,13 +94,14 @@ final class Eviction implements MetricSource {
 
   @Override
   public void writeTo(MetricsText text) {
-    NavigableMap<String, Long> byTenant = new TreeMap<>();
+    Map<String, Long> byTenant = new TreeMap<>();
     measure().forEach(each -> byTenant.merge(each.holder.tenant(), each.bytes, Long::sum));
     text.family(
         "quorate_keyspace_client_bytes",
         MetricsText.Kind.GAUGE,
         "Memory of a tenant's connections, calls, watchers and unread responses.");
-    byTenant.tailMap("", false).forEach((name, bytes) -> text.sample(bytes, "keyspace", name));
+    byTenant.keySet().removeIf(tenant -> !MemoryHolder.isKeyspace(tenant));
+    byTenant.forEach((name, bytes) -> text.sample(bytes, "keyspace", name));
   }
 
   private static PriorityQueue<Tenant> largestTenantFirst(List<Measured> holders) {

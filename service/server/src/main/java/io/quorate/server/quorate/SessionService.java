@@ -99,7 +99,7 @@ public final class SessionService {
             SessionGrpc.getOpenMethod(),
             Reach.KEYSPACE,
             (_, keyspace) -> RequiredAccess.someKeyAnd(General.ANY_USER, keyspace),
-            (_, _) -> Effect.OPEN_SESSION.work(),
+            (_, _) -> Effect.SESSION.work(),
             _ -> Repeat.NEVER,
             Audit.never(),
             List.of(),

@@ -38,8 +38,7 @@ public interface OpenCall {
     return this;
   }
 
-  /// Charges the client's connection to the tenant with this keyspace, or with the empty text to
-  /// none.
+  /// Charges the client's connection to a [tenant][MemoryHolder#tenant].
   default void assignTo(String keyspace) {}
 
   /// Measures the stages of the call; null if this member does not have the client's connection.

@@ -5,6 +5,7 @@ import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.Identity;
 import io.quorate.server.auth.KeyspaceBinding;
+import io.quorate.server.auth.UserRights;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.CallScope;
 import io.quorate.server.call.Handler;
@@ -14,6 +15,7 @@ import io.quorate.server.call.Work;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.rpc.Errors;
+import io.quorate.server.rpc.MemoryHolder;
 import io.quorate.server.rpc.OpenCall;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,17 +35,25 @@ public record Boundary(AuthStore users, Predicate<String> exists) {
     }
   }
 
-  /// A connection belongs to the tenant of its last call in a keyspace. That of `root` belongs to
-  /// none, so that operators get in whatever the tenants hold.
+  /// A connection belongs to the tenant of its last call in a keyspace. It takes rights to be
+  /// charged to one, or anybody could use up its share.
   private void chargeConnection(Call<?, ?> call) {
     if (call.scope().isConfined()) {
       call.assignTo(call.scope().keyspace());
-    } else if (call.method().has(Handler.Trait.AT_REPLICA)) {
-      Authorization known = users.latest();
-      boolean isRoot =
-          known.state().enabled() && known.rights(call.head().identity().user()).isRoot();
-      call.assignTo(
-          isRoot ? "" : (exists.test(call.keyspace()) ? call.keyspace() : Keyspaces.DEFAULT));
+      return;
+    }
+    Authorization known = users.latest();
+    boolean mayUseKeyspace = true;
+    if (known.state().enabled()) {
+      UserRights rights = known.rights(call.head().identity().user());
+      if (rights.isRoot()) {
+        call.assignTo(MemoryHolder.OPERATOR);
+        return;
+      }
+      mayUseKeyspace = rights.hasPermissionIn(call.keyspace());
+    }
+    if (mayUseKeyspace && call.method().has(Handler.Trait.AT_REPLICA)) {
+      call.assignTo(exists.test(call.keyspace()) ? call.keyspace() : Keyspaces.DEFAULT);
     }
   }
 

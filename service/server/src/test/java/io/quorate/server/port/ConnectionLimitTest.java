@@ -7,6 +7,7 @@ import io.quorate.grpc.ClientHeadroom;
 import io.quorate.memory.Account;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.process.ServerLimits;
+import io.quorate.server.rpc.MemoryHolder;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -130,6 +131,17 @@ class ConnectionLimitTest {
     List<EmbeddedChannel> operator = connect(5);
     assertThat(open(blue) + open(operator)).isEqualTo(3);
     assertThat(red.getFirst().isOpen()).as("the newest ones are closed").isTrue();
+  }
+
+  @Test
+  void strangers_lose_their_oldest_connections_and_displace_nobody() {
+    limit.keepReserveIf(() -> true);
+    List<EmbeddedChannel> others = connectAs(MemoryHolder.OPERATOR, 4);
+    others.addAll(connectAs("blue", 4, 4));
+    List<EmbeddedChannel> strangers = connectAs(MemoryHolder.STRANGER, 1, 2, 3, 1, 2, 3, 1, 2, 3);
+    assertThat(open(strangers)).isLessThan(6);
+    assertThat(strangers.getLast().isOpen()).isTrue();
+    assertThat(open(others)).isEqualTo(3);
   }
 
   @Test
