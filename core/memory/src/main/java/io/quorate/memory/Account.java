@@ -90,7 +90,7 @@ public final class Account {
     onShortage(0, action);
   }
 
-  /// As [#onOverdraft], but as soon as [#add] has left less than this room.
+  /// As [#onOverdraft], but as soon as [#add] or [#tryAdd] has left less than this room.
   public void onShortage(long roomMin, Runnable action) {
     root.reclaimsBelow = roomMin;
     root.reclaim = action;
@@ -101,7 +101,13 @@ public final class Account {
     count(change);
     if (change < 0) {
       root.serveWaiters();
-    } else if (change > 0 && room() < root.reclaimsBelow) {
+    } else if (change > 0) {
+      reclaimIfShort();
+    }
+  }
+
+  private void reclaimIfShort() {
+    if (room() < root.reclaimsBelow) {
       Runnable action = root.reclaim;
       if (action != null) {
         action.run();
@@ -123,6 +129,9 @@ public final class Account {
     if (room() < 0) {
       add(-more);
       return false;
+    }
+    if (root.reclaimsBelow > 0) {
+      reclaimIfShort();
     }
     return true;
   }

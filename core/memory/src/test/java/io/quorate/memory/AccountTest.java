@@ -57,6 +57,16 @@ class AccountTest {
   }
 
   @Test
+  void a_shortage_reclaims_memory_before_anything_is_refused() {
+    Account cache = root.part();
+    root.onShortage(10, () -> cache.set(0));
+    cache.set(90);
+    assertThat(root.bytes()).isEqualTo(90);
+    assertThat(root.part().tryAdd(1)).isTrue();
+    assertThat(root.bytes()).isOne();
+  }
+
+  @Test
   void a_claim_is_refused_until_other_holders_have_released_memory() {
     Account other = root.part();
     AtomicInteger overdrafts = new AtomicInteger();

@@ -70,7 +70,7 @@ public final class ForwardedService {
 
     @Override
     public long bytes() {
-      return isEvicted ? 0 : memory.bytes();
+      return isEvicted ? 0 : memory.bytes() + stream.bytes();
     }
 
     @Override

@@ -138,6 +138,11 @@ final class CallEnd implements MemberStream {
     nodeThread.execute(() -> abort(Reason.STOPPED));
   }
 
+  @Override
+  public long bytes() {
+    return memory.bytes();
+  }
+
   private void enqueue(Frame.Kind kind, Bytes content) {
     if (hasEnded || !charge(content.length())) {
       return;

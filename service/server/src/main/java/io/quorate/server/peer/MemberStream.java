@@ -42,4 +42,7 @@ public interface MemberStream {
 
   /// Ends the call at once, at both ends.
   void cancel();
+
+  /// The memory of the messages that this end is sending or receiving.
+  long bytes();
 }
