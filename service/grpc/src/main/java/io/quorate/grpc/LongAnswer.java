@@ -19,6 +19,12 @@ public interface LongAnswer {
   /// The memory that it holds until it is closed, besides its parts.
   long memory();
 
+  /// Whether other answers wait for the memory of its parts. Otherwise a part is charged to the
+  /// client's connection at once.
+  default boolean takesTurns() {
+    return true;
+  }
+
   /// A piece of the encoded answer.
   ///
   /// @param reservation holds the memory of the bytes; the receiver of the part has to close it

@@ -81,7 +81,11 @@ public final class LongAnswerSender {
     }
     part = next;
     unsent = next.bytes().remaining();
-    checkLater(1);
+    if (answer.takesTurns()) {
+      checkLater(1);
+    } else {
+      chargeConnection(next);
+    }
     transport.write(next.bytes());
     if (next.isLast()) {
       answer.close();
@@ -109,10 +113,14 @@ public final class LongAnswerSender {
     if (unsent < unsentBefore && number < CHECKS_MAX) {
       checkLater(number + 1);
     } else {
-      charged = slow.reservation().bytes();
-      slow.reservation().close();
-      transport.charge(charged);
+      chargeConnection(slow);
     }
+  }
+
+  private void chargeConnection(LongAnswer.Part unsentPart) {
+    charged = unsentPart.reservation().bytes();
+    unsentPart.reservation().close();
+    transport.charge(charged);
   }
 
   /// So many more bytes of the part were sent.

@@ -177,6 +177,11 @@ public final class UnaryCall<Q, A> extends Call<Q, A> implements Reply<A> {
     }
 
     @Override
+    public boolean takesTurns() {
+      return answer.takesTurns();
+    }
+
+    @Override
     public void next(Consumer<LongAnswer.Part> receiver, Consumer<Status> failed) {
       answer.next(
           part -> {

@@ -117,18 +117,15 @@ public final class ForwardedService {
     Executor inOrder = callBegins(client);
     Holder holder = new Holder(head.keyspace(), parts.clients().part(), stream);
     holders.add(holder);
-    ReplicaEnd end =
-        new ReplicaEnd(
-            stream,
-            leader,
-            metadata,
-            holder.memory,
-            () -> {
-              holders.remove(holder);
-              callEnded(head.keyspace(), client);
-            });
+    ReplicaEnd end = new ReplicaEnd(stream, leader, metadata, holder.memory);
+    stream.shareMemory(
+        () -> roomForOthers(head.keyspace()),
+        () -> {
+          holders.remove(holder);
+          callEnded(head.keyspace(), client);
+        });
     wasCalled = true;
-    int otherCalls = openCalls.merge(head.keyspace(), 1, Integer::sum) - 1;
+    openCalls.merge(head.keyspace(), 1, Integer::sum);
 
     ApiMethod<?, ?> method = methods.get(request.body().method());
     // If the keyspace was dropped during the search, the caller's own services report that.
@@ -142,7 +139,7 @@ public final class ForwardedService {
         && replica.isPresent()
         && isLeaderless(replica.get(), method)) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
-    } else if (!leavesRoomForOthers(otherCalls)
+    } else if (parts.clients().room() < roomForOthers(head.keyspace())
         || !end.memory().tryAdd(CALL_BYTES + encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
@@ -181,9 +178,9 @@ public final class ForwardedService {
   }
 
   /// The keyspace with most calls is refused first, when a quarter of the account is left.
-  private boolean leavesRoomForOthers(int calls) {
-    return parts.clients().room()
-        >= Math.min(calls * RESERVE_BYTES_PER_CALL, parts.clients().bytesMax() / 4);
+  private long roomForOthers(String keyspace) {
+    int otherCalls = openCalls.getOrDefault(keyspace, 1) - 1;
+    return Math.min(otherCalls * RESERVE_BYTES_PER_CALL, parts.clients().bytesMax() / 4);
   }
 
   /// Returns the executor for the unary calls of this connection.

@@ -49,6 +49,11 @@ final class RelayedParts implements LongAnswer {
   }
 
   @Override
+  public boolean takesTurns() {
+    return false;
+  }
+
+  @Override
   public void next(Consumer<LongAnswer.Part> receiver, Consumer<Status> failed) {
     nodeThread.execute(() -> {
       demand = new Demand(receiver, failed);

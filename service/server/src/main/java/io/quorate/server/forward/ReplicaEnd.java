@@ -9,9 +9,7 @@ import io.quorate.server.peer.MemberStream;
 /// The replica's end of a forwarded call. Thread-safe.
 ///
 /// @param memory is closed when the call ends
-/// @param onEnd to be run when the call has ended
-record ReplicaEnd(
-    MemberStream stream, NodeId leader, ResponseMetadata metadata, Account memory, Runnable onEnd) {
+record ReplicaEnd(MemberStream stream, NodeId leader, ResponseMetadata metadata, Account memory) {
   void send(ReplicaResponse.Kind kind, Bytes content) {
     stream.send(new ReplicaResponse(kind, leader, metadata.take(), content).encode());
   }
@@ -26,6 +24,5 @@ record ReplicaEnd(
 
   void ended() {
     memory.close();
-    onEnd.run();
   }
 }

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,8 @@ final class CallEnd implements MemberStream {
   private @Nullable BiFunction<Bytes, MemberStream, Listener> handler;
 
   private Runnable onOutput = () -> {};
+  private LongSupplier roomMin = () -> 0;
+  private Runnable onRelease = () -> {};
   private boolean isKnownToPeer;
   private long uncreditedBytes;
   private boolean isPaused;
@@ -143,6 +146,12 @@ final class CallEnd implements MemberStream {
     return memory.bytes();
   }
 
+  @Override
+  public void shareMemory(LongSupplier roomForOthers, Runnable released) {
+    roomMin = roomForOthers;
+    onRelease = released;
+  }
+
   private void enqueue(Frame.Kind kind, Bytes content) {
     if (hasEnded || !charge(content.length())) {
       return;
@@ -160,7 +169,7 @@ final class CallEnd implements MemberStream {
   private boolean charge(int bytes) {
     if (bytes == 0 || (bytes <= CALL_BYTES && outgoing.isEmpty())) {
       memory.add(bytes);
-    } else if (!memory.tryAdd(bytes)) {
+    } else if (memory.room() - bytes < roomMin.getAsLong() || !memory.tryAdd(bytes)) {
       abort(Reason.OVERLOADED);
     }
     return !hasEnded;
@@ -273,6 +282,9 @@ final class CallEnd implements MemberStream {
   /// Frees the memory of a call that has ended and has no output.
   void release() {
     memory.close();
+    Runnable released = onRelease;
+    onRelease = () -> {};
+    released.run();
   }
 
   private void notifyListener(Runnable event) {

@@ -2,6 +2,7 @@ package io.quorate.server.peer;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.runtime.Outcome;
+import java.util.function.LongSupplier;
 
 /// One end of a call between two members. Messages arrive once and in order. Thread-safe; after the
 /// end of the call, the methods do nothing.
@@ -45,4 +46,10 @@ public interface MemberStream {
 
   /// The memory of the messages that this end is sending or receiving.
   long bytes();
+
+  /// Lets the call be aborted rather than leave less than `roomMin` of its account to others. Only
+  /// for the node's thread.
+  ///
+  /// @param onRelease runs once, when the call has ended and its last frame has left
+  void shareMemory(LongSupplier roomMin, Runnable onRelease);
 }
