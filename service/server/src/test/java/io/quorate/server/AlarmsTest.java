@@ -29,6 +29,9 @@ import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
+import io.quorate.api.session.ExecuteRequest;
+import io.quorate.api.session.OpenRequest;
+import io.quorate.api.session.SessionGrpc;
 import io.quorate.api.transaction.CommitRequest;
 import io.quorate.api.transaction.Part;
 import io.quorate.api.transaction.TransactionsGrpc;
@@ -169,6 +172,26 @@ class AlarmsTest {
     assertThat(alarms()).isEmpty();
     assertThat(server.get("/health").statusCode()).isEqualTo(200);
     kv().put(put("a"));
+  }
+
+  @Test
+  void a_read_in_a_session_needs_no_room() {
+    fillAndFree();
+    SessionGrpc.SessionBlockingStub sessions = SessionGrpc.newBlockingStub(channel);
+    ExecuteRequest read =
+        ExecuteRequest.newBuilder()
+            .setSession(sessions.open(OpenRequest.getDefaultInstance()).getSession())
+            .setNumber(1)
+            .setLowest(1)
+            .setCommand(
+                RequestOp.newBuilder()
+                    .setRequestTxn(
+                        txn(
+                            RequestOp.newBuilder()
+                                .setRequestRange(RangeRequest.newBuilder().setKey(text("a"))))))
+            .build();
+
+    assertThat(catchThrowable(() -> sessions.execute(read))).isNull();
   }
 
   @Test

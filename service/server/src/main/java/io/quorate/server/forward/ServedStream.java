@@ -65,7 +65,7 @@ final class ServedStream<Q, A> implements Answers<A>, MemberStream.Listener {
   }
 
   private void execute(Runnable action) {
-    serviceThread.execute(new ReplyTask(this::fail, action));
+    serviceThread.execute(new ReplyTask(this, action));
   }
 
   @Override
