@@ -31,6 +31,10 @@ import org.slf4j.LoggerFactory;
 /// Requests arrive on the connection's event loop, which also calls the listener. Answers may come
 /// from any thread, but only from one at a time.
 final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
+  /// Only the metrics see it. As in etcd, a client that stops waiting, for a lock perhaps, is no
+  /// failure of the server.
+  private static final Status TIMED_OUT = Status.CANCELLED.withDescription("call timed out");
+
   private static final Logger LOG = LoggerFactory.getLogger(GrpcCall.class);
 
   /// Longer answers are written in parts, whose memory is released as soon as they were sent.
@@ -131,12 +135,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> implements Stream.Listener {
       ServerMethodDefinition<Q, A> definition, Metadata received, @Nullable Long timeoutNanos) {
     if (timeoutNanos != null) {
       deadline =
-          connection
-              .loop()
-              .schedule(
-                  () -> reset(Status.DEADLINE_EXCEEDED.withDescription("call timed out")),
-                  timeoutNanos,
-                  TimeUnit.NANOSECONDS);
+          connection.loop().schedule(() -> reset(TIMED_OUT), timeoutNanos, TimeUnit.NANOSECONDS);
     }
     isDelivering = true;
     Context outer = context.attach();

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.quorate.grpc.GrpcConnections;
 import io.quorate.grpc.GrpcLimits;
@@ -24,6 +25,7 @@ import io.quorate.server.metrics.MetricsText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,14 +81,17 @@ class GrpcConnectionTest {
   }
 
   private void send(int calls, String method) {
+    send(calls, FrameClient.call(method));
+  }
+
+  private void send(int calls, Http2Headers headers) {
     EmbeddedChannel client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
     ChannelHandlerContext to = client.pipeline().firstContext();
     try (DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter()) {
       var _ = to.write(Http2CodecUtil.connectionPrefaceBuf());
       var _ = writer.writeSettings(to, new Http2Settings(), to.newPromise());
       for (int i = 0; i < calls; i++) {
-        var _ =
-            writer.writeHeaders(to, 2 * i + 1, FrameClient.call(method), 0, false, to.newPromise());
+        var _ = writer.writeHeaders(to, 2 * i + 1, headers, 0, false, to.newPromise());
       }
     }
     client.flush();
@@ -123,6 +128,16 @@ class GrpcConnectionTest {
   void the_calls_of_a_broken_connection_count_as_canceled_as_in_etcd() {
     beginCall();
     channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+    MetricsText text = new MetricsText();
+    counts.writeTo(text);
+    assertThat(text.toString()).containsPattern("grpc_code=\"Canceled\".* 1\n");
+  }
+
+  @Test
+  void a_call_whose_deadline_passes_counts_as_canceled_as_in_etcd() {
+    send(1, FrameClient.call(WAIT.getFullMethodName()).add("grpc-timeout", "5S"));
+    channel.advanceTimeBy(5, TimeUnit.SECONDS);
+    channel.runScheduledPendingTasks();
     MetricsText text = new MetricsText();
     counts.writeTo(text);
     assertThat(text.toString()).containsPattern("grpc_code=\"Canceled\".* 1\n");
