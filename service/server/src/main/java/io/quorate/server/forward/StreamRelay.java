@@ -141,7 +141,8 @@ final class StreamRelay<Q, A> implements Requests<Q>, ForwardedCall.Client {
     List<Bytes> batch = responses;
     responses = new ArrayList<>();
     Status last = result;
-    OpenCall failure = client::fail;
+    // Not the call itself, whose task could be skipped: the next delivery waits for this one.
+    OpenCall failure = status -> client.fail(status);
     failure.answerBy(parts.workers().answers(), () -> sendToClient(batch, last));
   }
 
