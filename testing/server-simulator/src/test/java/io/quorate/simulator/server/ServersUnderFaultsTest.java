@@ -65,6 +65,13 @@ class ServersUnderFaultsTest {
     assertThat(run(scenario(Workload.Kind.ZOOKEEPER, EngineName.RAFT, 14)).requests()).isPositive();
   }
 
+  /// With this seed, a node of Multi-Paxos replaces a damaged snapshot by an older one.
+  @SlowTest
+  @Test
+  void an_older_snapshot_with_the_log_after_it_is_no_loss() {
+    assertThat(run(inTurn(796041385)).requests()).isPositive();
+  }
+
   private static Scenario inTurn(long seed) {
     int turn = Math.floorMod(seed, ROUND);
     return scenario(WORKLOADS.get(turn / ENGINES.size()), ENGINES.get(turn % ENGINES.size()), seed);

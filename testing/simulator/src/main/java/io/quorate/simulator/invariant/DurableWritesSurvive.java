@@ -5,6 +5,7 @@ import io.quorate.simulator.world.LogState;
 import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Rule;
+import java.util.stream.LongStream;
 
 /// A restarted node finds everything that was durable, and of the records submitted later the first
 /// ones or none. Only a snapshot may replace a log that does not reach it.
@@ -20,7 +21,9 @@ final class DurableWritesSurvive implements Observer {
       return;
     }
     LogState possible = member.durable().copy();
-    if (explains(possible, member.submitted())) {
+    if (explains(possible, member.submitted())
+        || (member.machine().hasRebuiltDisk()
+            && leadsToLostSnapshot(possible, member.submitted()))) {
       return;
     }
     for (NodeRecord record : member.pending()) {
@@ -37,6 +40,15 @@ final class DurableWritesSurvive implements Observer {
                 member.submitted().last(),
                 member.durable().hardState(),
                 member.durable().last()));
+  }
+
+  /// Another member's older snapshot may replace a damaged one. For Multi-Paxos a [LogState] ends
+  /// with the snapshot, so the accepted values must fill the gap.
+  private static boolean leadsToLostSnapshot(LogState written, LogState found) {
+    return found.lastIndex() < written.lastIndex()
+        && found.hardState().equals(written.hardState())
+        && LongStream.rangeClosed(found.lastIndex() + 1, written.lastIndex())
+            .allMatch(slot -> found.acceptances().at(slot).isPresent());
   }
 
   /// Whether a start finds this log on a disk with those records, and perhaps a newer snapshot.

@@ -64,6 +64,7 @@ public final class Machine {
   private boolean absent;
 
   private boolean hasRebuiltLog;
+  private boolean hasRebuiltDisk;
   private int priority;
   private long startedAt;
   private boolean longCommands;
@@ -125,6 +126,12 @@ public final class Machine {
   /// no quorum depends on.
   public boolean hasRebuiltLog() {
     return hasRebuiltLog;
+  }
+
+  /// Whether a rebuild has changed the disk of the process that is starting, perhaps only a
+  /// snapshot.
+  public boolean hasRebuiltDisk() {
+    return hasRebuiltDisk;
   }
 
   /// Whether it can be a member: its disk has lost nothing, or was rebuilt.
@@ -238,6 +245,7 @@ public final class Machine {
       throw e;
     }
     hasRebuiltLog = false;
+    hasRebuiltDisk = false;
     node = Optional.of(started);
     trace.add(Kind.NODE, id.value(), "starts");
   }
@@ -271,6 +279,7 @@ public final class Machine {
     ending.exit();
     work.die();
     if (ending.hasChangedDisk()) {
+      hasRebuiltDisk = true;
       reportedDamage = false;
       states.clear(); // another member's may be older, if the log goes on from that
     }
@@ -523,6 +532,7 @@ public final class Machine {
     diskLoss = Optional.empty();
     reportedDamage = false;
     hasRebuiltLog = false;
+    hasRebuiltDisk = false;
     exitsWithoutRepair = 0;
     memberships.clear();
   }
