@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | [#reserve] | waits; the accounts with reservations take turns |
 /// | [#tryAdd] | refuses |
-/// | [#add] | counts anyway, and the root [reclaims][#onOverdraft] memory from its holders |
+/// | [#add] | counts anyway, and the root [reclaims][#onShortage] memory from its holders |
 /// | [#claim] | refuses, and the root reclaims memory, so that a retry succeeds |
 ///
 /// Invariant: when no change is in progress, an account holds its own bytes and those of its open
@@ -85,12 +85,8 @@ public final class Account {
     return bytesMax - root.bytes();
   }
 
-  /// Sets what the root does when [#add] has exceeded its limit. It runs on the thread that adds.
-  public void onOverdraft(Runnable action) {
-    onShortage(0, action);
-  }
-
-  /// As [#onOverdraft], but as soon as [#add] or [#tryAdd] has left less than this room.
+  /// Sets what the root does as soon as [#add] or [#tryAdd] has left less than this room. It runs
+  /// on the thread that adds.
   public void onShortage(long roomMin, Runnable action) {
     root.reclaimsBelow = roomMin;
     root.reclaim = action;

@@ -49,7 +49,7 @@ class AccountTest {
   @Test
   void an_overdraft_reclaims_memory() {
     Account cache = root.part();
-    root.onOverdraft(() -> cache.set(0));
+    root.onShortage(0, () -> cache.set(0));
     cache.set(100);
     assertThat(root.bytes()).isEqualTo(100);
     root.part().add(1);
@@ -70,7 +70,7 @@ class AccountTest {
   void a_claim_is_refused_until_other_holders_have_released_memory() {
     Account other = root.part();
     AtomicInteger overdrafts = new AtomicInteger();
-    root.onOverdraft(overdrafts::incrementAndGet);
+    root.onShortage(0, overdrafts::incrementAndGet);
     other.add(90);
 
     assertThat(root.part().claim(11)).isFalse();
@@ -84,7 +84,7 @@ class AccountTest {
   @Test
   void a_claim_that_can_never_fit_reclaims_nothing() {
     Account cache = root.part();
-    root.onOverdraft(() -> cache.set(0));
+    root.onShortage(0, () -> cache.set(0));
     cache.set(50);
     assertThat(root.part().claim(101)).isFalse();
     assertThat(root.bytes()).isEqualTo(50);

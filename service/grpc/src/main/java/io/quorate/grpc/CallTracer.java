@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// - Answers on streams count until the client has read nearly all of them. Services send no more
 ///   of them when many are unread.
 final class CallTracer implements CallConnection {
-  private static final int CALL_BYTES = 8 << 10;
-
   /// Overhead of each received fragment of a message, however short it is.
   private static final int PART_BYTES = 256;
 
@@ -91,7 +89,7 @@ final class CallTracer implements CallConnection {
     this.connection = connection;
     this.memory = connection.part();
     this.unsentAnswers = unsentAnswers;
-    memory.add(CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
+    memory.add(GrpcLimits.CALL_BYTES + 2L * Math.max(0, headerBytes - SMALL_BYTES / 2));
   }
 
   @Override

@@ -24,6 +24,9 @@ public record GrpcLimits(
     int streamsMax,
     Duration handshakeTimeout,
     Duration stallTimeout) {
+  /// What a waiting call holds beside its request.
+  public static final int CALL_BYTES = 8 << 10;
+
   /// As in etcd, clients may ping on encrypted connections also while they have no calls, and
   /// `--grpc-keepalive-min-time` does not apply. This only stops a flood.
   private static final Duration PING_INTERVAL_MIN_TLS = Duration.ofSeconds(1);

@@ -170,7 +170,9 @@ class SharedResourcesTest {
     };
   }
 
-  /// Waits until the loud tenant's calls have arrived.
+  /// Waits until the loud tenant's calls have arrived. They get no response that would tell, so
+  /// this polls until their memory stops changing; the timeout of the class ends a wait without
+  /// end.
   private void awaitCalm() throws InterruptedException {
     for (double before = -1, held = 0; held != before; Thread.sleep(300)) {
       before = held;

@@ -71,14 +71,8 @@ final class Passwords {
 
   /// Whether this is the password of a user.
   ///
+  /// @param tenant equal for all users that share a limit
   /// @param hash the stored hash
-  CompletableFuture<Boolean> matches(String user, String hash, String password) {
-    return matches(user, user, hash, password);
-  }
-
-  /// As [#matches(String, String, String)], for one of several users that share a limit.
-  ///
-  /// @param tenant equal for all of them
   CompletableFuture<Boolean> matches(Object tenant, String user, String hash, String password) {
     Bytes code =
         Hmac.of(key, new Encoder().bytes(Bytes.utf8(hash)).bytes(Bytes.utf8(password)).toBytes());

@@ -1,6 +1,7 @@
 package io.quorate.server.forward;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.grpc.GrpcLimits;
 import io.quorate.memory.Account;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Outcome.Reason;
@@ -37,9 +38,6 @@ public final class ForwardedService {
   private static final Duration DRAIN_MIN = Duration.ofMillis(400);
 
   private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
-
-  /// What a waiting call holds beside its request, as at the client port.
-  private static final long CALL_BYTES = 8 << 10;
 
   /// An eighth of the window of a call.
   private static final long RESERVE_BYTES_PER_CALL = 32 << 10;
@@ -140,7 +138,7 @@ public final class ForwardedService {
         && isLeaderless(replica.get(), method)) {
       end.finish(ReplicaResponse.Kind.LEADERLESS, Bytes.EMPTY);
     } else if (parts.clients().room() < roomForOthers(head.keyspace())
-        || !end.memory().tryAdd(CALL_BYTES + encoded.length())) {
+        || !end.memory().tryAdd(GrpcLimits.CALL_BYTES + encoded.length())) {
       end.finish(Errors.withoutEffect(Errors.ofRepeatable(Reason.OVERLOADED)));
     } else {
       return execute(method, request, client, inOrder, end);

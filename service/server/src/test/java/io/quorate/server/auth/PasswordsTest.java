@@ -37,9 +37,9 @@ class PasswordsTest {
     String hash = passwords.hash("pässword").join();
     assertThat(hash).matches("\\$2a\\$04\\$[./A-Za-z0-9]{53}");
     assertThat(passwords.hash("pässword").join()).isNotEqualTo(hash);
-    assertThat(passwords.matches("ann", hash, "pässword").join()).isTrue();
-    assertThat(passwords.matches("ann", hash, "Pässword").join()).isFalse();
-    assertThat(passwords.matches("ann", hash, "").join()).isFalse();
+    assertThat(passwords.matches("ann", "ann", hash, "pässword").join()).isTrue();
+    assertThat(passwords.matches("ann", "ann", hash, "Pässword").join()).isFalse();
+    assertThat(passwords.matches("ann", "ann", hash, "").join()).isFalse();
   }
 
   /// From the tests of the library that etcd uses.
@@ -50,16 +50,16 @@ class PasswordsTest {
         + " $2a$10$XajjQvNhvvRt5GSeFk1xFe5l47dONXg781AmZtd869sO8zfsHuw7C"
   })
   void hashes_of_etcd_match(String password, String hash) {
-    assertThat(passwords.matches("ann", hash, password).join()).isTrue();
+    assertThat(passwords.matches("ann", "ann", hash, password).join()).isTrue();
   }
 
   @Test
   void as_in_etcd_only_72_bytes_of_a_password_count_and_a_longer_one_cannot_be_set() {
     String longest = "ä".repeat(36);
     String hash = passwords.hash(longest).join();
-    assertThat(passwords.matches("ann", hash, longest + "x").join()).isTrue();
-    assertThat(passwords.matches("ann", hash, longest.substring(1) + "xy").join()).isFalse();
-    assertThat(passwords.matches("ann", hash, longest.substring(1)).join()).isFalse();
+    assertThat(passwords.matches("ann", "ann", hash, longest + "x").join()).isTrue();
+    assertThat(passwords.matches("ann", "ann", hash, longest.substring(1) + "xy").join()).isFalse();
+    assertThat(passwords.matches("ann", "ann", hash, longest.substring(1)).join()).isFalse();
     assertThatThrownBy(() -> passwords.hash(longest + "x").join())
         .hasRootCauseMessage("UNKNOWN: bcrypt: password length exceeds 72 bytes");
   }
@@ -79,21 +79,21 @@ class PasswordsTest {
         "$2a$04$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcä"
       })
   void a_malformed_hash_matches_nothing(String hash) {
-    assertThat(passwords.matches("ann", hash, "allmine").join()).isFalse();
+    assertThat(passwords.matches("ann", "ann", hash, "allmine").join()).isFalse();
   }
 
   @Test
   void a_correct_password_is_checked_once_until_it_changes() {
     String old = passwords.hash("old").join();
     String changed = passwords.hash("new").join();
-    assertThat(passwords.matches("ann", old, "old").join()).isTrue();
+    assertThat(passwords.matches("ann", "ann", old, "old").join()).isTrue();
     pool.stop(); // now, only what is remembered can be answered
-    assertThat(passwords.matches("ann", old, "old").join()).isTrue();
+    assertThat(passwords.matches("ann", "ann", old, "old").join()).isTrue();
     for (CompletableFuture<Boolean> other :
         List.of(
-            passwords.matches("ann", old, "older"),
-            passwords.matches("ann", changed, "old"),
-            passwords.matches("bob", old, "old"))) {
+            passwords.matches("ann", "ann", old, "older"),
+            passwords.matches("ann", "ann", changed, "old"),
+            passwords.matches("bob", "bob", old, "old"))) {
       assertThatThrownBy(other::join)
           .hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
     }
@@ -102,10 +102,10 @@ class PasswordsTest {
   @Test
   void many_clients_can_log_in_at_once_with_the_same_password() {
     String hash = passwords.hash("secret").join();
-    var _ = passwords.matches("bob", SLOW, "x");
+    var _ = passwords.matches("bob", "bob", SLOW, "x");
     List<CompletableFuture<Boolean>> logins = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
-      logins.add(passwords.matches("ann", hash, "secret"));
+      logins.add(passwords.matches("ann", "ann", hash, "secret"));
     }
     assertThat(logins).allSatisfy(login -> assertThat(login.join()).isTrue());
   }
@@ -114,8 +114,8 @@ class PasswordsTest {
   void a_login_does_not_wait_for_another_one_if_there_are_processors() {
     Passwords two = new Passwords(COST, pool.fairQueue(2, WorkerThreads.PASSWORDS_WAITING_MAX));
     String hash = two.hash("secret").join();
-    var other = two.matches("bob", SLOW.replace("$12$", "$13$"), "x");
-    assertThat(two.matches("ann", hash, "secret").join()).isTrue();
+    var other = two.matches("bob", "bob", SLOW.replace("$12$", "$13$"), "x");
+    assertThat(two.matches("ann", "ann", hash, "secret").join()).isTrue();
     assertThat(other).isNotDone();
   }
 
@@ -124,18 +124,18 @@ class PasswordsTest {
     String hash = passwords.hash("secret").join();
     Iterator<FairQueue> queues = List.of(pool.fairQueue(1, 0), queue).iterator();
     Passwords limited = new Passwords(COST, task -> queues.next().execute(task));
-    assertThatThrownBy(() -> limited.matches("ann", hash, "secret").join())
+    assertThatThrownBy(() -> limited.matches("ann", "ann", hash, "secret").join())
         .hasRootCauseMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
-    assertThat(limited.matches("ann", hash, "secret").join()).isTrue();
+    assertThat(limited.matches("ann", "ann", hash, "secret").join()).isTrue();
   }
 
   @Test
   void checks_are_refused_while_many_others_wait() {
     String hash = passwords.hash("secret").join();
-    CompletableFuture<Boolean> first = passwords.matches("ann", hash, "guess");
+    CompletableFuture<Boolean> first = passwords.matches("ann", "ann", hash, "guess");
     CompletableFuture<Boolean> last = first;
     for (int i = 0; i < 10_000 && !last.isCompletedExceptionally(); i++) {
-      last = passwords.matches("ann", hash, "guess " + i);
+      last = passwords.matches("ann", "ann", hash, "guess " + i);
     }
     assertThatThrownBy(last::join)
         .hasRootCauseMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
@@ -151,12 +151,12 @@ class PasswordsTest {
       guesses.add(passwords.matches("shop", "user " + i, SLOW, "guess " + i));
     }
     assertThat(guesses).filteredOn(guess -> !guess.isCompletedExceptionally()).hasSize(8);
-    assertThat(passwords.matches("bob", hash, "secret").join()).isTrue();
+    assertThat(passwords.matches("bob", "bob", hash, "secret").join()).isTrue();
   }
 
   @Test
   void checks_that_wait_fail_when_the_server_stops() {
-    var waiting = new Passwords(COST, pool.fairQueue(0, 1)).matches("ann", SLOW, "y");
+    var waiting = new Passwords(COST, pool.fairQueue(0, 1)).matches("ann", "ann", SLOW, "y");
     pool.stop();
     assertThatThrownBy(waiting::join)
         .hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
