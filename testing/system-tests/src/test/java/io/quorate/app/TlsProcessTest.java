@@ -115,6 +115,36 @@ class TlsProcessTest {
   }
 
   @Test
+  void a_running_client_follows_its_cluster_to_another_authority() throws Exception {
+    CertificateAuthority authority = new CertificateAuthority(folder);
+    KeyPairFiles node = authority.issue("node");
+    KeyPairFiles client = authority.issue("client");
+    Tls tls = ClientTls.load(Optional.of(authority.file()), Optional.of(client), Trust.VERIFIED);
+    List<String> flags =
+        List.of(
+            "--cert-file=" + node.certificate(),
+            "--key-file=" + node.key(),
+            "--trusted-ca-file=" + authority.file(),
+            "--client-cert-auth",
+            "--peer-auto-tls");
+    start(tls, flags);
+    try (EtcdClient running = EtcdClient.of(endpoint(0).withTls(tls), TIMEOUT)) {
+      assertThat(running.status().knowsLeader()).isTrue();
+      stop();
+
+      CertificateAuthority next = new CertificateAuthority(folder);
+      assertThat(List.of(next.issue("node"), next.issue("client"))).containsExactly(node, client);
+      start(tls, flags);
+
+      LocalCluster.await(
+          "the client to connect again",
+          () ->
+              Optional.of(running.put(Bytes.utf8("k"), Bytes.EMPTY))
+                  .filter(Outcome.Done.class::isInstance));
+    }
+  }
+
+  @Test
   void auto_tls_serves_clients_that_trust_its_certificate_or_skip_verification() throws Exception {
     Tls tls = ClientTls.load(Optional.empty(), Optional.empty(), Trust.ANYBODY);
     start(tls, List.of("--auto-tls", "--peer-auto-tls"));

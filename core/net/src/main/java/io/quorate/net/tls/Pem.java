@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,6 +52,13 @@ final class Pem {
         throw new TlsFileException("holds a block %s that is not Base64".formatted(label));
       }
     }
+  }
+
+  /// Whether a block begins after the last complete one.
+  static boolean endsInBlock(byte[] file) {
+    String text = new String(file, StandardCharsets.ISO_8859_1);
+    int end = BLOCK.matcher(text).results().mapToInt(MatchResult::end).max().orElse(0);
+    return text.indexOf("-----B", end) >= 0;
   }
 
   /// All certificates in their order, at least one.

@@ -3,7 +3,6 @@ package io.quorate.net.tls;
 import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
 
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
@@ -118,25 +117,21 @@ public final class Tls {
     return current().acceptor();
   }
 
-  /// The context for the next dialed connection. The certificate of the other side must be valid
-  /// for the host that is passed to the handler.
+  /// The context for dialed connections. It may be kept: each connection uses the present files.
+  /// The certificate of the other side must be valid for the host that is passed to the handler.
   ///
   /// @throws SSLException if this node's certificate cannot be used
   @API(status = INTERNAL)
   public SslContext dialer() throws SSLException {
-    return current().dialer();
+    return new RenewingDialer(this::current);
   }
 
   /// Creates sockets with the certificates and checks of [#dialer], for clients of Java's library.
+  /// The factory keeps the present certificates, so get one for each connection.
   ///
-  /// @throws IOException if the files cannot be used any more
+  /// @throws IOException if this node's certificate cannot be used
   public SSLSocketFactory sockets() throws IOException {
-    try {
-      SslContext dialer = TlsContexts.read(options, stores, () -> SslProvider.JDK).dialer();
-      return ((JdkSslContext) dialer).context().getSocketFactory();
-    } catch (TlsFileException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+    return current().sockets();
   }
 
   private TlsContexts current() {
@@ -156,6 +151,9 @@ public final class Tls {
       return;
     }
     try {
+      for (Path each : paths) {
+        TlsFiles.requireComplete(each);
+      }
       contexts = TlsContexts.read(options, stores, provider);
       last = new Look(stamps, "");
       LOG.info("new files of TLS for {}: {}", side, this);

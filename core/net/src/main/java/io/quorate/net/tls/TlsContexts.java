@@ -5,6 +5,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS contexts for one version of the files.
@@ -75,16 +77,25 @@ final class TlsContexts {
   /// Created when it is first used: a server that only accepts connections does not need it.
   synchronized SslContext dialer() throws SSLException {
     if (dialer == null) {
-      SslContextBuilder builder = SslContextBuilder.forClient();
-      files.dialing().ifPresent(pair -> builder.keyManager(FixedKeyManager.of(pair)));
-      switch (options.trust()) {
-        case VERIFIED -> builder.trustManager(check());
-        case ANYBODY -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-      }
-      // The check looks at the host name itself.
-      dialer = build(builder.endpointIdentificationAlgorithm(null));
+      dialer = dialer(provider.get());
     }
     return dialer;
+  }
+
+  /// As [#dialer()], for clients of Java's library.
+  SSLSocketFactory sockets() throws SSLException {
+    return ((JdkSslContext) dialer(SslProvider.JDK)).context().getSocketFactory();
+  }
+
+  private SslContext dialer(SslProvider chosen) throws SSLException {
+    SslContextBuilder builder = SslContextBuilder.forClient();
+    files.dialing().ifPresent(pair -> builder.keyManager(FixedKeyManager.of(pair)));
+    switch (options.trust()) {
+      case VERIFIED -> builder.trustManager(check());
+      case ANYBODY -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+    }
+    // The check looks at the host name itself.
+    return build(builder.endpointIdentificationAlgorithm(null), chosen);
   }
 
   private SslContext acceptor(TlsFiles.KeyPair own, ClientAuth clientAuth) throws SSLException {
@@ -92,16 +103,16 @@ final class TlsContexts {
     if (!files.authorities().isEmpty()) {
       builder.clientAuth(clientAuth).trustManager(check());
     }
-    return build(builder);
+    return build(builder, provider.get());
   }
 
   private CertificateCheck check() {
     return new CertificateCheck(files.judge(), files.revoked(), options.allowed());
   }
 
-  private SslContext build(SslContextBuilder builder) throws SSLException {
+  private SslContext build(SslContextBuilder builder, SslProvider chosen) throws SSLException {
     builder
-        .sslProvider(provider.get())
+        .sslProvider(chosen)
         .protocols(
             Arrays.stream(TlsVersion.values())
                 .filter(version -> version.compareTo(options.oldest()) >= 0)

@@ -73,6 +73,14 @@ record TlsFiles(
     return new TlsFiles(Optional.of(pair), dialing, trusted, revoked);
   }
 
+  /// The complete blocks of a file that is being written could be used, but they would lack a CA or
+  /// a part of a chain.
+  static void requireComplete(Path file) throws TlsFileException {
+    if (read(file, Pem::endsInBlock)) {
+      throw new TlsFileException(file + " is incomplete: its last block has no end");
+    }
+  }
+
   private static KeyPair keyPair(KeyPairFiles files) throws TlsFileException {
     KeyPair pair =
         new KeyPair(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
@@ -327,6 +328,35 @@ class TlsTest {
       Files.writeString(authority.file(), both);
       aSecondPasses();
       assertThat(wire.dial(client)).isEqualTo(Wire.GREETING);
+    }
+  }
+
+  @Test
+  void a_context_that_a_client_keeps_shows_the_renewed_certificate() throws Exception {
+    KeyPairFiles files = stranger.issue("client");
+    SslContext kept = tls(new Setup().own(files).trusting(authority)).dialer();
+    try (Wire wire = new Wire(tls(member("server")))) {
+      assertThat(wire.dial(kept, "127.0.0.1")).isNotEqualTo(Wire.GREETING);
+      replace(files, authority.issue("renewed"));
+      aSecondPasses();
+      assertThat(wire.dial(kept, "127.0.0.1")).isEqualTo(Wire.GREETING);
+    }
+  }
+
+  @Test
+  void a_bundle_that_is_half_written_takes_no_authority_away() throws Exception {
+    String both = Files.readString(stranger.file()) + Files.readString(authority.file());
+    try (Wire wire = new Wire(tls(new Setup().own(authority.issue("server"))));
+        LogLines log = new LogLines(Tls.class)) {
+      Tls client = tls(new Setup().trusting(authority));
+      Files.writeString(authority.file(), both.substring(0, both.length() - 100));
+      aSecondPasses();
+      assertThat(wire.dial(client)).isEqualTo(Wire.GREETING);
+      assertThat(log.told()).singleElement().asString().contains("is incomplete");
+
+      Files.writeString(authority.file(), "");
+      aSecondPasses();
+      assertThat(client.sockets()).isNotNull();
     }
   }
 

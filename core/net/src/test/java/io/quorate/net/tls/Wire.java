@@ -16,6 +16,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
@@ -84,8 +85,13 @@ final class Wire implements AutoCloseable {
 
   /// As above, by another name for this machine.
   String dial(Tls tls, String host) throws Exception {
+    return dial(tls.dialer(), host);
+  }
+
+  /// As above, with a context that the caller has kept.
+  String dial(SslContext dialer, String host) throws Exception {
     CompletableFuture<String> outcome = new CompletableFuture<>();
-    Channel channel = connect(tls.dialer().newHandler(server.alloc(), host, port()), outcome);
+    Channel channel = connect(dialer.newHandler(server.alloc(), host, port()), outcome);
     try {
       return outcome.get(PATIENCE_SECONDS, SECONDS);
     } finally {
