@@ -15,6 +15,7 @@ import io.quorate.runtime.recovery.GroupBackup;
 import io.quorate.runtime.replica.Replica;
 import io.quorate.runtime.request.Commands;
 import io.quorate.runtime.request.RequestFuture;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -337,6 +338,13 @@ public final class Group<S extends StateMachine<R>, R> {
             new Captured(
                 new GroupBackup(cluster, number(), replica.appliedIndex(), replica.millis()),
                 state.view()));
+  }
+
+  /// Why [StateMachine.View#writeTo] has failed for the last snapshot of this replica; empty once a
+  /// snapshot is written. Meanwhile the node keeps the log, and tries again. Any thread may call
+  /// this.
+  public Optional<IOException> snapshotFailure() {
+    return replica.snapshotFailure();
   }
 
   /// Starts a snapshot unless one covers all that is applied. To be called on the node's thread.

@@ -445,7 +445,8 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     Group<?, ?> hosted = driver.groups.get(group);
     long index = loop.call(hosted::requestSnapshot);
     while (hosted.status().snapshotIndex() < index) {
-      deadline.pause("the snapshot of group %d is not written".formatted(group));
+      String cause = hosted.snapshotFailure().map(failure -> ": " + failure).orElse("");
+      deadline.pause("the snapshot of group %d is not written%s".formatted(group, cause));
     }
     return hosted.status().snapshotIndex();
   }

@@ -163,6 +163,10 @@ public interface StateMachine<R> {
   /// The state at one moment. May be used by another thread.
   interface View {
     /// Writes the complete state, such that every release can read it.
+    ///
+    /// @throws IOException if the state cannot be written now. The node keeps its log, reports this
+    ///   in [Group#snapshotFailure], and tries again with a new view. It stops only if `out` has
+    ///   failed
     void writeTo(OutputStream out) throws IOException;
 
     /// The files that hold a part of this state. The node calls this on the thread that writes the

@@ -48,6 +48,7 @@ import io.quorate.runtime.snapshot.StateDamage;
 import io.quorate.runtime.snapshot.StateParts;
 import io.quorate.runtime.snapshot.TransferPorts;
 import io.quorate.wal.snapshot.Snapshot;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -455,6 +456,11 @@ public final class Replica<S extends StateMachine<R>, R> {
       snapshots.request();
     }
     return isNeeded;
+  }
+
+  /// See [Snapshots#failure].
+  public Optional<IOException> snapshotFailure() {
+    return snapshots.failure();
   }
 
   // ---- questions about the group

@@ -15,7 +15,7 @@ import java.util.Set;
 /// | idle or waiting | [#update], and a [Reason] applies | waiting for its turn |
 /// | idle or waiting | [#update] without a reason, or [#withdraw] | idle |
 /// | waiting | [#begin] | taking |
-/// | taking | [#written] or [#failed] | idle |
+/// | taking | [#written], [#failed] or [#refused] | idle |
 ///
 /// A snapshot meets the requests that arrived before it began. Later ones cause the next snapshot.
 final class SnapshotPolicy {
@@ -24,6 +24,10 @@ final class SnapshotPolicy {
 
   /// The pause after a snapshot that has failed or has the former format.
   static final long RETRY_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// The first pause after the state machine could not write a snapshot. It doubles up to
+  /// [#RETRY_NANOS].
+  static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// Why a snapshot is due.
   enum Reason {
@@ -38,8 +42,8 @@ final class SnapshotPolicy {
     MEMBER,
     /// The state machine has requested a snapshot.
     STATE_MACHINE,
-    /// The snapshot for the state machine has failed, or the newest one has the former format, from
-    /// which a start needs much memory.
+    /// The snapshot for the state machine has failed, the state machine could not write one, or the
+    /// newest one has the former format, from which a start needs much memory.
     RETRY
   }
 
@@ -133,6 +137,12 @@ final class SnapshotPolicy {
   /// [Reason#DISK_SPACE] and [Reason#RETRY] do not apply before this time.
   private long retryAt;
 
+  /// The last pause after [#refused]; 0 once a snapshot is written.
+  private long pauseNanos;
+
+  /// See [#pauseEnd].
+  private long pauseEnd = Long.MAX_VALUE;
+
   SnapshotPolicy(SnapshotOptions options) {
     this.options = options;
   }
@@ -159,6 +169,7 @@ final class SnapshotPolicy {
   void requestForStateMachine() {
     requested.add(Reason.STATE_MACHINE);
     meetsStateMachine = false;
+    pauseEnd = Long.MAX_VALUE;
   }
 
   /// Ends the pause after a failure, because the disk is full.
@@ -211,6 +222,7 @@ final class SnapshotPolicy {
   ///
   /// @param isNewest whether a start begins with it; another member's may have overtaken it
   void written(boolean isNewest, long now) {
+    pauseNanos = 0;
     if (end().format == Format.FORMER_FILES) {
       retryAt = now + RETRY_NANOS;
     }
@@ -228,6 +240,24 @@ final class SnapshotPolicy {
     }
   }
 
+  /// The state machine could not write the snapshot. Its reasons hold again after a pause, which
+  /// only [#requestForStateMachine] cuts short: the others would repeat the failure at full speed.
+  void refused(long now) {
+    requested.addAll(end().reasons);
+    requested.add(Reason.RETRY);
+    pauseNanos = Math.clamp(2 * pauseNanos, FIRST_PAUSE_NANOS, RETRY_NANOS);
+    pauseEnd = now + pauseNanos;
+  }
+
+  /// @return whether the pause after [#refused] has ended just now
+  boolean endsPause(long now) {
+    boolean ends = pauseEnd != Long.MAX_VALUE && now - pauseEnd >= 0;
+    if (ends) {
+      pauseEnd = Long.MAX_VALUE;
+    }
+    return ends;
+  }
+
   private Taking end() {
     if (!(state instanceof Taking taking)) {
       throw new InvariantViolation("a snapshot ends in the state " + state);
@@ -237,6 +267,11 @@ final class SnapshotPolicy {
   }
 
   // ---- questions
+
+  /// When the pause after [#refused] ends; [Long#MAX_VALUE] without one.
+  long pauseEnd() {
+    return pauseEnd;
+  }
 
   boolean isWaiting() {
     return state instanceof Waiting;
@@ -271,7 +306,8 @@ final class SnapshotPolicy {
   private boolean isDue(Situation situation) {
     for (Reason reason : REASONS) {
       if (applies(reason, situation)) {
-        return situation.appliedIndex() >= situation.snapshotIndex()
+        return pauseEnd == Long.MAX_VALUE
+            && situation.appliedIndex() >= situation.snapshotIndex()
             && !situation.isReceivingAppliedIndex();
       }
     }

@@ -20,6 +20,7 @@ import io.quorate.runtime.peer.PeerVersions;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.port.Ports;
+import io.quorate.runtime.recovery.SaveFailedException;
 import io.quorate.runtime.recovery.SnapshotContent;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Format;
 import io.quorate.runtime.snapshot.SnapshotPolicy.Reason;
@@ -79,6 +80,14 @@ public final class Snapshots {
 
   /// The files of the start's snapshot that are missing or too short, until they are reported.
   private List<StateFile.Part> incompleteFiles = List.of();
+
+  /// See [#failure].
+  private volatile Optional<IOException> failure = Optional.empty();
+
+  /// How an attempt to write a snapshot has ended.
+  ///
+  /// @param refusal why the state machine could not write it
+  private record Attempt(Optional<Snapshot> written, Optional<IOException> refusal) {}
 
   /// The state in another member's snapshot, which is durable here.
   ///
@@ -146,7 +155,12 @@ public final class Snapshots {
     return files.newest().isPresent() ? files.newest().get().index() : 0;
   }
 
-  /// The length of that snapshot's own file.
+  /// Why the state machine could not write its last snapshot. May be called by any thread.
+  public Optional<IOException> failure() {
+    return failure;
+  }
+
+  /// The length of the newest snapshot's own file.
   public long bytes() {
     return files.newest().isPresent() ? files.newest().get().bytes() : 0;
   }
@@ -197,11 +211,14 @@ public final class Snapshots {
 
   /// When [#due] has something to do next.
   public long nextDeadline() {
-    return fetcher.nextDeadline();
+    return Math.min(fetcher.nextDeadline(), policy.pauseEnd());
   }
 
   public void due(long now) {
     fetcher.due(now);
+    if (policy.endsPause(now)) {
+      mailbox.requestStep();
+    }
   }
 
   // ---- transfers
@@ -487,39 +504,52 @@ public final class Snapshots {
     });
   }
 
-  /// Returns nothing if the disk is full, or a state file is damaged. The log stays as it is, and
-  /// the next attempt comes in its time.
-  private Optional<Snapshot> write(SnapshotMetadata metadata, StateMachine.View view, Format format)
+  /// Writes nothing if the disk is full, a state file is damaged, or the state machine fails. The
+  /// log stays as it is, and the next attempt comes in its time.
+  private Attempt write(SnapshotMetadata metadata, StateMachine.View view, Format format)
       throws IOException {
     try {
-      return Optional.of(
+      Snapshot written =
           SnapshotContent.write(
               store,
               group,
               metadata,
               format == Format.FORMER_FILES ? view.inFormerFormat() : view,
-              format == Format.COMPLETE));
+              format == Format.COMPLETE);
+      return new Attempt(Optional.of(written), Optional.empty());
     } catch (DiskFullException | DamagedSnapshotException e) {
       LOG.warn("cannot write a snapshot of {}: {}", context.names().of(group), e.getMessage());
-      return Optional.empty();
+      return new Attempt(Optional.empty(), Optional.empty());
+    } catch (SaveFailedException e) {
+      LOG.warn(
+          "the state machine of {} cannot write a snapshot; the log is kept until a later attempt succeeds",
+          context.names().of(group),
+          e.reason());
+      return new Attempt(Optional.empty(), Optional.of(e.reason()));
     }
   }
 
-  private void ended(Taking taking, Optional<Snapshot> written) {
+  private void ended(Taking taking, Attempt attempt) {
     turns.end();
+    failure = attempt.refusal;
     if (taking.format() == Format.FORMER_FILES) {
-      files.setInFormerFormat(written);
+      files.setInFormerFormat(attempt.written);
     }
     if (!taking.overridesFetch()) {
       sender.beingSent().ifPresent(files::keep);
     }
-    if (written.isPresent()) {
-      taken(taking, written.get());
+    if (attempt.written.isPresent()) {
+      taken(taking, attempt.written.get());
+      return;
+    }
+    if (attempt.refusal.isPresent()) {
+      policy.refused(context.now());
+      files.deleteUnneeded();
     } else {
       policy.failed(context.now());
       files.makeRoom();
-      mailbox.requestStep(); // the state machine has memory again
     }
+    mailbox.requestStep(); // the state machine has memory again
   }
 
   private void taken(Taking taking, Snapshot snapshot) {

@@ -11,6 +11,7 @@ import io.quorate.protocol.SnapshotHead;
 import io.quorate.protocol.multipaxos.MultiPaxosRecord;
 import io.quorate.protocol.raft.Entry;
 import io.quorate.protocol.raft.RaftWrite;
+import io.quorate.runtime.StateMachine;
 import io.quorate.runtime.codec.RecordCodec;
 import io.quorate.runtime.codec.SnapshotMetadata;
 import io.quorate.wal.DamagedLogException;
@@ -19,6 +20,7 @@ import io.quorate.wal.Identity;
 import io.quorate.wal.LogRecord;
 import io.quorate.wal.Wal;
 import io.quorate.wal.WalOptions;
+import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.FaultPlan.Fault;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.memory.Operation;
@@ -26,6 +28,7 @@ import io.quorate.wal.snapshot.Snapshot;
 import io.quorate.wal.snapshot.SnapshotStore;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -203,6 +206,34 @@ class StorageTest {
     Storage found = Storage.open(disk, SnapshotStore.open(disk), IDENTITY, LOG, _ -> {});
     assertThat(found).isInstanceOf(Storage.Intact.class);
     assertThat(disk.list()).noneMatch(name -> name.endsWith(".copy"));
+  }
+
+  /// Only then may the node go on, and try again.
+  @Test
+  void a_failed_snapshot_is_blamed_on_the_state_machine_only_if_the_disk_works()
+      throws IOException {
+    SnapshotStore store = SnapshotStore.open(disk);
+    SnapshotMetadata metadata = new SnapshotMetadata(HEAD, 0, 0);
+    StateMachine.View wrapping =
+        out -> {
+          try {
+            out.write(new byte[5 << 20]);
+          } catch (IOException e) {
+            throw new UncheckedIOException(new IOException("wrapped", e));
+          }
+          throw new UncheckedIOException(new IOException("its own"));
+        };
+    assertThatThrownBy(() -> SnapshotContent.write(store, GROUP, metadata, wrapping, false))
+        .isInstanceOf(SaveFailedException.class);
+
+    StateMachine.View onFailingDisk =
+        out -> {
+          disk.plan(FaultPlan.failAfter(0));
+          wrapping.writeTo(out);
+        };
+    assertThatThrownBy(() -> SnapshotContent.write(store, GROUP, metadata, onFailingDisk, false))
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(SaveFailedException.class);
   }
 
   private void writeLong(SnapshotHead head) throws IOException {

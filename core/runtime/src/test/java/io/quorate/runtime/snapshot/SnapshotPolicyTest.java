@@ -63,6 +63,11 @@ class SnapshotPolicyTest {
           state machine, begin, failed                   | none
           state machine, begin, failed, minute           | RETRY
           state machine, begin, failed, minute, fetched  | none
+          apply 1000, begin, refused, node log, member   | none
+          apply 1000, begin, refused, second             | LONG_LOG, RETRY
+          member, begin, refused, state machine          | MEMBER, STATE_MACHINE, RETRY
+          member, begin, refused, second, begin, refused, second | none
+          member, begin, refused, second, begin, written, member, begin, refused, second | MEMBER, RETRY
           apply 1000, member, state machine              | LONG_LOG, MEMBER, STATE_MACHINE
           """)
   void decides_on_the_next_snapshot(String events, String expected) {
@@ -135,6 +140,11 @@ class SnapshotPolicyTest {
         case "written" -> policy.written(true, facts.now);
         case "overtaken" -> policy.written(false, facts.now);
         case "failed" -> policy.failed(facts.now);
+        case "refused" -> policy.refused(facts.now);
+        case "second" -> {
+          facts.now += SnapshotPolicy.FIRST_PAUSE_NANOS;
+          var _ = policy.endsPause(facts.now);
+        }
         case "minute" -> facts.now += RETRY_NANOS;
         case "applied" -> facts.appliedIndex = Long.parseLong(digits);
         case "unneeded" -> facts.unneededBytes = Long.parseLong(digits);
