@@ -159,6 +159,7 @@
     <jakarta.cdi.version>4.0.1</jakarta.cdi.version>
     <postgresql.version>42.7.14</postgresql.version>
     <mariadb.version>3.5.6</mariadb.version>
+    <agroal.version>3.2.1</agroal.version>
     <hikari.version>7.0.2</hikari.version>
     <!-- Logging. -->
     <slf4j.version>2.0.20</slf4j.version>
@@ -244,6 +245,16 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.agroal</groupId>
+        <artifactId>agroal-narayana</artifactId>
+        <version>${agroal.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.agroal</groupId>
+        <artifactId>agroal-pool</artifactId>
+        <version>${agroal.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

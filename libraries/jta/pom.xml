@@ -55,6 +55,17 @@
       <artifactId>HikariCP</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- An application's own pool. Its integration needs only the interfaces of Jakarta Transactions. -->
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-narayana</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-pool</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Resources that take part by the rules of XA alone. -->
     <dependency>
       <groupId>org.apache.artemis</groupId>

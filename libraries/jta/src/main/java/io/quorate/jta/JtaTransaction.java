@@ -160,6 +160,15 @@ final class JtaTransaction implements Transaction {
 
   void enlist(XAResource resource, Owner owner) throws RollbackException, SystemException {
     requireActive();
+    join(resource, owner);
+  }
+
+  /// As [#enlist], also if the transaction can only be rolled back. A pool that is refused may lend
+  /// its connection all the same at the next request, outside of any branch.
+  void join(XAResource resource, Owner owner) throws SystemException {
+    if (!isOpen()) {
+      throw new IllegalStateException("the transaction has ended");
+    }
     try {
       EnlistedBranch known = enlisted(resource);
       if (known != null) {

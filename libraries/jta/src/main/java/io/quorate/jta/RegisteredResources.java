@@ -33,7 +33,7 @@ final class RegisteredResources implements AutoCloseable {
         ? unreachable
         : new SQLException(
             ("recovery does not know the resource manager of %s: add it with QuorateTransactions.register."
-                    + " If the driver's isSameRM does not recognize it, enlist through the result of that")
+                    + " If the driver's isSameRM does not recognize it, enlist through the result of that, or give the pool its transactionManager()")
                 .formatted(xa.getClass().getName()));
   }
 

@@ -5,6 +5,7 @@ import static org.apiguardian.api.API.Status.STABLE;
 import io.quorate.jta.xa.RegisteredResource;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.TransactionManager;
 import javax.transaction.xa.XAResource;
 import org.apiguardian.api.API;
 
@@ -17,6 +18,12 @@ public final class XaResourceManager {
   XaResourceManager(Manager manager, RegisteredResource resource) {
     this.manager = manager;
     this.resource = resource;
+  }
+
+  /// The transaction manager for a pool of connections to this resource manager, such as Agroal.
+  /// Its transactions enlist resources as [#enlist] does, whatever their `isSameRM` says.
+  public TransactionManager transactionManager() {
+    return new PoolTransactionManager(manager, resource);
   }
 
   /// Enlists a resource of this resource manager in the transaction of the calling thread. Unlike

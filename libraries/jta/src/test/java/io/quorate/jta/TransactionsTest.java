@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadLevel;
+import io.quorate.jta.database.DatabaseServer;
 import io.quorate.jta.database.MariaDbServer;
 import io.quorate.jta.database.PostgresServer;
 import io.quorate.testkit.LocalCluster;
@@ -23,14 +24,19 @@ import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.sql.Array;
+import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +223,84 @@ class TransactionsTest {
   }
 
   @Test
+  void a_transaction_that_a_statement_has_begun_ends_with_its_borrower() throws SQLException {
+    for (DataSource source : List.of(accounts, stock)) {
+      try (Connection connection = source.getConnection();
+          Statement statement = connection.createStatement()) {
+        statement.execute("begin");
+        statement.execute("delete from " + (source.equals(stock) ? "stock" : "accounts"));
+      }
+    }
+    transactions.run(TransactionsTest::transfer);
+    assertEquals("99 and 101", amounts());
+  }
+
+  @Test
+  void the_next_borrower_has_the_role_and_database_with_which_connections_begin()
+      throws SQLException {
+    mariaDb.execute("create role usual");
+    mariaDb.execute("create role other");
+    String url = mariaDb.url(mariaDb.port()) + "&useCatalogTerm=SCHEMA&initSql=SET ROLE usual";
+    DataSource source = transactions.dataSource("initial", DatabaseServer.dataSource(url), 1);
+    execute(source, "set role other");
+    execute(source, "use mysql");
+
+    try (Connection next = source.getConnection()) {
+      assertEquals(
+          List.of("usual test"),
+          JdbcCalls.rows(next.createStatement().executeQuery("select current_role(), database()")));
+    }
+  }
+
+  @Test
+  void a_connection_that_cannot_be_reset_is_closed() throws SQLException {
+    DataSource source = transactions.dataSource("single", postgres.dataSource(), 1);
+    Connection first = source.getConnection();
+    int backend = first.unwrap(PGConnection.class).getBackendPID();
+    first.createStatement().execute("set session characteristics as transaction read only");
+    first.close();
+
+    assertFalse(first.isValid(1));
+    assertThrows(
+        SQLClientInfoException.class, () -> first.setClientInfo("ApplicationName", "late"));
+    try (Connection second = source.getConnection()) {
+      assertNotEquals(backend, second.unwrap(PGConnection.class).getBackendPID());
+      List<Runnable> later = new ArrayList<>();
+      second.abort(later::add);
+      try (Connection third = source.getConnection()) { // needs the only place in the pool
+        later.forEach(Runnable::run);
+        assertTrue(third.isValid(30));
+      }
+    }
+  }
+
+  @Test
+  void a_large_object_does_not_reach_the_next_borrower_of_its_connection() throws Exception {
+    record Stale(Blob blob, InputStream bytes) {}
+    Stale stale =
+        transactions.call(() -> {
+          Blob blob;
+          try (Connection connection = accounts.getConnection()) {
+            ResultSet row =
+                connection.createStatement().executeQuery("select lo_from_bytea(0, 'abc')");
+            assertTrue(row.next());
+            blob = row.getBlob(1);
+          }
+          assertEquals('a', blob.getBinaryStream().read());
+          return new Stale(blob, blob.getBinaryStream());
+        });
+
+    transactions.run(() -> {
+      transfer();
+      assertThrows(SQLException.class, () -> stale.blob.setBytes(1, new byte[1]));
+      assertThrows(IOException.class, stale.bytes::read);
+      stale.bytes.close();
+      stale.blob.free();
+    });
+    assertEquals("99 and 101", amounts());
+  }
+
+  @Test
   void a_transaction_that_waits_for_a_connection_does_not_delay_the_timeouts_of_others()
       throws Exception {
     TransactionSettings settings =
@@ -336,8 +420,9 @@ class TransactionsTest {
 
     transactions.run(() -> {
       try (Connection connection = stock.getConnection()) {
-        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
         connection.setCatalog("elsewhere");
+        connection.createStatement().close(); // begins the branch
+        connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
         execute(stock, "insert into orders values (1)");
         assertTrue(
             mariaDb

@@ -7,12 +7,18 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// How one kind of database executes branches of transactions. The session that the application has
 /// used gets `begin`, `end`, and then either `commitOnePhase` or `prepare`. Any session that
 /// commits automatically can list and finish prepared branches.
 interface Branches {
-  /// Verifies that the database allows what branches need. Creates nothing.
+  /// Whether the server is a copy of another one, on which clients can only read.
+  default boolean isStandby(Connection connection) throws SQLException {
+    return false;
+  }
+
+  /// Verifies that the database allows what prepared branches need. Creates nothing.
   ///
   /// @throws IllegalStateException naming the statement that corrects the database
   void verify(Connection connection) throws SQLException;
@@ -29,14 +35,56 @@ interface Branches {
   /// See [BranchId#qualifier].
   String qualifier(Session session, String resource);
 
-  /// Creates what a session needs for branches, if it lacks that. Called before each branch, while
-  /// the connection has none of the application's settings.
-  default void setUp(Session session, Duration answerTimeout) throws SQLException {}
+  /// Readies a session for a branch, before the application gets its connection.
+  ///
+  /// @return false if the branch will be unable to write
+  default boolean setUp(Session session, Duration answerTimeout) throws SQLException {
+    return true;
+  }
 
   /// The application may have dropped what [#setUp] has created.
   default void distrustSetUp() {}
 
-  void begin(Session session, BranchId branch) throws SQLException;
+  /// Called before the first call that is none of the [LocalCalls].
+  ///
+  /// @param canWrite what [#setUp] has returned
+  void begin(Session session, BranchId branch, boolean canWrite) throws SQLException;
+
+  /// Undoes [#begin] for a branch that has executed no statement, so that it can get another
+  /// isolation level.
+  ///
+  /// @return false if that would lose something; the branch goes on then
+  default boolean takeBack(Session session, BranchId branch) throws SQLException {
+    return false;
+  }
+
+  /// Sets the isolation level or the schema until the end of a branch that has begun. Only for a
+  /// session [behind a pooler][#isBehindPooler], where the driver would set them for other
+  /// programs, too.
+  default void setInBranch(Session session, Setting setting, @Nullable Object value)
+      throws SQLException {
+    setting.write(session.connection(), value);
+  }
+
+  /// Whether the driver's large objects work on their connection whenever they are used.
+  default boolean readsLargeObjectsLazily() {
+    return false;
+  }
+
+  /// The value of a setting, with all that [#write] needs to restore it.
+  default @Nullable Object read(Connection connection, Setting setting) throws SQLException {
+    return setting.read(connection);
+  }
+
+  /// @param value a result of [#read]
+  default void write(Connection connection, Setting setting, @Nullable Object value)
+      throws SQLException {
+    setting.write(connection, value);
+  }
+
+  /// Rolls back a transaction that a statement has begun while the connection commits
+  /// automatically.
+  default void rollbackOpenTransaction(Connection connection) throws SQLException {}
 
   /// Whether the database tells if a branch has written. Otherwise its statements decide that.
   boolean detectsWrites();

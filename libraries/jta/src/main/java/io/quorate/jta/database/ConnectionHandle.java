@@ -5,8 +5,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// An application's view of a pooled connection, until it closes the view.
@@ -14,10 +16,12 @@ abstract class ConnectionHandle implements InvocationHandler {
   static final String ANY_WORK = "";
 
   private final Session session;
+  private final Branches kind;
   private volatile boolean isClosed;
   private final Connection proxy;
 
-  ConnectionHandle(Session session) {
+  ConnectionHandle(Session session, Branches kind) {
+    this.kind = kind;
     this.session = session;
     this.proxy =
         (Connection)
@@ -31,6 +35,10 @@ abstract class ConnectionHandle implements InvocationHandler {
 
   final Session session() {
     return session;
+  }
+
+  final Branches kind() {
+    return kind;
   }
 
   final boolean isOpen() {
@@ -49,8 +57,8 @@ abstract class ConnectionHandle implements InvocationHandler {
   /// @param statement its text, or [#ANY_WORK]
   abstract void beforeWork(String statement) throws SQLException;
 
-  /// Called before the application creates a statement, a large object or a savepoint.
-  void beforeObjects() throws SQLException {}
+  /// Called before each call of the connection or its metadata that is none of the [LocalCalls].
+  void beforeDatabase() throws SQLException {}
 
   /// Whether the connection still belongs to this view.
   abstract boolean isUsable();
@@ -60,10 +68,11 @@ abstract class ConnectionHandle implements InvocationHandler {
 
   /// Carries a call out.
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
-    session.settings().note(method);
     String name = method.getName();
-    if (name.startsWith("create") || name.startsWith("prepare") || name.equals("setSavepoint")) {
-      beforeObjects();
+    session.settings().beforeCall(name);
+    // Unwrapping counts as work if it leads to an object of the driver.
+    if (!LocalCalls.includeOfConnection(name) && !name.equals("unwrap")) {
+      beforeDatabase();
     }
     Object result = ResultHandle.call(this, proxy, session.connection(), method, arguments);
     return result instanceof Statement statement
@@ -87,20 +96,32 @@ abstract class ConnectionHandle implements InvocationHandler {
     @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
     switch (method.getName()) {
       case "close" -> {
-        if (!isClosed) {
-          isClosed = true;
-          try {
-            if (isUsable()) {
-              session.closeStatements(this::equals);
-            }
-          } finally {
-            closed();
-          }
-        }
+        close();
         return null;
       }
       case "isClosed" -> {
         return !isOpen();
+      }
+      case "isValid" -> {
+        return isOpen() ? call(method, given) : false;
+      }
+      case "abort" -> {
+        if (isOpen()) {
+          var unused = call(method, given);
+          session.settings().giveUp(); // the driver's work may come later
+          close();
+        }
+        return null;
+      }
+      case "setClientInfo" -> {
+        try {
+          requireOpen();
+          return call(method, given);
+        } catch (SQLClientInfoException e) {
+          throw e;
+        } catch (SQLException e) { // which the method does not declare
+          throw new SQLClientInfoException(e.getMessage(), e.getSQLState(), Map.of(), e);
+        }
       }
       case "equals" -> {
         return view == given[0];
@@ -114,6 +135,19 @@ abstract class ConnectionHandle implements InvocationHandler {
       default -> {
         requireOpen();
         return call(method, given);
+      }
+    }
+  }
+
+  private void close() throws SQLException {
+    if (!isClosed) {
+      isClosed = true;
+      try {
+        if (isUsable()) {
+          session.closeStatements(this::equals);
+        }
+      } finally {
+        closed();
       }
     }
   }

@@ -14,6 +14,12 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.XADataSource;
 
 /// A bounded pool of connections to one database. Thread-safe.
+///
+/// Agroal 3.2.1 cannot replace it and its handles. It lends a connection with the last borrower's
+/// schema, its metadata leads to a connection that bypasses the pool, and it refuses `setReadOnly`
+/// in a transaction; `AgroalTest` shows each. It also waits without a limit for a driver that
+/// connects, where [Connector] gives up. An application's own Agroal pool takes part through
+/// [io.quorate.jta.XaResourceManager#transactionManager].
 final class ConnectionPool implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ConnectionPool.class.getName());
 
@@ -41,7 +47,7 @@ final class ConnectionPool implements AutoCloseable {
     this.branches = branches;
     this.options = options;
     this.free = new Semaphore(options.connections());
-    this.connector = new Connector(name, source, options);
+    this.connector = new Connector(name, source, branches, options);
     this.reserved = new ReservedConnection(connector, options.answerTimeout());
   }
 
@@ -57,7 +63,7 @@ final class ConnectionPool implements AutoCloseable {
       if (session != null && isUsable(session)) {
         return session;
       }
-      return connector.connect(branches::describe, options.longestWait());
+      return connector.connect(Session.Purpose.APPLICATION, options.longestWait());
     } catch (SQLException | RuntimeException e) {
       free.release();
       throw e;
@@ -126,7 +132,8 @@ final class ConnectionPool implements AutoCloseable {
     }
     try {
       session.becomeIdle();
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "closing a connection instead of using it again", e);
       discard(session);
       return;
     }

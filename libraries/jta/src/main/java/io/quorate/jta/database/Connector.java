@@ -17,6 +17,7 @@ import javax.sql.XADataSource;
 final class Connector {
   private final String name;
   private final XADataSource source;
+  private final Branches branches;
   private final PoolOptions options;
 
   // Guarded by this.
@@ -25,18 +26,19 @@ final class Connector {
   /// The attempts without an answer that have begun since a connection was opened.
   private int unanswered;
 
-  Connector(String name, XADataSource source, PoolOptions options) {
+  Connector(String name, XADataSource source, Branches branches, PoolOptions options) {
+    this.branches = branches;
     this.name = name;
     this.source = source;
     this.options = options;
   }
 
-  Session connect(Session.Description description, Duration atMost) throws SQLException {
+  Session connect(Session.Purpose purpose, Duration atMost) throws SQLException {
     if (!tryBegin()) {
       throw noAnswer();
     }
     CompletableFuture<Session> opened = new CompletableFuture<>();
-    inBackground(() -> open(description, opened));
+    inBackground(() -> open(purpose, opened));
     try {
       return opened.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
@@ -49,9 +51,9 @@ final class Connector {
     }
   }
 
-  private void open(Session.Description description, CompletableFuture<Session> opened) {
+  private void open(Session.Purpose purpose, CompletableFuture<Session> opened) {
     try {
-      Session session = Session.open(source, description);
+      Session session = Session.open(source, branches, purpose);
       answered(true);
       opened.complete(session);
     } catch (Throwable e) {

@@ -18,7 +18,11 @@ public final class Database implements Resource, AutoCloseable {
   private final Branches branches;
   private final ConnectionPool pool;
 
-  private Database(String name, Branches branches, ConnectionPool pool) {
+  /// False while the server has been a standby, whose settings do not matter before a promotion.
+  private volatile boolean isVerified;
+
+  private Database(String name, Branches branches, ConnectionPool pool, boolean isVerified) {
+    this.isVerified = isVerified;
     this.name = name;
     this.branches = branches;
     this.pool = pool;
@@ -31,22 +35,41 @@ public final class Database implements Resource, AutoCloseable {
   ///   message names the statement that corrects it
   public static Database open(String name, XADataSource source, PoolOptions options)
       throws SQLException {
-    Branches branches = branchesOf(source);
-    ConnectionPool pool = new ConnectionPool(name, source, branches, options);
-    var unused = pool.call(session -> true); // while the database has a connection to spare
-    return new Database(name, branches, pool);
-  }
-
-  private static Branches branchesOf(XADataSource source) throws SQLException {
+    Branches branches;
+    boolean isVerified;
     XAConnection xa = source.getXAConnection();
     try {
       Connection connection = xa.getConnection();
       connection.setAutoCommit(true);
-      Branches branches = branchesOf(connection);
-      branches.verify(connection);
-      return branches;
+      branches = branchesOf(connection);
+      isVerified = verifyUnlessStandby(branches, connection);
     } finally {
       xa.close();
+    }
+    ConnectionPool pool = new ConnectionPool(name, source, branches, options);
+    var unused = pool.call(session -> true); // while the database has a connection to spare
+    return new Database(name, branches, pool, isVerified);
+  }
+
+  private static boolean verifyUnlessStandby(Branches branches, Connection connection)
+      throws SQLException {
+    if (branches.isStandby(connection)) {
+      return false;
+    }
+    branches.verify(connection);
+    return true;
+  }
+
+  /// Called before a branch is prepared.
+  ///
+  /// @throws SQLException if a standby was promoted, and could lose the branch
+  void requireVerified() throws SQLException {
+    if (!isVerified) {
+      try {
+        isVerified = pool.call(session -> verifyUnlessStandby(branches, session.connection()));
+      } catch (IllegalStateException e) {
+        throw new SQLException(e.getMessage(), "55000", e);
+      }
     }
   }
 
@@ -69,8 +92,9 @@ public final class Database implements Resource, AutoCloseable {
   /// Begins a branch on a connection of its own.
   DatabaseBranch begin(TransactionId transaction) throws SQLException {
     Session session = pool.take();
+    boolean canWrite;
     try {
-      branches.setUp(session, pool.options().answerTimeout());
+      canWrite = branches.setUp(session, pool.options().answerTimeout());
     } catch (SQLException | RuntimeException e) {
       pool.discard(session);
       throw e;
@@ -78,7 +102,8 @@ public final class Database implements Resource, AutoCloseable {
     return new DatabaseBranch(
         this,
         session,
-        new BranchId(transaction, branches.qualifier(session, Application.local(name))));
+        new BranchId(transaction, branches.qualifier(session, Application.local(name))),
+        canWrite);
   }
 
   /// Keeps idle connections alive. To be called regularly.
@@ -91,12 +116,21 @@ public final class Database implements Resource, AutoCloseable {
     return name;
   }
 
+  /// A standby of MariaDB lists the branches of its primary. Finishing one there would break the
+  /// replication. Those of this data source are at their primary, which is read-only for a while.
   @Override
   public List<BranchId> prepared() throws SQLException {
     return pool.call(session -> {
       pool.endAbandoned(session.connection());
-      return branches.prepared(session);
+      List<BranchId> listed = branches.prepared(session);
+      return !listed.isEmpty() && branches.isStandby(session.connection())
+          ? listed.stream().filter(this::isOwn).toList()
+          : listed;
     });
+  }
+
+  private boolean isOwn(BranchId branch) {
+    return branch.qualifier().split(":", 2)[0].equals(Application.local(name));
   }
 
   @Override

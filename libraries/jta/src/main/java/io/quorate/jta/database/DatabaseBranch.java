@@ -6,13 +6,14 @@ import io.quorate.jta.commit.Resource;
 import io.quorate.jta.xa.XaCalls;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// A branch on a connection of the pool. It keeps the connection until it has ended. If a call
 /// fails, nobody knows in which state the session is, so its connection is closed.
 ///
-/// The branch begins in the database with its first statement, so that the application can choose
-/// the isolation level before.
+/// The branch begins in the database with the first call that is none of the [LocalCalls], so that
+/// the application can choose the isolation level before.
 final class DatabaseBranch implements Branch {
   private enum Phase {
     NEW,
@@ -26,11 +27,19 @@ final class DatabaseBranch implements Branch {
   private final Database database;
   private final Session session;
   private final BranchId id;
+  private final boolean canWrite;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
   private volatile boolean hasWritten;
   private volatile boolean hasOnlyRead = true;
 
-  DatabaseBranch(Database database, Session session, BranchId id) {
+  /// Whether the transaction in the database may have a snapshot, a lock or a change.
+  private volatile boolean hasWorked;
+
+  private volatile OptionalInt isolation = OptionalInt.empty();
+
+  /// @param canWrite see [Branches#setUp]
+  DatabaseBranch(Database database, Session session, BranchId id, boolean canWrite) {
+    this.canWrite = canWrite;
     this.database = database;
     this.session = session;
     this.id = id;
@@ -54,12 +63,8 @@ final class DatabaseBranch implements Branch {
     return is(Phase.NEW) || is(Phase.WORKING);
   }
 
-  boolean isBehindPooler() {
-    return database.branches().isBehindPooler(session);
-  }
-
-  boolean hasBegun() {
-    return !is(Phase.NEW);
+  Branches kind() {
+    return database.branches();
   }
 
   private boolean is(Phase expected) {
@@ -74,9 +79,12 @@ final class DatabaseBranch implements Branch {
   /// The application is about to use the database. If the branch cannot begin, its work must not be
   /// committed statement by statement.
   void begin() throws SQLException {
-    if (phase.compareAndSet(Phase.NEW, Phase.WORKING)) {
+    if (is(Phase.NEW) && phase.compareAndSet(Phase.NEW, Phase.WORKING)) {
       try {
-        database.branches().begin(session, id);
+        database.branches().begin(session, id, canWrite);
+        if (isolation.isPresent()) {
+          kind().setInBranch(session, Setting.ISOLATION, isolation.getAsInt());
+        }
       } catch (SQLException | RuntimeException e) {
         close();
         throw e;
@@ -86,9 +94,48 @@ final class DatabaseBranch implements Branch {
     }
   }
 
+  /// Whether a new isolation level would hold for this branch. A branch that has begun without any
+  /// work is taken back for that.
+  boolean allowOtherIsolation() throws SQLException {
+    try {
+      if (!hasWorked && is(Phase.WORKING) && kind().takeBack(session, id)) {
+        phase.compareAndSet(Phase.WORKING, Phase.NEW);
+      }
+    } catch (SQLException | RuntimeException e) {
+      close();
+      throw e;
+    }
+    return is(Phase.NEW);
+  }
+
+  boolean isBehindPooler() {
+    return kind().isBehindPooler(session);
+  }
+
+  /// Has [#begin] set the isolation level for this branch alone.
+  void beginWith(int level) {
+    isolation = OptionalInt.of(level);
+  }
+
+  /// That of [#beginWith], or else the connection's.
+  int isolation() throws SQLException {
+    return isolation.isPresent() && is(Phase.NEW)
+        ? isolation.getAsInt()
+        : session.connection().getTransactionIsolation();
+  }
+
+  /// The application is about to set a savepoint.
+  void noteSavepoint() {
+    hasWorked = true;
+  }
+
   /// The application is about to execute this; any text that is no statement stands for unknown
   /// work.
   void note(String statement) {
+    hasWorked = true;
+    if (!canWrite) {
+      return;
+    }
     hasWritten = hasWritten || Sql.writes(statement);
     hasOnlyRead = hasOnlyRead && !hasWritten && database.branches().onlyReads(statement);
   }
@@ -121,6 +168,7 @@ final class DatabaseBranch implements Branch {
 
   @Override
   public void prepare() throws SQLException {
+    database.requireVerified();
     enter(Phase.PREPARING);
     enter(database.branches().prepare(session, id) ? Phase.PREPARED : Phase.ENDED);
   }
@@ -128,6 +176,7 @@ final class DatabaseBranch implements Branch {
   @Override
   public String endAndPrepare() throws SQLException {
     beginToEnd();
+    database.requireVerified();
     enter(Phase.PREPARING);
     Optional<String> evidence = database.branches().endAndPrepare(session, id);
     enter(evidence.isPresent() ? Phase.PREPARED : Phase.ENDED);

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// MariaDB. A prepared branch belongs to the session that has prepared it, until that session ends:
 /// to all others the server answers that the branch does not exist, although it lists it.
@@ -62,6 +63,12 @@ final class MariaDbBranches implements Branches {
             >= 0;
   }
 
+  /// Nothing that an ordinary user may ask tells whether the server replicates.
+  @Override
+  public boolean isStandby(Connection connection) throws SQLException {
+    return MariaDbSessionTable.isReadOnly(connection);
+  }
+
   @Override
   public void verify(Connection connection) throws SQLException {
     String version = Sql.value(connection, "select version()").orElseThrow();
@@ -87,8 +94,8 @@ final class MariaDbBranches implements Branches {
   }
 
   @Override
-  public void setUp(Session session, Duration answerTimeout) throws SQLException {
-    table.add(session, answerTimeout);
+  public boolean setUp(Session session, Duration answerTimeout) throws SQLException {
+    return table.add(session, answerTimeout);
   }
 
   @Override
@@ -109,10 +116,46 @@ final class MariaDbBranches implements Branches {
     return "'" + branch.transaction() + "','" + branch.qualifier() + "'," + FORMAT;
   }
 
+  /// A branch without a row for its evidence must not write, even if the server would let it.
   @Override
-  public void begin(Session session, BranchId branch) throws SQLException {
+  public void begin(Session session, BranchId branch, boolean canWrite) throws SQLException {
     var unused = session.nextBranch();
+    if (!canWrite) {
+      Sql.execute(session.connection(), "SET TRANSACTION READ ONLY");
+    }
     Sql.execute(session.connection(), "XA START " + xid(branch));
+  }
+
+  /// No setting of a session is rolled back.
+  @Override
+  public boolean takeBack(Session session, BranchId branch) throws SQLException {
+    rollbackWork(session, branch);
+    return true;
+  }
+
+  @Override
+  public @Nullable Object read(Connection connection, Setting setting) throws SQLException {
+    return setting == Setting.ROLE
+        ? Sql.value(connection, "select current_role()")
+            .map(role -> "`" + role.replace("`", "``") + "`")
+            .orElse("NONE")
+        : setting.read(connection);
+  }
+
+  @Override
+  public void write(Connection connection, Setting setting, @Nullable Object value)
+      throws SQLException {
+    if (setting == Setting.ROLE) {
+      Sql.execute(connection, "SET ROLE " + value);
+    } else {
+      setting.write(connection, value);
+    }
+  }
+
+  /// The driver knows whether a transaction is open, and sends nothing otherwise.
+  @Override
+  public void rollbackOpenTransaction(Connection connection) throws SQLException {
+    connection.rollback();
   }
 
   @Override

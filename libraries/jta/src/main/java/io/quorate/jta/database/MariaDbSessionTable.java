@@ -86,12 +86,18 @@ final class MariaDbSessionTable {
 
   /// Gives a session its row, unless it is known to have one. A session is used again only after
   /// its branch has ended as decided, so a new row may count the earlier branches as done.
-  void add(Session session, Duration answerTimeout) throws SQLException {
+  ///
+  /// @return false if the server is read-only, so that the session has no row
+  boolean add(Session session, Duration answerTimeout) throws SQLException {
     if (withRow.contains(session)) {
-      return;
+      return true;
     }
     Connection connection = session.connection();
     session.limitAnswers(answerTimeout);
+    if (isReadOnly(connection)) {
+      session.restoreTimeout();
+      return false;
+    }
     if (!exists(connection)) {
       Sql.execute(connection, "create table if not exists " + name + " " + COLUMNS);
     }
@@ -101,6 +107,12 @@ final class MariaDbSessionTable {
             .formatted(name, session.description(), session.branch()));
     session.restoreTimeout();
     withRow.add(session);
+    return true;
+  }
+
+  static boolean isReadOnly(Connection connection) throws SQLException {
+    return Sql.value(connection, "select 1 from dual where concat(@@read_only) not in ('0', 'OFF')")
+        .isPresent();
   }
 
   /// Has [#add] check the table and the row of each session again.

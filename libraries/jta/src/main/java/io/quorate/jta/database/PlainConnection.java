@@ -8,9 +8,10 @@ final class PlainConnection extends ConnectionHandle {
   private final Database database;
   private final CurrentTransaction current;
   private boolean hasDropped;
+  private volatile boolean isReturned;
 
   private PlainConnection(Database database, Session session, CurrentTransaction current) {
-    super(session);
+    super(session, database.branches());
     this.database = database;
     this.current = current;
   }
@@ -21,22 +22,19 @@ final class PlainConnection extends ConnectionHandle {
 
   @Override
   boolean isUsable() {
-    return true;
+    return !isReturned;
   }
 
   @Override
   void closed() {
+    isReturned = true;
     if (hasDropped) {
       database.branches().distrustSetUp();
     }
     ConnectionPool pool = database.pool();
     Session session = session();
     try {
-      Connection connection = session.connection();
-      if (!connection.getAutoCommit()) {
-        connection.rollback();
-        connection.setAutoCommit(true);
-      }
+      kind().rollbackOpenTransaction(session.connection());
       pool.release(session);
     } catch (SQLException e) {
       pool.discard(session);

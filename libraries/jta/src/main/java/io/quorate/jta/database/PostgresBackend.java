@@ -32,14 +32,23 @@ final class PostgresBackend {
         .map(locked -> key);
   }
 
-  /// JDBC has no method for this, and the driver is the application's dependency.
+  /// Whether all statements of the connection go to one backend.
+  static boolean isOwn(Connection connection) throws SQLException {
+    return announcedPid(connection).equals(Sql.value(connection, "select pg_backend_pid()"));
+  }
+
   private static Optional<String> announcedPid(Connection connection) {
+    return ask(connection, "getBackendPID");
+  }
+
+  /// Calls a getter of pgjdbc. JDBC has no such methods, and the driver is the application's
+  /// dependency.
+  static Optional<String> ask(Connection connection, String getter) {
     try {
       Class<?> type =
           Class.forName(
               "org.postgresql.PGConnection", false, connection.getClass().getClassLoader());
-      return Optional.of(
-          String.valueOf(type.getMethod("getBackendPID").invoke(connection.unwrap(type))));
+      return Optional.of(String.valueOf(type.getMethod(getter).invoke(connection.unwrap(type))));
     } catch (ReflectiveOperationException | SQLException | IllegalArgumentException e) {
       return Optional.empty(); // another driver, or a wrapper that hides this one
     }

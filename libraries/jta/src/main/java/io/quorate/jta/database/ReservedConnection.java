@@ -72,7 +72,7 @@ final class ReservedConnection implements AutoCloseable {
       connector.abort(old);
     }
     try {
-      Session opened = connector.connect(connection -> "", answerTimeout);
+      Session opened = connector.connect(Session.Purpose.RECOVERY, answerTimeout);
       session = opened;
       if (old != null && works) {
         old.close();

@@ -4,6 +4,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Array;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -45,6 +47,13 @@ final class ResultHandle implements InvocationHandler {
       arguments[i] = targetOf(arguments[i]);
     }
     Object result = ConnectionHandle.forward(target, method, arguments);
+    if ((result instanceof Blob || result instanceof Clob)
+        && connection.kind().readsLargeObjectsLazily()) {
+      Class<?> large = result instanceof Blob ? Blob.class : Clob.class;
+      return asksForOtherType(arguments, large)
+          ? result
+          : LargeObjectHandle.of(connection, result, large);
+    }
     Class<?> type = typeOfView(result);
     if (result == null || type == null || asksForOtherType(arguments, type)) {
       return result;
@@ -95,12 +104,23 @@ final class ResultHandle implements InvocationHandler {
         connection.beforeWork(ConnectionHandle.ANY_WORK);
       }
       default -> {
-        if (method.getReturnType() == ResultSet.class && target instanceof DatabaseMetaData) {
-          connection.requireOpen();
+        if (target instanceof DatabaseMetaData) {
+          beforeMetadata(method);
         }
       }
     }
     return call(connection, view, target, method, arguments == null ? new Object[0] : arguments);
+  }
+
+  private void beforeMetadata(Method method) throws SQLException {
+    if (method.getReturnType() == ResultSet.class) {
+      connection.requireOpen();
+    }
+    if (connection.isUsable()
+        && method.getDeclaringClass() != Object.class
+        && !LocalCalls.includeOfMetadata(method.getName())) {
+      connection.beforeDatabase();
+    }
   }
 
   /// Drivers use statements of their own for metadata, arrays and cursors.

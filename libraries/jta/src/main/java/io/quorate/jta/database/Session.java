@@ -30,7 +30,7 @@ final class Session {
   /// What the application's data source says; 0 for none, and -1 if the driver has no timeouts.
   private final int usualTimeoutMillis;
 
-  private final ChangedSettings settings;
+  private final SessionSettings settings;
 
   /// The statements that the application has not closed, with the view that has made each.
   private final Map<Statement, ConnectionHandle> statements =
@@ -39,27 +39,36 @@ final class Session {
   private final long openedNanos = System.nanoTime();
   private long idleSinceNanos = openedNanos;
   private long branches;
+  private boolean hasUsedOtherRole;
 
-  private Session(XAConnection xa, Connection connection, String description) throws SQLException {
+  private Session(XAConnection xa, Connection connection, String description, Branches kind)
+      throws SQLException {
     this.xa = xa;
     this.connection = connection;
     this.description = description;
     this.usualTimeoutMillis = networkTimeout(connection);
-    this.settings = new ChangedSettings(connection);
+    this.settings = new SessionSettings(connection, kind);
   }
 
-  /// What a new connection is called; see [Branches#describe].
-  @FunctionalInterface
-  interface Description {
-    String of(Connection connection) throws SQLException;
+  /// Who works on a session.
+  enum Purpose {
+    APPLICATION,
+
+    /// It has no branches and no description, and nobody changes its settings.
+    RECOVERY
   }
 
-  static Session open(XADataSource source, Description description) throws SQLException {
+  static Session open(XADataSource source, Branches kind, Purpose purpose) throws SQLException {
     XAConnection xa = source.getXAConnection();
     try {
       Connection connection = xa.getConnection();
       connection.setAutoCommit(true); // whatever the URL says
-      return new Session(xa, connection, description.of(connection));
+      if (purpose == Purpose.RECOVERY) {
+        return new Session(xa, connection, "", kind);
+      }
+      Session session = new Session(xa, connection, kind.describe(connection), kind);
+      session.settings.readFreshValues();
+      return session;
     } catch (SQLException | RuntimeException e) {
       xa.close();
       throw e;
@@ -116,12 +125,21 @@ final class Session {
     return all;
   }
 
-  ChangedSettings settings() {
+  SessionSettings settings() {
     return settings;
   }
 
   String description() {
     return description;
+  }
+
+  /// The role with which the last branch has ended its work.
+  void noteRole(String role) {
+    hasUsedOtherRole = !settings.isFresh(Setting.ROLE, role);
+  }
+
+  boolean hasUsedOtherRole() {
+    return hasUsedOtherRole;
   }
 
   /// Counts the branches of this connection, from 1.
@@ -146,10 +164,25 @@ final class Session {
     }
   }
 
+  /// Returns to auto-commit, and commits nothing with that. The connection becomes writable before,
+  /// because pgjdbc can turn a read-only connection into a read-only backend at this moment.
+  void leaveTransaction() throws SQLException {
+    if (!connection.getAutoCommit()) {
+      connection.rollback();
+      settings.reset(Setting.READ_ONLY);
+      connection.setAutoCommit(true);
+    }
+  }
+
+  /// Gives the connection the state of a fresh one.
+  ///
+  /// @throws SQLException if that is not possible
   void becomeIdle() throws SQLException {
     idleSinceNanos = System.nanoTime();
     closeStatements(any -> true);
-    settings.restore();
+    leaveTransaction();
+    settings.resetAll();
+    connection.clearWarnings();
     restoreTimeout();
   }
 

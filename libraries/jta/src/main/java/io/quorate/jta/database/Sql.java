@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Statements on a connection.
@@ -21,6 +22,14 @@ final class Sql {
 
   private static final Pattern READING =
       Pattern.compile("\\s*(select|show)\\s[^;]*;?\\s*", Pattern.CASE_INSENSITIVE);
+
+  /// `SET LOCAL` and PostgreSQL's `SET TRANSACTION` end with the transaction.
+  private static final Pattern OF_SESSION =
+      Pattern.compile(
+          "\\s*+(?:(use)\\b|set\\s++(?:session\\s++(authorization|characteristics|transaction)\\b"
+              + "|(?:session\\s++)?(?:(role)|search_path|schema)\\b))",
+          Pattern.CASE_INSENSITIVE);
+
   private static final Pattern CALL =
       Pattern.compile("(?<![\\w.])([\\w.]++)[`\"]?\\s*+\\(", Pattern.UNICODE_CHARACTER_CLASS);
 
@@ -56,6 +65,31 @@ final class Sql {
   /// Whether a statement drops or truncates something, as tools do that clean a schema.
   static boolean drops(String statement) {
     return DROPPING.matcher(statement).lookingAt();
+  }
+
+  /// What a statement sets for the rest of its session, of what a pool resets.
+  enum SessionChange {
+    NONE,
+    SCHEMA,
+
+    /// Drivers call it the catalog, or the schema.
+    DATABASE,
+    ROLE,
+
+    /// The user, or the defaults of transactions.
+    OTHER
+  }
+
+  static SessionChange sessionChange(String statement) {
+    Matcher words = OF_SESSION.matcher(statement);
+    if (!words.lookingAt()) {
+      return SessionChange.NONE;
+    } else if (words.group(1) != null) {
+      return SessionChange.DATABASE;
+    } else if (words.group(2) != null) {
+      return SessionChange.OTHER;
+    }
+    return words.group(3) != null ? SessionChange.ROLE : SessionChange.SCHEMA;
   }
 
   /// Whether a statement is a query that calls no function which could write.

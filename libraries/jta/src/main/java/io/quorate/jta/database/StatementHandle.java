@@ -73,10 +73,12 @@ final class StatementHandle implements InvocationHandler {
       throw new SQLException("the connection of this statement is closed", "08003");
     }
     String name = method.getName();
-    if (isUpdatable && name.startsWith("execute")) {
-      connection.beforeWork(ConnectionHandle.ANY_WORK);
-    } else if (name.startsWith("execute") || name.equals("addBatch")) {
-      connection.beforeWork(text(arguments, prepared));
+    if (name.startsWith("execute") || name.equals("addBatch")) {
+      String text = text(arguments, prepared);
+      connection.beforeWork(isUpdatable ? ConnectionHandle.ANY_WORK : text);
+      connection.session().settings().beforeStatement(text);
+    } else {
+      connection.beforeDatabase();
     }
     return ResultHandle.call(connection, view, statement, method, arguments);
   }

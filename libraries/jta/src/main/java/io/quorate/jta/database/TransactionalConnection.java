@@ -3,23 +3,15 @@ package io.quorate.jta.database;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A connection inside a transaction. Closing it does not end the branch.
 final class TransactionalConnection extends ConnectionHandle {
-  private static final Map<Object, String> ISOLATION_LEVELS =
-      Map.of(
-          Connection.TRANSACTION_READ_UNCOMMITTED, "read uncommitted",
-          Connection.TRANSACTION_READ_COMMITTED, "read committed",
-          Connection.TRANSACTION_REPEATABLE_READ, "repeatable read",
-          Connection.TRANSACTION_SERIALIZABLE, "serializable");
-
   private final DatabaseBranch branch;
 
   private TransactionalConnection(DatabaseBranch branch) {
-    super(branch.session());
+    super(branch.session(), branch.kind());
     this.branch = branch;
   }
 
@@ -42,7 +34,7 @@ final class TransactionalConnection extends ConnectionHandle {
   }
 
   @Override
-  void beforeObjects() throws SQLException {
+  void beforeDatabase() throws SQLException {
     branch.begin();
   }
 
@@ -50,13 +42,12 @@ final class TransactionalConnection extends ConnectionHandle {
   @Override
   @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     return switch (method.getName()) {
-      case "setTransactionIsolation" -> {
-        if (branch.hasBegun()) {
-          yield keepIsolation(arguments[0]);
-        }
-        yield branch.isBehindPooler()
-            ? isolateTransaction(arguments[0])
-            : super.call(method, arguments);
+      case "setTransactionIsolation" -> isolate(method, arguments);
+      case "getTransactionIsolation" -> branch.isolation();
+      case "setSchema" -> setSchema(method, arguments);
+      case "setSavepoint" -> {
+        branch.noteSavepoint();
+        yield super.call(method, arguments);
       }
       case "getAutoCommit" -> false;
       case "setAutoCommit" -> Boolean.TRUE.equals(arguments[0]) ? refuse(method) : null;
@@ -66,24 +57,32 @@ final class TransactionalConnection extends ConnectionHandle {
     };
   }
 
-  /// The driver would set the level on whichever backend the pooler lends it, and the transaction
-  /// may run on another one.
-  private @Nullable Object isolateTransaction(@Nullable Object level) throws SQLException {
-    String name = ISOLATION_LEVELS.get(Objects.requireNonNull(level));
-    if (name == null) {
+  /// Some databases would accept another level at any time, and use it only for the next
+  /// transaction. Behind a pooler, the driver would set it on whichever backend it is lent, and the
+  /// transaction may run on another one.
+  private @Nullable Object isolate(Method method, @Nullable Object[] arguments) throws Throwable {
+    int level = (Integer) Objects.requireNonNull(arguments[0]);
+    if (!branch.allowOtherIsolation()) {
+      if (level != branch.isolation()) {
+        throw new SQLException(
+            "the isolation level must be set before the first statement of a transaction", "25001");
+      }
+    } else if (!branch.isBehindPooler()) {
+      return super.call(method, arguments);
+    } else if (session().connection().getMetaData().supportsTransactionIsolationLevel(level)) {
+      branch.beginWith(level);
+    } else {
       throw new SQLException("%s is not an isolation level".formatted(level), "22023");
     }
-    branch.begin();
-    Sql.execute(session().connection(), "set transaction isolation level " + name);
     return null;
   }
 
-  /// Some databases would accept another level, and use it only for the next transaction.
-  private @Nullable Object keepIsolation(@Nullable Object level) throws SQLException {
-    if (!Objects.equals(level, session().connection().getTransactionIsolation())) {
-      throw new SQLException(
-          "the isolation level must be set before the first statement of a transaction", "25001");
+  private @Nullable Object setSchema(Method method, @Nullable Object[] arguments) throws Throwable {
+    if (!branch.isBehindPooler()) {
+      return super.call(method, arguments);
     }
+    branch.begin();
+    kind().setInBranch(session(), Setting.SCHEMA, arguments[0]);
     return null;
   }
 

@@ -28,7 +28,7 @@ final class XaBranches implements Branches {
   }
 
   @Override
-  public void begin(Session session, BranchId branch) throws SQLException {
+  public void begin(Session session, BranchId branch, boolean canWrite) throws SQLException {
     calls.start(session.xa(), branch, XAResource.TMNOFLAGS);
   }
 

@@ -81,6 +81,9 @@ public final class EnlistedBranch implements Branch {
   @Override
   public Optional<String> end() throws SQLException {
     var unused = delist(XAResource.TMSUCCESS);
+    if (resource.hidesFailedTransactions()) {
+      var unusedToo = calls.prepared(xa); // a query, which a failed transaction refuses
+    }
     return Optional.of(XaCalls.NO_EVIDENCE);
   }
 

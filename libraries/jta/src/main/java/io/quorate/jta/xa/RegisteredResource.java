@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,15 @@ public final class RegisteredResource implements Resource, AutoCloseable {
     } catch (XAException | RuntimeException e) { // it may be closed, or of another driver
       return false;
     }
+  }
+
+  /// pgjdbc reports success when PostgreSQL answers the prepare or the commit of a failed
+  /// transaction with a rollback. Pools hide the driver, but the connection of recovery shows it.
+  boolean hidesFailedTransactions() throws SQLException {
+    if (sample == null) {
+      var unused = prepared();
+    }
+    return Objects.requireNonNull(sample).getClass().getName().startsWith("org.postgresql.");
   }
 
   /// Each `XAResource` gets a branch of its own, because many resources cannot join one.

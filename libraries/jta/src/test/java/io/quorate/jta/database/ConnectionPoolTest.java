@@ -52,9 +52,11 @@ class ConnectionPoolTest {
         fake(
             Connection.class,
             (proxy, method, arguments) ->
-                method.getReturnType() == int.class
-                    ? (Object) 0
-                    : method.getReturnType() == boolean.class ? isValid() : null);
+                switch (method.getName()) {
+                  case "isValid" -> isValid();
+                  case "getAutoCommit", "isReadOnly" -> true;
+                  default -> method.getReturnType() == int.class ? (Object) 0 : null;
+                });
     return fake(XAConnection.class, (proxy, method, arguments) -> connection);
   }
 
@@ -127,12 +129,12 @@ class ConnectionPoolTest {
   @Test
   void an_interrupt_is_reported_as_one() {
     try (ConnectionPool pool = pool(1, SHORT)) {
-      Connector connector = new Connector("stock", source, pool.options());
+      Connector connector = new Connector("stock", source, new XaBranches(), pool.options());
       for (Executable wait :
           List.<Executable>of(
               pool::take,
               () -> pool.call(_ -> true),
-              () -> connector.connect(_ -> "", Duration.ofHours(1)))) {
+              () -> connector.connect(Session.Purpose.RECOVERY, Duration.ofHours(1)))) {
         Thread.currentThread().interrupt();
         SQLException failure = assertThrows(SQLException.class, wait);
 

@@ -17,13 +17,18 @@ public final class PgBouncer extends DatabaseServer {
   }
 
   public static PgBouncer open(PostgresServer server) throws IOException {
+    return open(server, "postgres");
+  }
+
+  /// @param user as whom all clients work
+  public static PgBouncer open(PostgresServer server, String user) throws IOException {
     Programs.require(PROGRAM, "pgbouncer");
     PgBouncer pooler = new PgBouncer(server);
     Files.writeString(
         pooler.folder().resolve("pgbouncer.ini"),
         """
         [databases]
-        postgres = host=127.0.0.1 port=%d user=postgres
+        postgres = host=127.0.0.1 port=%d user=%s
         [pgbouncer]
         listen_addr = 127.0.0.1
         listen_port = %d
@@ -32,7 +37,7 @@ public final class PgBouncer extends DatabaseServer {
         pool_mode = transaction
         ignore_startup_parameters = extra_float_digits
         """
-            .formatted(server.port(), pooler.port()));
+            .formatted(server.port(), user, pooler.port()));
     pooler.start();
     return pooler;
   }
@@ -44,9 +49,10 @@ public final class PgBouncer extends DatabaseServer {
         : List.of(PROGRAM.toString(), "pgbouncer.ini");
   }
 
+  /// With a version the driver sends its application name at the start, where the pooler sees it.
   @Override
   public String url(int through) {
-    return server.url(through) + "&prepareThreshold=0";
+    return server.url(through) + "&prepareThreshold=0&assumeMinServerVersion=10";
   }
 
   @Override
