@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -36,8 +37,15 @@ final class Speed {
     this.databases = databases;
   }
 
-  /// @param arguments the number of rounds, and the seconds of warm-up and of each measurement
+  /// @param arguments the number of rounds, and the seconds of warm-up and of each measurement.
+  ///   Optionally a number of clients, and after it the managers to compare
   public static void main(String[] arguments) throws Exception {
+    List<Integer> clientCounts =
+        arguments.length > 3 ? List.of(Integer.valueOf(arguments[3])) : CLIENTS;
+    List<String> managers =
+        arguments.length > 4
+            ? Arrays.stream(arguments).skip(4).map(name -> name.toUpperCase(Locale.ROOT)).toList()
+            : MANAGERS;
     Path folder = Files.createTempDirectory("transactions");
     TreeMap<String, List<double[]>> results = new TreeMap<>();
     try (LocalCluster cluster =
@@ -50,8 +58,8 @@ final class Speed {
       Bank.open(second);
       Speed speed = new Speed(cluster, List.of(first, second));
       for (int round = 0; round < Integer.parseInt(arguments[0]); round++) {
-        for (int clients : CLIENTS) {
-          for (String manager : MANAGERS) {
+        for (int clients : clientCounts) {
+          for (String manager : managers) {
             results
                 .computeIfAbsent(
                     "%2d clients, %s".formatted(clients, manager), _ -> new ArrayList<>())
