@@ -112,6 +112,11 @@ public final class KvStateMachine implements StateMachine<KvResult> {
     ///   Readers that wait for them should try again
     default void onMaintained(KvStateMachine keys, boolean hasOutcomes) {}
 
+    /// The last byte of a view has been written. Called by any thread.
+    ///
+    /// @throws IOException to let the snapshot fail, as the simulator does
+    default void onSaved() throws IOException {}
+
     /// Another state is being loaded, and needs memory beside this one. Called by any thread.
     default void onLoading() {}
 
@@ -385,7 +390,7 @@ public final class KvStateMachine implements StateMachine<KvResult> {
 
   @Override
   public View view() {
-    return new StateView(store, log);
+    return new StateView(store, log, listener);
   }
 
   @Override

@@ -26,13 +26,15 @@ final class StateView implements StateMachine.View {
   private final KvSnapshot snapshot;
   private final SavedLog log;
   private final KeyFiles keyFiles;
+  private final KvStateMachine.Listener listener;
 
   /// Empty if the store has no files.
   private final Optional<Checkpoint> checkpoint;
 
   private KeyFiles.@Nullable Saved keys;
 
-  StateView(KvStore store, StoredChangeLog changes) {
+  StateView(KvStore store, StoredChangeLog changes, KvStateMachine.Listener listener) {
+    this.listener = listener;
     this.checkpoint = changes.hasFiles() ? Optional.of(store.checkpoint()) : Optional.empty();
     this.snapshot = store.snapshot();
     this.log = changes.save();
@@ -96,12 +98,13 @@ final class StateView implements StateMachine.View {
     };
   }
 
-  private static void write(Consumer<SnapshotSink> content, OutputStream out) throws IOException {
+  private void write(Consumer<SnapshotSink> content, OutputStream out) throws IOException {
     try {
       content.accept(chunk -> write(chunk, out));
     } catch (LostValueException | UnavailableValueException | UncheckedIOException e) {
       throw causeOf(e);
     }
+    listener.onSaved();
   }
 
   private static void write(ByteBuffer chunk, OutputStream out) {

@@ -904,7 +904,7 @@ class RepairTest {
   }
 
   private static StoredChangeLog restartedLog(Member member) throws IOException {
-    StateView view = new StateView(member.store, member.log);
+    StateView view = new StateView(member.store, member.log, new KvStateMachine.Listener() {});
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     view.saveTo(out);
     StoredChangeLog log =
@@ -914,7 +914,7 @@ class RepairTest {
   }
 
   private KvStore restarted() throws IOException {
-    StateView view = new StateView(one.store, one.log);
+    StateView view = new StateView(one.store, one.log, new KvStateMachine.Listener() {});
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     view.saveTo(out);
     KvStateMachine state = new KvStateMachine();

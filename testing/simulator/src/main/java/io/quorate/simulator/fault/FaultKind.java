@@ -96,7 +96,8 @@ public enum FaultKind {
       new MemberFault.Move(
           random.nextInt(4) == 0
               ? side(random, nodes)
-              : shuffled(random, nodes).subList(0, Math.min(3, nodes - 1))));
+              : shuffled(random, nodes).subList(0, Math.min(3, nodes - 1)))),
+  FAILING_SNAPSHOTS((random, nodes, _) -> new ProcessFault.FailingSnapshots(node(random, nodes)));
 
   /// The maximum drift of a clock.
   public static final int DRIFT_PER_MILLE_MAX = 200;
@@ -166,6 +167,7 @@ public enum FaultKind {
         && this != LEADER_PRIORITY
         && this != REMOVALS
         && this != MOVE
+        && this != FAILING_SNAPSHOTS
         && !SEQUENCES.contains(this);
   }
 

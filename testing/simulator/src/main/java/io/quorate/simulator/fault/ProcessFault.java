@@ -202,6 +202,19 @@ public sealed interface ProcessFault extends Fault {
     }
   }
 
+  /// The state machines of a node cannot write snapshots, although its disk works.
+  record FailingSnapshots(int node) implements ProcessFault {
+    @Override
+    public void begin(World world) {
+      world.machine(node).setFailingSnapshots(true);
+    }
+
+    @Override
+    public void end(World world) {
+      world.machine(node).setFailingSnapshots(false);
+    }
+  }
+
   /// A machine loses power. Any part of the data that was not synced survives.
   ///
   /// @param writing whether to wait for the next write

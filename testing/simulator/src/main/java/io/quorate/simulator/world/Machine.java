@@ -68,6 +68,7 @@ public final class Machine {
   private int priority;
   private long startedAt;
   private boolean longCommands;
+  private boolean failingSnapshots;
   private PlannedCrash planned = new PlannedCrash();
 
   /// The crash of a process that waits for a certain moment.
@@ -551,8 +552,18 @@ public final class Machine {
     return longCommands;
   }
 
+  /// Whether its state machines fail at the end of each snapshot from now on.
+  public void setFailingSnapshots(boolean fail) {
+    failingSnapshots = fail;
+  }
+
+  boolean hasFailingSnapshots() {
+    return failingSnapshots;
+  }
+
   /// Ends all faults of this machine.
   void heal() {
+    failingSnapshots = false;
     longCommands = false;
     planned = new PlannedCrash();
     disk.heal();

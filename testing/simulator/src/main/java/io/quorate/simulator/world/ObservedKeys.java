@@ -9,6 +9,7 @@ import io.quorate.store.KvStateMachine;
 import io.quorate.store.PageMemory;
 import io.quorate.store.StoreOptions;
 import io.quorate.store.StoreStatus;
+import java.io.IOException;
 
 /// Tells observers what happens to the keys of a replica, and checks that it holds no more pages
 /// than its accounts allow.
@@ -77,6 +78,13 @@ final class ObservedKeys implements KvStateMachine.Listener {
     stored = keys.status();
     if (!stored.equals(before)) {
       member.observers().tell(each -> each.onStored(member, before, stored));
+    }
+  }
+
+  @Override
+  public void onSaved() throws IOException {
+    if (member.machine().hasFailingSnapshots()) {
+      throw new IOException("simulated failure of the state machine");
     }
   }
 
