@@ -50,7 +50,7 @@ final class Session {
     this.settings = new SessionSettings(connection, kind);
   }
 
-  /// Who works on a session.
+  /// What a session is used for.
   enum Purpose {
     APPLICATION,
 

@@ -42,7 +42,8 @@ final class SessionSettings {
       } catch (SQLFeatureNotSupportedException
           | UnsupportedOperationException
           | AbstractMethodError e) {
-        // A connection is closed if an application changes this.
+        // Drivers report a missing getter in these three ways. Without a fresh value, the
+        // connection is closed if an application changes the setting.
       }
     }
   }
