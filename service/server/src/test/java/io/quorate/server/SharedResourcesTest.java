@@ -196,6 +196,9 @@ class SharedResourcesTest {
       }
     }
     assertThat(refusal.get().isOk()).isFalse();
+    cluster
+        .server(1)
+        .await("the waiters", () -> ofLoud(1, "quorate_keyspace_client_bytes") > 1 << 20);
     awaitCalm();
     assertThat(ofLoud(1, "quorate_keyspace_client_bytes")).isGreaterThan(1 << 20);
     assertQuietWorks();

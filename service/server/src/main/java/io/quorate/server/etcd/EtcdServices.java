@@ -46,7 +46,7 @@ public record EtcdServices(List<ApiMethod<?, ?>> methods, WatchService watches) 
                 each,
                 watches.dispatcher(each),
                 keyspaces.leaseSupport(),
-                workers.reads(),
+                workers,
                 keyspaces.scheduler());
     AuthService auth =
         new AuthService(

@@ -15,22 +15,26 @@ import io.quorate.kv.SortTarget;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.keyspace.request.ReadOptions;
 import io.quorate.server.rpc.Errors;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.QueueKeys;
+import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Clients that want the same: a lock, or to be elected. As in etcd, each has the key `NAME/LEASE`,
 /// with the lease in hexadecimal digits and, if it is negative, a sign. The one whose key was
 /// created first has the lock or leads. The others wait, each for the deletion of the key before
 /// its own.
+///
+/// To find that key, a waiter visits the whole queue. It does so on a worker thread: on the node's
+/// thread, the waiters of one keyspace would stall all others.
 final class LockQueue {
   /// A client in the queue.
   ///
@@ -50,20 +54,19 @@ final class LockQueue {
   private final Keyspace keyspace;
   private final WatchDispatcher<byte[]> changes;
   private final FeatureSupport leases;
-  private final Executor reads;
+  private final WorkerThreads workers;
   private final Scheduler scheduler;
 
-  /// @param reads waits for values that are not in memory
   LockQueue(
       Keyspace keyspace,
       WatchDispatcher<byte[]> changes,
       FeatureSupport leases,
-      Executor reads,
+      WorkerThreads workers,
       Scheduler scheduler) {
     this.keyspace = keyspace;
     this.changes = changes;
     this.leases = leases;
-    this.reads = reads;
+    this.workers = workers;
     this.scheduler = scheduler;
   }
 
@@ -87,7 +90,7 @@ final class LockQueue {
     Command.Txn txn =
         new Command.Txn(
             List.of(isCreated(key, 0)),
-            List.of(put(key, value, lease), firstPlace(name, true)),
+            List.of(put(key, value, lease), length(name)),
             List.of(withoutValue(key)));
     write(
         txn,
@@ -95,7 +98,8 @@ final class LockQueue {
         response -> {
           if (response.succeeded()) {
             Place place = new Place(name, key, response.revision(), lease, response.revision());
-            new Turn(place, reply, done).begin(found(response, 1).key().equals(key));
+            boolean isAlone = ((KvResponse.Range) response.responses().get(1)).count() == 1;
+            new Turn(place, reply, done).begin(isAlone);
           } else if (reply.isAbandoned()) {
             reply.drop();
           } else {
@@ -153,6 +157,25 @@ final class LockQueue {
   private static KvOperation.Range withoutValue(Bytes key) {
     return new KvOperation.Range(
         key, Bytes.EMPTY, 0, 0, SortOrder.NONE, SortTarget.KEY, false, true, false, 0, 0, 0, 0);
+  }
+
+  /// Counts the clients in logarithmic time.
+  private static KvOperation.Range length(Bytes name) {
+    QueueKeys keys = QueueKeys.of(name);
+    return new KvOperation.Range(
+        keys.prefix(),
+        keys.end(),
+        0,
+        0,
+        SortOrder.NONE,
+        SortTarget.KEY,
+        false,
+        false,
+        true,
+        0,
+        0,
+        0,
+        0);
   }
 
   /// A call that waits for the first place in the queue.
@@ -343,24 +366,24 @@ final class LockQueue {
     }
   }
 
-  private void read(KvOperation range, OpenCall reply, Consumer<KvResponse.Range> done) {
-    KvOperation.Range request = (KvOperation.Range) range;
+  private void read(KvOperation.Range request, OpenCall reply, Consumer<KvResponse.Range> done) {
+    LongRead read = keyspace.views().newRead(reply::isAbandoned);
+    OpenCall call = read.endingWith(reply);
+    Runnable search =
+        () -> {
+          KvResponse.Range found = ((KvResponse.Range) read.view().range(request)).inMemory();
+          read.end();
+          done.accept(found);
+        };
     keyspace
         .requests()
         .read(
             ReadOptions.NONE,
             request,
             false,
-            store -> store.range(request),
-            reply,
-            result -> {
-              KvResponse.Range found = (KvResponse.Range) result;
-              if (found.isInMemory()) {
-                done.accept(found);
-              } else {
-                reply.answerBy(reads, () -> done.accept(found.inMemory()));
-              }
-            });
+            read::begin,
+            call,
+            _ -> workers.read(request, read::view, call, search));
   }
 
   /// Reads the client with the first place.

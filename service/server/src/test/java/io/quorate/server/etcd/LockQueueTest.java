@@ -15,6 +15,7 @@ import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LoneNode;
 import io.quorate.server.rpc.Reply;
+import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.watch.WatchDispatcher;
 import io.quorate.transaction.NodeScheduler;
 import java.nio.file.Path;
@@ -23,11 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -79,13 +82,17 @@ class LockQueueTest {
     final LockQueue queue;
 
     Server(Executor threads) {
+      this(threads, Runnable::run);
+    }
+
+    Server(Executor threads, Executor workers) {
       changes = new WatchDispatcher<>(keyspace.changes(), threads, (_, _) -> new byte[0]);
       queue =
           new LockQueue(
               keyspace,
               changes,
               new FeatureSupport(() -> true, new NodeScheduler(node)),
-              Runnable::run,
+              WorkerThreads.of(workers),
               new NodeScheduler(node));
     }
 
@@ -178,6 +185,22 @@ class LockQueueTest {
                 Consistency.LINEARIZABLE, store -> store.range(new KvOperation.Range(key(lease))))
             .get(20, TimeUnit.SECONDS);
     return ((KvResponse.Range) ((Outcome.Done<RangeResult>) found).result()).count() == 1;
+  }
+
+  @Test
+  void a_waiter_searches_the_queue_on_a_worker_and_a_free_lock_needs_no_search() throws Exception {
+    BlockingQueue<Runnable> searches = new LinkedBlockingQueue<>();
+    Server own = new Server(threads, searches::add);
+    assertThat(enter(own, HOLDER).token()).isPositive();
+    assertThat(searches).isEmpty();
+
+    Call waiting = enter(own, CLIENT);
+    assertThat(searches.poll(20, TimeUnit.SECONDS)).isNotNull().satisfies(Runnable::run);
+    unlock(HOLDER);
+    while (!waiting.acquired.isDone()) {
+      searches.poll(20, TimeUnit.SECONDS).run();
+    }
+    assertThat(waiting.token()).isPositive();
   }
 
   @Test

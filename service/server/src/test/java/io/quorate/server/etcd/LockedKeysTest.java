@@ -220,7 +220,7 @@ class LockedKeysTest {
             keyspace,
             changes,
             new FeatureSupport(() -> true, new NodeScheduler(node)),
-            Runnable::run,
+            WorkerThreads.of(Runnable::run),
             new NodeScheduler(node));
     Bytes name = Bytes.utf8("lock");
     CompletableFuture<Status> failed = new CompletableFuture<>();
