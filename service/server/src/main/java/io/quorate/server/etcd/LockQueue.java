@@ -12,6 +12,7 @@ import io.quorate.kv.KvOperation;
 import io.quorate.kv.KvResponse;
 import io.quorate.kv.SortOrder;
 import io.quorate.kv.SortTarget;
+import io.quorate.kv.state.KvStore;
 import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
@@ -33,8 +34,8 @@ import java.util.function.Consumer;
 /// created first has the lock or leads. The others wait, each for the deletion of the key before
 /// its own.
 ///
-/// To find that key, a waiter visits the whole queue. It does so on a worker thread: on the node's
-/// thread, the waiters of one keyspace would stall all others.
+/// To find that key, a waiter visits the whole queue. In a long one, it does so on a worker thread:
+/// on the node's thread, the waiters of one keyspace would stall all others.
 final class LockQueue {
   /// A client in the queue.
   ///
@@ -48,6 +49,13 @@ final class LockQueue {
 
   /// After a failed attempt to leave the queue.
   private static final Backoff LEAVE_BACKOFF = Backoff.constant(Duration.ofSeconds(1));
+
+  /// A queue up to this length is searched on the node's thread.
+  private static final int SHORT_LENGTH_MAX = 64;
+
+  /// After a search for which the workers had no room.
+  private static final Backoff SEARCH_BACKOFF =
+      Backoff.exponential(Duration.ofMillis(10), Duration.ofSeconds(1));
 
   private static final Status EXPIRED = Status.UNKNOWN.withDescription("mutex: session is expired");
 
@@ -86,11 +94,12 @@ final class LockQueue {
           _ -> enter(name, granted, value, reply, done));
       return;
     }
-    Bytes key = QueueKeys.of(name).key(lease);
+    QueueKeys keys = QueueKeys.of(name);
+    Bytes key = keys.key(lease);
     Command.Txn txn =
         new Command.Txn(
             List.of(isCreated(key, 0)),
-            List.of(put(key, value, lease), length(name)),
+            List.of(put(key, value, lease), count(keys.prefix(), keys.end())),
             List.of(withoutValue(key)));
     write(
         txn,
@@ -159,23 +168,10 @@ final class LockQueue {
         key, Bytes.EMPTY, 0, 0, SortOrder.NONE, SortTarget.KEY, false, true, false, 0, 0, 0, 0);
   }
 
-  /// Counts the clients in logarithmic time.
-  private static KvOperation.Range length(Bytes name) {
-    QueueKeys keys = QueueKeys.of(name);
+  /// Takes logarithmic time.
+  private static KvOperation.Range count(Bytes key, Bytes end) {
     return new KvOperation.Range(
-        keys.prefix(),
-        keys.end(),
-        0,
-        0,
-        SortOrder.NONE,
-        SortTarget.KEY,
-        false,
-        false,
-        true,
-        0,
-        0,
-        0,
-        0);
+        key, end, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, true, 0, 0, 0, 0);
   }
 
   /// A call that waits for the first place in the queue.
@@ -367,23 +363,90 @@ final class LockQueue {
   }
 
   private void read(KvOperation.Range request, OpenCall reply, Consumer<KvResponse.Range> done) {
-    LongRead read = keyspace.views().newRead(reply::isAbandoned);
-    OpenCall call = read.endingWith(reply);
-    Runnable search =
-        () -> {
-          KvResponse.Range found = ((KvResponse.Range) read.view().range(request)).inMemory();
-          read.end();
-          done.accept(found);
-        };
-    keyspace
-        .requests()
-        .read(
-            ReadOptions.NONE,
-            request,
-            false,
-            read::begin,
-            call,
-            _ -> workers.read(request, read::view, call, search));
+    new Search(request, reply, done, SEARCH_BACKOFF).begin();
+  }
+
+  /// One attempt to read a range of the queue. If the workers have no room for it, another one
+  /// follows, so that a burst of reads costs no client its place.
+  private final class Search implements OpenCall {
+    private final KvOperation.Range request;
+    private final OpenCall client;
+    private final Consumer<KvResponse.Range> done;
+    private final Backoff backoff;
+    private final LongRead read;
+
+    Search(
+        KvOperation.Range request,
+        OpenCall client,
+        Consumer<KvResponse.Range> done,
+        Backoff backoff) {
+      this.request = request;
+      this.client = client;
+      this.done = done;
+      this.backoff = backoff;
+      this.read = keyspace.views().newRead(client::isAbandoned);
+    }
+
+    void begin() {
+      keyspace
+          .requests()
+          .read(
+              ReadOptions.NONE,
+              request,
+              false,
+              this::answerAtOnce,
+              read.endingWith(client),
+              found ->
+                  found.ifPresentOrElse(
+                      done, () -> workers.read(request, read::view, this, this::answerFromView)));
+    }
+
+    /// Without an answer, the search holds a view of the store.
+    private Optional<KvResponse.Range> answerAtOnce(KvStore store) {
+      long length =
+          ((KvResponse.Range) store.range(count(request.key(), request.rangeEnd()))).count();
+      if (length <= SHORT_LENGTH_MAX
+          && store.range(request) instanceof KvResponse.Range found
+          && found.isInMemory()) {
+        return Optional.of(found);
+      }
+      read.begin(store);
+      return Optional.empty();
+    }
+
+    private void answerFromView() {
+      KvResponse.Range found = ((KvResponse.Range) read.view().range(request)).inMemory();
+      read.end();
+      done.accept(found);
+    }
+
+    @Override
+    public void fail(Status status) {
+      read.end();
+      if (Errors.isLackOfRoom(status)) {
+        scheduler.schedule(
+            backoff.pause(scheduler::random),
+            new Search(request, client, done, backoff.doubled())::begin);
+      } else {
+        client.fail(status);
+      }
+    }
+
+    @Override
+    public Object client() {
+      return client.client();
+    }
+
+    @Override
+    public void drop() {
+      read.end();
+      client.drop();
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return client.isAbandoned();
+    }
   }
 
   /// Reads the client with the first place.

@@ -9,6 +9,7 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.server.watch.ChangeFeed;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The errors that clients receive. Those of etcd have its exact code and text, because clients
 /// compare both. Others begin with `quorate:`.
@@ -240,5 +241,11 @@ public final class Errors {
   /// An error of etcd, with its exact code and text.
   public static Status etcd(Code code, String text) {
     return Status.fromCode(code).withDescription(text);
+  }
+
+  /// Whether a read has failed because its queue or the memory for views was full.
+  public static boolean isLackOfRoom(Status status) {
+    return Stream.of(OVERLOADED, READ_ENDED)
+        .anyMatch(each -> Objects.equals(each.getDescription(), status.getDescription()));
   }
 }

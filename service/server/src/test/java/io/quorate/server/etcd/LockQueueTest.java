@@ -14,6 +14,7 @@ import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.FeatureSupport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LoneNode;
+import io.quorate.server.rpc.ClientTask;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.WorkerThreads;
 import io.quorate.server.watch.WatchDispatcher;
@@ -188,19 +189,25 @@ class LockQueueTest {
   }
 
   @Test
-  void a_waiter_searches_the_queue_on_a_worker_and_a_free_lock_needs_no_search() throws Exception {
+  void a_long_queue_is_searched_by_a_worker_and_again_if_the_workers_have_no_room()
+      throws Exception {
     BlockingQueue<Runnable> searches = new LinkedBlockingQueue<>();
     Server own = new Server(threads, searches::add);
     assertThat(enter(own, HOLDER).token()).isPositive();
+    for (long other = 100; other < 200; other++) {
+      execute(new Command.Put(key(other), Bytes.EMPTY));
+    }
     assertThat(searches).isEmpty();
 
     Call waiting = enter(own, CLIENT);
-    assertThat(searches.poll(20, TimeUnit.SECONDS)).isNotNull().satisfies(Runnable::run);
-    unlock(HOLDER);
-    while (!waiting.acquired.isDone()) {
-      searches.poll(20, TimeUnit.SECONDS).run();
-    }
+    ((ClientTask) searches.poll(20, TimeUnit.SECONDS)).refuse(Outcome.Reason.OVERLOADED);
+    searches.poll(20, TimeUnit.SECONDS).run();
+    assertThat(isInQueue(CLIENT)).isTrue();
+
+    // The holder's key and the others begin alike. The queue is short afterwards.
+    execute(new Command.DeleteRange(key(HOLDER), key(CLIENT), false));
     assertThat(waiting.token()).isPositive();
+    assertThat(searches).isEmpty();
   }
 
   @Test
