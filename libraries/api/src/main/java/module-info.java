@@ -2,8 +2,9 @@
 /// services, and the classes generated from them.
 ///
 /// Names of services and methods, field numbers, types, enum numbers and the field names in JSON
-/// are the same as in etcd. Names of files and Java packages are not. The packages `keyspace`,
-/// `observation`, `replica`, `session` and `transaction` contain Quorate's own services.
+/// are the same as in etcd. Names of files and Java packages are not. The packages `finding`,
+/// `keyspace`, `observation`, `replica`, `session` and `transaction` contain Quorate's own
+/// services.
 @org.jspecify.annotations.NullMarked
 module io.quorate.api {
   requires static transitive org.jspecify;
@@ -18,6 +19,7 @@ module io.quorate.api {
   exports io.quorate.api.auth;
   exports io.quorate.api.election;
   exports io.quorate.api.etcd;
+  exports io.quorate.api.finding;
   exports io.quorate.api.health;
   exports io.quorate.api.keyspace;
   exports io.quorate.api.lock;

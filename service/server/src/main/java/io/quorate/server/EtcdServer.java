@@ -31,6 +31,7 @@ import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.guard.Alarms;
+import io.quorate.server.health.FindingMetrics;
 import io.quorate.server.http.DebugPage;
 import io.quorate.server.http.HealthPages;
 import io.quorate.server.http.HealthSource;
@@ -38,6 +39,7 @@ import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
 import io.quorate.server.keyspace.Keyspace;
+import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.metrics.CallCounts;
 import io.quorate.server.metrics.DelayMetrics;
 import io.quorate.server.metrics.MetricSource;
@@ -151,6 +153,8 @@ public final class EtcdServer implements AutoCloseable {
             accounts,
             StoreOptions.ofProcess(),
             logWriters);
+    ServerMachine machine = new ServerMachine(options, handle, files, tls.all());
+    core.watch(machine);
     this.inquiry =
         new MemberInquiry(
             new InquiryClient(handle.loop(), tls.peers(), options.timing().electionTimeout()),
@@ -181,7 +185,7 @@ public final class EtcdServer implements AutoCloseable {
     LegacyCoordinatorLog.migrate(options.dataFolder(), live);
     core.start();
     HistoryReplacement.startIfDue(handle, core, options.dataFolder(), options.bump().count());
-    this.alarms = core.alarms(this::shortages);
+    this.alarms = core.alarms(machine::shortages);
     this.ports =
         new ServerPorts(
             options,
@@ -490,10 +494,16 @@ public final class EtcdServer implements AutoCloseable {
             new HealthSource(
                 core::knowsLeader,
                 core.membership()::isLearner,
-                core.keyspaces()::missingVotes,
-                core.keyspaces()::missingData,
+                core.keyspaces().readiness()::missingVotes,
+                core.keyspaces().readiness()::missingData,
                 alarms::names,
-                keyspace.requests()::probe));
+                () ->
+                    core.hasTenants()
+                        ? alarms.hasCorruptClusterState()
+                        : alarms.names().contains("CORRUPT"),
+                keyspace.requests()::probe,
+                (consistency, failure) ->
+                    KeyspaceRequests.probe(core.cluster(), consistency, failure)));
     List<MetricSource> sources = new ArrayList<>(more);
     sources.addAll(core.metrics());
     sources.add(new StorageMetrics(node.handle(), node::diskBytes));
@@ -503,20 +513,10 @@ public final class EtcdServer implements AutoCloseable {
     sources.add(health);
     sources.add(new ProcessMetrics());
     List<Page> pages = new ArrayList<>(health.pages());
-    pages.add(new MetricsPage(sources, workers.monitoring()).page());
+    pages.add(
+        new MetricsPage(sources, () -> FindingMetrics.collect(core.health()), workers.monitoring())
+            .page());
     return pages;
-  }
-
-  private List<String> shortages() {
-    List<String> shortages = new ArrayList<>();
-    if (node.handle().logIsFull()) {
-      // A store that cannot open a file acts as on a full disk.
-      files.shortage().ifPresent(shortages::add);
-      shortages.add(
-          "the disk with %s is full; delete keys and compact, or free other space on it"
-              .formatted(options.walFolder().orElse(options.dataFolder())));
-    }
-    return shortages;
   }
 
   // ---- members

@@ -52,6 +52,10 @@ import io.quorate.server.forward.ReplicaHint;
 import io.quorate.server.guard.AccessGuard;
 import io.quorate.server.guard.Alarms;
 import io.quorate.server.guard.RemoteLeaseCheck;
+import io.quorate.server.health.FindingService;
+import io.quorate.server.health.HealthChecks;
+import io.quorate.server.health.LocalHealth;
+import io.quorate.server.health.Machine;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.KeyspaceSet;
@@ -75,10 +79,10 @@ import io.quorate.server.placement.ReplicaReporter;
 import io.quorate.server.port.GrpcTransport;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.server.quorate.BindingService;
-import io.quorate.server.quorate.ForcedRemovalService;
 import io.quorate.server.quorate.KeyspaceService;
 import io.quorate.server.quorate.NodeEventService;
 import io.quorate.server.quorate.PlacementService;
+import io.quorate.server.quorate.RemovalService;
 import io.quorate.server.quorate.ReplicaService;
 import io.quorate.server.quorate.ReplicaSettings;
 import io.quorate.server.quorate.RestoreService;
@@ -141,6 +145,8 @@ public final class ServerCore {
   private final Membership membership;
   private final ZonePublisher zone;
   private final MemberPoll poll;
+  private final LocalHealth localHealth;
+  private final HealthChecks health;
   private final LeaderBalancer leaders;
   private final PlacementRounds planning;
   private final AuthStore users;
@@ -235,6 +241,9 @@ public final class ServerCore {
             memberCalls,
             options.timing().electionTimeout(),
             !options.addresses().listenKeyspaces().isEmpty());
+    this.localHealth =
+        new LocalHealth(
+            keyspaces, node::now, options.timing().electionTimeout(), this::transactionsInDoubt);
     this.poll =
         new MemberPoll(
             state,
@@ -245,7 +254,9 @@ public final class ServerCore {
                 visits::layoutVersion,
                 this::acceptsReplicas,
                 leaders,
-                scheduler.random(Long.MAX_VALUE)));
+                scheduler.random(Long.MAX_VALUE)),
+            localHealth::encode);
+    this.health = new HealthChecks(state, cluster, node, memberCalls, poll, names);
     List.of(removedReplicas, new MoveDriver(node, state, cluster), leaders, admission, leaderless)
         .forEach(visits::add);
     this.planning =
@@ -311,7 +322,7 @@ public final class ServerCore {
     keyspace.size().confirmRefusals();
     alarmRaiser.reconcile(keyspace.problems());
     membership.reconcile();
-    planning.reconcile();
+    planning.reconcile(node.clusterVersion());
     leaders.reconcile(node.now(), ClusterState.supportsPlacement(node.clusterVersion()));
     if (state.catalogue() != seenCatalogue) {
       seenCatalogue = state.catalogue();
@@ -338,6 +349,10 @@ public final class ServerCore {
 
   private void chooseFounders(int replicas, Consumer<Collection<NodeId>> reply) {
     poll.ask(report -> reply.accept(report.founders(state, replicas)));
+  }
+
+  private int transactionsInDoubt() {
+    return recovery.inDoubtCount();
   }
 
   private boolean acceptsReplicas() {
@@ -460,8 +475,9 @@ public final class ServerCore {
     methods.addAll(new RestoreService(keyspaces, participants, state).methods());
     methods.addAll(
         new KeyspaceService(keyspaces, participants, state, poll, options.engine()).methods());
-    methods.addAll(new PlacementService(keyspaces, state, poll).methods());
-    methods.addAll(new ForcedRemovalService(keyspaces, state, membership.forced()).methods());
+    methods.addAll(new PlacementService(keyspaces, state, health).methods());
+    methods.addAll(new FindingService(health, workers.monitoring()).methods());
+    methods.addAll(new RemovalService(keyspaces, state, membership.forced()).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     methods.add(
@@ -517,6 +533,7 @@ public final class ServerCore {
             audit,
             users,
             this::hasKeyspace,
+            routes::isLocal,
             activity,
             forwarder,
             membership::isLearner,
@@ -601,6 +618,14 @@ public final class ServerCore {
     return entry == null ? RequestActivity.NO_GROUP : entry.group();
   }
 
+  void watch(Machine machine) {
+    localHealth.watch(machine);
+  }
+
+  HealthChecks health() {
+    return health;
+  }
+
   RequestActivity activity() {
     return activity;
   }
@@ -633,7 +658,7 @@ public final class ServerCore {
         text ->
             text.gauge(
                 "quorate_transactions_in_doubt",
-                recovery.inDoubtCount(),
+                transactionsInDoubt(),
                 "Transactions whose outcome this member has lost, and that wait for an operator."));
   }
 

@@ -8,10 +8,14 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -132,6 +136,26 @@ public final class Tls {
   /// @throws IOException if this node's certificate cannot be used
   public SSLSocketFactory sockets() throws IOException {
     return current().sockets();
+  }
+
+  /// The present certificates whose expiry would make handshakes fail, by their descriptions: the
+  /// own chains, and the last authority to expire. Earlier ones may remain after a rotation.
+  @API(status = INTERNAL)
+  public Map<String, X509Certificate> neededCertificates() {
+    TlsFiles files = current().files();
+    Map<String, X509Certificate> needed = new LinkedHashMap<>();
+    Stream.of(files.own(), files.dialing())
+        .flatMap(Optional::stream)
+        .flatMap(pair -> pair.chain().stream())
+        .forEach(own ->
+            needed.put(
+                "the certificate %s for %s".formatted(CertificateCheck.describe(own), side), own));
+    files.authorities().stream()
+        .max(Comparator.comparing(X509Certificate::getNotAfter))
+        .ifPresent(last ->
+            needed.put(
+                "the authority %s for %s".formatted(CertificateCheck.describe(last), side), last));
+    return needed;
   }
 
   private TlsContexts current() {

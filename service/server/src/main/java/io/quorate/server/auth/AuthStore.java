@@ -113,7 +113,17 @@ public final class AuthStore {
 
   /// Whether there has been no leader for so long that waiting for one is in vain.
   public boolean isCutOff() {
-    return cluster.status().engine().leader().isEmpty() && isIsolated();
+    return !hasLeader() && isIsolated();
+  }
+
+  /// Whether this server has ever received the cluster state.
+  public boolean hasState() {
+    return !state.members().isEmpty();
+  }
+
+  /// Whether this server knows a leader of the users.
+  public boolean hasLeader() {
+    return cluster.status().engine().leader().isPresent();
   }
 
   private boolean isIsolated() {

@@ -22,6 +22,7 @@ public final class Logins {
 
   private final Passwords passwords;
   private final Tokens tokens;
+  private final LocalTokens localTokens = new LocalTokens(System::nanoTime);
 
   /// @param workers hash and check passwords
   public Logins(int bcryptCost, Tokens tokens, Executor workers) {
@@ -43,7 +44,8 @@ public final class Logins {
   public Optional<Caller> caller(Credentials credentials, AuthState state) {
     return switch (credentials) {
       case Credentials.None() -> Optional.of(Caller.NOBODY);
-      case Credentials.Token(String text) -> tokens.verify(text, state);
+      case Credentials.Token(String text) ->
+          LocalTokens.isLocal(text) ? localTokens.verify(text, state) : tokens.verify(text, state);
       case Credentials.CommonName(String name) -> Optional.of(new Caller(name, state.revision()));
     };
   }
@@ -68,6 +70,20 @@ public final class Logins {
   /// A signature of a JSON web token can take a millisecond, so this should not run on an event
   /// loop.
   public CompletableFuture<String> login(String name, String password, AuthState state) {
+    return check(name, password, state).thenApply(user -> tokens.issue(name, user, state));
+  }
+
+  /// Whether a user may log in at a member without a leader.
+  public boolean allowsLocalLogin(String name, AuthState state) {
+    return !(tokens instanceof Tokens.None) && state.user(name).filter(User::isRoot).isPresent();
+  }
+
+  /// As [#login], for one of the [LocalTokens].
+  public CompletableFuture<String> loginLocally(String name, String password, AuthState state) {
+    return check(name, password, state).thenApply(user -> localTokens.issue(name, user));
+  }
+
+  private CompletableFuture<User> check(String name, String password, AuthState state) {
     if (state.needsSecret()) {
       return CompletableFuture.failedFuture(Errors.NO_TOKENS_YET.asRuntimeException());
     }
@@ -86,7 +102,7 @@ public final class Logins {
           if (!matches) {
             throw Errors.AUTH_FAILED.asRuntimeException();
           }
-          return tokens.issue(name, user, state);
+          return user;
         });
   }
 

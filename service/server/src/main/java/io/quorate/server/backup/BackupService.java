@@ -49,7 +49,11 @@ public final class BackupService {
         _ -> Repeat.ALWAYS,
         new Audit.Download<>(),
         List.of("maintenance/snapshot"),
-        Handler.with(Handler.streamAtReplica(this::begin), Trait.AT_LEARNERS, Trait.FIXED_STATE));
+        Handler.with(
+            Handler.streamAtReplica(this::begin),
+            Trait.AT_LEARNERS,
+            Trait.FIXED_STATE,
+            Trait.LOCAL_LOGIN));
   }
 
   private Requests<SnapshotRequest> begin(StreamCall<SnapshotRequest, SnapshotResponse> client) {

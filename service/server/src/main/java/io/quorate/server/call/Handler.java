@@ -18,6 +18,8 @@ public sealed interface Handler<Q, A> {
     /// A learner executes it, too, except for reads that need the leader.
     AT_LEARNERS,
 
+    /// It may be called after a login at a member without a leader.
+    LOCAL_LOGIN,
     /// It takes the options of [ReadMetadata].
     READ_OPTIONS,
 

@@ -41,7 +41,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
-  /// The format of snapshots that also have a timeline and the used revisions.
+  /// The format of snapshots that also have a timeline, the used revisions and removed members.
   private static final int VERSION_WITH_TIMELINE = 7;
 
   /// Where the log of a restored cluster begins.
@@ -54,6 +54,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
+  private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
   private volatile long timeline;
   private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
@@ -130,6 +131,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// All members, sorted by id. Empty until this replica has received them. Thread-safe.
   public List<Member> members() {
     return memberList.members();
+  }
+
+  /// None unless the state [#tracksRevisions], since earlier formats lack them. Thread-safe.
+  public RemovedMembers removedMembers() {
+    return removedMembers;
   }
 
   /// Returns the same instance until the members change.
@@ -251,9 +257,14 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     if (refusal.isPresent()) {
       return refusal.get();
     }
+    if (command instanceof MemberCommand.Remove remove && tracksRevisions()) {
+      removedMembers = removedMembers.afterRemoval(memberList.member(remove.id()));
+    }
     memberList = memberList.after(command, index);
     if (command instanceof MemberCommand.Remove remove) {
       placementSettings = placementSettings.withoutMember(new NodeId(remove.id()));
+    } else if (command instanceof MemberCommand.Publish publish) {
+      removedMembers = removedMembers.afterStart(memberList.member(publish.id()));
     }
     return new MemberAnswer.Members(memberList.members());
   }
@@ -393,6 +404,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     PlacementSettings settings = placementSettings;
     long presentTimeline = timeline;
     UsedRevisions used = usedRevisions;
+    RemovedMembers former = removedMembers;
     int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
@@ -423,6 +435,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       }
       if (format >= VERSION_WITH_TIMELINE) {
         used.writeTo(out.u64(presentTimeline));
+        MemberFormat.writeMembers(former.members(), out);
       }
       out.writeTo(stream);
     };
@@ -456,7 +469,10 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     boolean hasTimeline = format >= VERSION_WITH_TIMELINE;
     long loadedTimeline = hasTimeline ? in.u64() : 0;
     UsedRevisions loadedRevisions = hasTimeline ? UsedRevisions.read(in) : UsedRevisions.NONE;
+    RemovedMembers former =
+        hasTimeline ? new RemovedMembers(MemberFormat.readMembers(in)) : RemovedMembers.NONE;
     return () -> {
+      removedMembers = former;
       timeline = loadedTimeline;
       usedRevisions = loadedRevisions;
       memberList = loadedMembers;

@@ -31,6 +31,10 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
     return List.copyOf(byId.values());
   }
 
+  Member member(long id) {
+    return Optional.ofNullable(byId.get(id)).orElseThrow();
+  }
+
   /// The reason to refuse this command, or empty if it is allowed.
   Optional<Refusal> refusal(MemberCommand command) {
     return switch (command) {
@@ -149,7 +153,7 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
   }
 
   private MemberList with(long id, UnaryOperator<Member> how, long index) {
-    return with(how.apply(Optional.ofNullable(byId.get(id)).orElseThrow()), index);
+    return with(how.apply(member(id)), index);
   }
 
   private MemberList with(Member member, long index) {

@@ -42,6 +42,7 @@ import io.quorate.api.etcd.AuthUserRevokeRoleResponse;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.AuthenticateResponse;
 import io.quorate.api.etcd.ResponseHeader;
+import io.quorate.runtime.Outcome;
 import io.quorate.server.audit.AuditLine;
 import io.quorate.server.auth.Access;
 import io.quorate.server.auth.Access.General;
@@ -344,22 +345,56 @@ final class AuthService {
                     .build()));
   }
 
-  /// Clients that get the error for disabled users continue without a token.
+  /// Without a leader, `root` gets a local login. It does not wait for an election that is in vain.
   private void authenticate(AuthenticateRequest request, UnaryCall<?, AuthenticateResponse> reply) {
-    read(
-        reply,
-        state -> {
-          if (!state.enabled()) {
-            reply.fail(Errors.AUTH_NOT_ENABLED);
-            return;
+    if (users.isCutOff() && isDecidedLocally(request)) {
+      logIn(request, users.latest().state(), true, reply);
+      return;
+    }
+    users.refresh(outcome -> {
+      if (outcome instanceof Outcome.Refused<?>
+          && !users.hasLeader()
+          && isDecidedLocally(request)) {
+        logIn(request, users.latest().state(), true, reply);
+      } else {
+        reply.continueRead(outcome, latest -> logIn(request, latest.state(), false, reply));
+      }
+    });
+  }
+
+  /// A member that has never had a leader cannot tell whether users are enabled.
+  private boolean isDecidedLocally(AuthenticateRequest request) {
+    AuthState known = users.latest().state();
+    return known.enabled()
+        ? logins.allowsLocalLogin(request.getName(), known)
+        : users.hasState() && request.getName().equals(AuthState.ROOT);
+  }
+
+  /// Clients that get the error for disabled users continue without a token.
+  private void logIn(
+      AuthenticateRequest request,
+      AuthState state,
+      boolean isLocal,
+      UnaryCall<?, AuthenticateResponse> reply) {
+    if (!state.enabled()) {
+      reply.fail(Errors.AUTH_NOT_ENABLED);
+      return;
+    }
+    String name = request.getName();
+    Consumer<String> answer = token -> answerLogin(token, state.binding(name), reply);
+    // The password may be a new one, which another member accepts.
+    OpenCall undecided =
+        status ->
+            reply.fail(
+                Errors.isSame(status, Errors.AUTH_FAILED) ? Errors.LOCAL_LOGIN_FAILED : status);
+    reply.answerBy(
+        answers,
+        () -> {
+          if (isLocal) {
+            whenDone(logins.loginLocally(name, request.getPassword(), state), undecided, answer);
+          } else {
+            whenDone(logins.login(name, request.getPassword(), state), reply, answer);
           }
-          reply.answerBy(
-              answers,
-              () ->
-                  whenDone(
-                      logins.login(request.getName(), request.getPassword(), state),
-                      reply,
-                      token -> answerLogin(token, state.binding(request.getName()), reply)));
         });
   }
 

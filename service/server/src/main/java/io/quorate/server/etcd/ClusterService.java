@@ -63,7 +63,7 @@ final class ClusterService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of("cluster/member/list"),
-            Handler.atMember(this::list)),
+            Handler.with(Handler.atMember(this::list), Handler.Trait.LOCAL_LOGIN)),
         new ApiMethod<>(
             ClusterGrpc.getMemberAddMethod(),
             Reach.CLUSTER,

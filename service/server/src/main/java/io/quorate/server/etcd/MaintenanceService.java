@@ -98,7 +98,7 @@ final class MaintenanceService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of("maintenance/status"),
-            Handler.with(selector.atReplica(this::status), Trait.AT_LEARNERS)),
+            Handler.with(selector.atReplica(this::status), Trait.AT_LEARNERS, Trait.LOCAL_LOGIN)),
         new ApiMethod<>(
             MaintenanceGrpc.getHashMethod(),
             Reach.KEYSPACE,

@@ -3,6 +3,7 @@ package io.quorate.server.guard;
 import io.quorate.runtime.Consistency;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
+import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.call.CallScope;
 import io.quorate.server.cluster.AlarmCommand;
 import io.quorate.server.cluster.AlarmList;
@@ -95,6 +96,15 @@ public final class Alarms implements MetricSource {
         .flatMap(problem -> problem.diverged().stream())
         .forEach(node -> active.add(new Alarm(node.value(), AlarmList.Type.CORRUPT)));
     return active;
+  }
+
+  /// Whether this member's users and keyspaces differ from those of the others.
+  public boolean hasCorruptClusterState() {
+    ReplicaStatus status = cluster.status();
+    return status
+        .divergence()
+        .filter(seen -> seen.nodes().contains(status.engine().self()))
+        .isPresent();
   }
 
   private long self() {

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 /// - `/health`: whether this member can use the cluster. With `?serializable=true`, whether the
 ///   member itself works. An active alarm is a failure, unless it is excluded, as with
 ///   `?exclude=NOSPACE`.
-/// - `/livez`: fails if restarting the member may help.
-/// - `/readyz`: fails if clients should not connect to this member, or if another member must not
-///   be stopped, because this one does not do its part yet in each keyspace.
+/// - `/livez`: fails if restarting the member may help. It waits for no keyspace.
+/// - `/readyz`: fails if clients should not connect to this member, or while it catches up after
+///   its start. The trouble of a single tenant does not count.
 ///
 /// `/livez` and `/readyz` answer `ok`, and list their checks with `?verbose`. Each check also has a
 /// page of its own, such as `/livez/serializable_read`.
@@ -117,13 +117,13 @@ public final class HealthPages implements MetricSource {
   // ---- /livez and /readyz
 
   private NamedCheck reads(String page, String name, Consistency consistency) {
-    return new NamedCheck(page, name, failure -> source.reading().attempt(consistency, failure));
+    return new NamedCheck(
+        page, name, failure -> source.memberReading().attempt(consistency, failure));
   }
 
   private void checkCorruption(Consumer<Optional<String>> failure) {
     failure.accept(
-        Optional.of("alarm activated: CORRUPT")
-            .filter(_ -> source.alarms().get().contains("CORRUPT")));
+        Optional.of("alarm activated: CORRUPT").filter(_ -> source.isCorrupt().getAsBoolean()));
   }
 
   private void checkVote(Consumer<Optional<String>> failure) {
@@ -135,7 +135,7 @@ public final class HealthPages implements MetricSource {
 
   private void checkData(Consumer<Optional<String>> failure) {
     source
-        .reading()
+        .memberReading()
         .attempt(
             Consistency.LINEARIZABLE, reason -> failure.accept(reason.or(source.missingData())));
   }

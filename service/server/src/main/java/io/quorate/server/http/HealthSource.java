@@ -14,14 +14,18 @@ import java.util.function.Supplier;
 /// @param missingVotes where this server does not vote yet, although it is no learner
 /// @param missingData what this server still has to receive since its start
 /// @param alarms names of the active alarms as in etcd: `NOSPACE`, `CORRUPT`
-/// @param reading tests whether reads work
+/// @param isCorrupt whether wrong data should keep all clients away from this server
+/// @param reading tests whether reads of the keyspace work
+/// @param memberReading tests whether this server works, and waits for no keyspace
 public record HealthSource(
     BooleanSupplier knowsLeader,
     BooleanSupplier isLearner,
     Supplier<Optional<String>> missingVotes,
     Supplier<Optional<String>> missingData,
     Supplier<Set<String>> alarms,
-    TestRead reading) {
+    BooleanSupplier isCorrupt,
+    TestRead reading,
+    TestRead memberReading) {
   /// Executes a test read.
   @FunctionalInterface
   public interface TestRead {

@@ -6,7 +6,9 @@ import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.server.rpc.OpenCall;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,10 +17,16 @@ public final class MetricsPage {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
 
   private final List<MetricSource> sources;
+  private final Supplier<CompletableFuture<MetricSource>> ofCluster;
   private final Executor executor;
 
+  /// @param ofCluster asks other members, while no thread waits for them
   /// @param executor collects the metrics, which may take a while
-  public MetricsPage(List<MetricSource> sources, Executor executor) {
+  public MetricsPage(
+      List<MetricSource> sources,
+      Supplier<CompletableFuture<MetricSource>> ofCluster,
+      Executor executor) {
+    this.ofCluster = ofCluster;
     this.sources = List.copyOf(sources);
     this.executor = executor;
   }
@@ -27,10 +35,11 @@ public final class MetricsPage {
     return Page.get("/metrics", this::answer);
   }
 
-  private Response response() {
+  private Response response(MetricSource cluster) {
     try {
       MetricsText text = new MetricsText();
       sources.forEach(source -> source.writeTo(text));
+      cluster.writeTo(text);
       return Response.of(HttpResponseStatus.OK, MetricsText.CONTENT_TYPE, text.toString());
     } catch (RuntimeException | Error e) {
       LOG.error("cannot collect the metrics", e);
@@ -56,6 +65,9 @@ public final class MetricsPage {
             return reply.isClosed();
           }
         };
-    call.answerBy(executor, () -> reply.accept(response()));
+    var _ =
+        ofCluster
+            .get()
+            .thenAccept(cluster -> call.answerBy(executor, () -> reply.accept(response(cluster))));
   }
 }

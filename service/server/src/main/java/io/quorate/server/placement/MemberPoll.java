@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,12 @@ import org.slf4j.LoggerFactory;
 /// version 0.5. Thread-safe.
 ///
 /// The planner's request has the stamp of the report that it knows. If that still holds, the
-/// response is empty. Members of release 0.5 ignore the stamp.
+/// response is empty. A health check's request is one byte, and the report then includes the
+/// member's health. Members of release 0.5 ignore both.
 public final class MemberPoll {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPoll.class);
   private static final String METHOD = "placement.report";
+  private static final Bytes WITH_HEALTH = Bytes.wrap(new byte[] {1});
 
   /// How long a poll waits if a client waits for the poll.
   private static final Duration CLIENT_WAIT = Duration.ofSeconds(1);
@@ -44,18 +47,23 @@ public final class MemberPoll {
   /// The members whose last call has failed. Owned by the node's thread.
   private final Set<NodeId> silent = new HashSet<>();
 
+  /// @param health encodes the health of this member, on the node's thread
   public MemberPoll(
-      ClusterState state, MemberCalls calls, Scheduler scheduler, ReplicaReporter reporter) {
+      ClusterState state,
+      MemberCalls calls,
+      Scheduler scheduler,
+      ReplicaReporter reporter,
+      Supplier<Bytes> health) {
     this.state = state;
     this.calls = calls;
     this.scheduler = scheduler;
-    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter)));
+    calls.serve(METHOD, (_, request, respond) -> respond.accept(answer(request, reporter, health)));
   }
 
-  private Bytes answer(Bytes request, ReplicaReporter reporter) {
+  private Bytes answer(Bytes request, ReplicaReporter reporter, Supplier<Bytes> health) {
     long now = scheduler.nanoTime();
     return request.length() < Long.BYTES
-        ? reporter.report(now).encode()
+        ? reporter.report(now, request.equals(WITH_HEALTH) ? health.get() : Bytes.EMPTY).encode()
         : reporter
             .reportUnless(Decoder.of(request, IllegalArgumentException::new).u64(), now)
             .map(MemberReport::encode)
@@ -64,20 +72,27 @@ public final class MemberPoll {
 
   /// Replies within a second, on the node's thread.
   public void ask(Consumer<PlacementReport> reply) {
-    calls.execute(() -> new OpenPoll(null, reply).begin(CLIENT_WAIT));
+    calls.execute(
+        () -> new OpenPoll(null, reply).begin(state.memberIds(), Bytes.EMPTY, CLIENT_WAIT));
+  }
+
+  /// Asks for [the health][PlacementReport#healthOf] of members, too. Called on the node's thread.
+  public void askForHealth(
+      List<NodeId> members, Duration timeout, Consumer<PlacementReport> reply) {
+    new OpenPoll(null, reply).begin(members, WITH_HEALTH, timeout);
   }
 
   /// Polls for the planner.
   ///
   /// @param reply gets `known` itself if nothing has changed but sizes and rates
   void askForChanges(PlacementReport known, Duration timeout, Consumer<PlacementReport> reply) {
-    calls.execute(() -> new OpenPoll(known, reply).begin(timeout));
+    calls.execute(() -> new OpenPoll(known, reply).begin(state.memberIds(), Bytes.EMPTY, timeout));
   }
 
   private final class OpenPoll {
     private final @Nullable PlacementReport known;
     private final Consumer<PlacementReport> reply;
-    private final SortedSet<NodeId> awaited = new TreeSet<>(state.memberIds());
+    private final SortedSet<NodeId> awaited = new TreeSet<>();
     private final Map<NodeId, MemberReport> answers = new TreeMap<>();
 
     OpenPoll(@Nullable PlacementReport known, Consumer<PlacementReport> reply) {
@@ -85,21 +100,25 @@ public final class MemberPoll {
       this.reply = reply;
     }
 
-    void begin(Duration timeout) {
+    /// @param request unless a report is known
+    void begin(List<NodeId> members, Bytes request, Duration timeout) {
+      awaited.addAll(members);
       awaited.add(calls.self());
       silent.retainAll(awaited);
       for (NodeId member : List.copyOf(awaited)) {
-        calls.call(member, METHOD, requestTo(member), timeout, outcome -> receive(member, outcome));
+        calls.call(
+            member,
+            METHOD,
+            known == null ? request : stampOf(member, known),
+            timeout,
+            outcome -> receive(member, outcome));
         if (silent.contains(member)) {
           scheduler.schedule(timeout.dividedBy(SILENT_WAIT_DIVISOR), () -> stopAwaiting(member));
         }
       }
     }
 
-    private Bytes requestTo(NodeId member) {
-      if (known == null) {
-        return Bytes.EMPTY;
-      }
+    private static Bytes stampOf(NodeId member, PlacementReport known) {
       MemberReport earlier = known.answers().get(member);
       return new Encoder().u64(earlier == null ? MemberReport.NO_STAMP : earlier.stamp()).toBytes();
     }

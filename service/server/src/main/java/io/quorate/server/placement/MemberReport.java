@@ -15,16 +15,18 @@ import java.util.List;
 /// @param stamp changes with everything in the report but sizes and rates; [#NO_STAMP] up to
 ///   release 0.5
 /// @param announcedChecksum see [LeaderBalancer#announcedChecksum]
+/// @param health empty unless the poll has asked for it, and up to release 0.5
 record MemberReport(
     boolean acceptsReplicas,
     List<Replica> replicas,
     List<Long> heldGroups,
     long stamp,
-    int announcedChecksum) {
+    int announcedChecksum,
+    Bytes health) {
   static final long NO_STAMP = 0;
 
   MemberReport(boolean acceptsReplicas, List<Replica> replicas) {
-    this(acceptsReplicas, replicas, List.of(), NO_STAMP, 0);
+    this(acceptsReplicas, replicas, List.of(), NO_STAMP, 0, Bytes.EMPTY);
   }
 
   /// @param voters empty if the replica has not joined its group yet
@@ -49,7 +51,7 @@ record MemberReport(
       out.u64(replica.bytes).u64(replica.operationsPerSecond).u64(replica.fetchedBytes);
     }
     heldGroups.forEach(out.u32(heldGroups.size())::u64);
-    return out.u64(stamp).u32(announcedChecksum).toBytes();
+    return out.u64(stamp).u32(announcedChecksum).bytes(health).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) throws IOException {
@@ -73,8 +75,8 @@ record MemberReport(
       heldGroups.add(in.u64());
     }
     return in.atEnd()
-        ? new MemberReport(acceptsReplicas, replicas, heldGroups, NO_STAMP, 0)
-        : new MemberReport(acceptsReplicas, replicas, heldGroups, in.u64(), in.u32());
+        ? new MemberReport(acceptsReplicas, replicas, heldGroups, NO_STAMP, 0, Bytes.EMPTY)
+        : new MemberReport(acceptsReplicas, replicas, heldGroups, in.u64(), in.u32(), in.bytes());
   }
 
   private static List<NodeId> readVoters(Decoder<IOException> in) throws IOException {

@@ -67,6 +67,12 @@ public final class PlacementReport {
     return answers.containsKey(member);
   }
 
+  /// What a member has answered to [MemberPoll#askForHealth]; empty if it has not, or runs 0.5.
+  public Bytes healthOf(NodeId member) {
+    MemberReport answer = answers.get(member);
+    return answer == null ? Bytes.EMPTY : answer.health();
+  }
+
   Map<NodeId, MemberReport> answers() {
     return Collections.unmodifiableMap(answers);
   }

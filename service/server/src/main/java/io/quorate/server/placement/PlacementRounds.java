@@ -4,6 +4,7 @@ import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.event.EventNames;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterCommand;
@@ -29,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [Planner] while this server leads the group `cluster`, if the cluster uses placement. A
-/// round polls the members and submits at most one move. A new leader counts the silence of members
-/// from its first round, so it replaces no member early.
+/// Runs the [Planner] while this server leads the group `cluster`, if the cluster uses placement or
+/// has to choose its [OwnVoters]. A round polls the members and submits at most one move. A new
+/// leader counts the silence of members from its first round, so it replaces no member early.
 ///
 /// While the placement is at rest, a round only asks for changes, and plans nothing without one.
 /// Used on the node's thread.
 public final class PlacementRounds {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementRounds.class);
 
-  /// Of the cluster's own groups, if there is a default number of replicas.
-  private static final int OWN_VOTERS_MAX = 5;
+  /// A leader of release 0.5 would undo the choice of voters by zones.
+  private static final ClusterVersion VOTERS_BY_ZONES = new ClusterVersion(0, 6);
 
   /// After so many election timeouts of silence, moves to a member are cancelled.
   private static final int DOWN_TIMEOUTS = 10;
@@ -62,6 +63,7 @@ public final class PlacementRounds {
   private Catalogue seenCatalogue = Catalogue.EMPTY;
   private PlacementSettings seenSettings = PlacementSettings.DEFAULT;
   private boolean usesPlacement;
+  private int ownVoters = OwnVoters.ALL;
   private boolean isRoundOpen;
   private long nextRoundNanos;
   private @Nullable Rest rest;
@@ -86,7 +88,7 @@ public final class PlacementRounds {
 
   /// Begins a round after each change of the placements, and after each election timeout.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
-  public void reconcile() {
+  public void reconcile(ClusterVersion version) {
     long now = scheduler.nanoTime();
     if (seenCatalogue != state.catalogue() || seenSettings != state.placementSettings()) {
       seenCatalogue = state.catalogue();
@@ -95,7 +97,14 @@ public final class PlacementRounds {
       nextRoundNanos = now;
       rest = null;
     }
-    if (!usesPlacement || !cluster.status().engine().leads()) {
+    boolean leads = cluster.status().engine().leads();
+    if (leads) {
+      ownVoters =
+          version.isBefore(VOTERS_BY_ZONES)
+              ? OwnVoters.count(seenSettings, state.members())
+              : OwnVoters.countByZones(seenSettings, state.members());
+    }
+    if (!leads || (!usesPlacement && ownVoters == OwnVoters.ALL)) {
       silentSinceNanos.clear();
       deadlines.clear();
       rest = null;
@@ -121,7 +130,7 @@ public final class PlacementRounds {
     leaders.announce(report, state.memberIds());
     silentSinceNanos.keySet().removeIf(report::isUp);
     List<MemberState> members = report.members(state, this::livenessOfSilent);
-    Rest inputs = new Rest(report, members, ownGroups(members.size()));
+    Rest inputs = new Rest(report, members, ownGroups());
     if (inputs.equals(rest)) {
       isRoundOpen = false;
       return;
@@ -163,14 +172,12 @@ public final class PlacementRounds {
   }
 
   /// The voters of the cluster's own groups are planned like the replicas of one keyspace.
-  private GroupState ownGroups(int votingMembers) {
+  private GroupState ownGroups() {
     PlacementSettings settings = state.placementSettings();
-    boolean isLimited = settings.defaultReplicas() > 0 && votingMembers >= OWN_VOTERS_MAX;
     List<NodeId> voters = cluster.status().engine().configuration().voters();
     SortedSet<NodeId> chosen = settings.voters();
     boolean isMoving = !chosen.isEmpty() && !chosen.equals(new TreeSet<>(voters));
-    Placement placement =
-        new Placement(isLimited ? OWN_VOTERS_MAX : 0, chosen, new TreeSet<>(), isMoving, 0, 0);
+    Placement placement = new Placement(ownVoters, chosen, new TreeSet<>(), isMoving, 0, 0);
     return new GroupState(cluster.number(), placement, voters, 0);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.placement;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.HeldChange;
 import io.quorate.server.keyspace.Keyspace;
@@ -54,7 +55,9 @@ public final class ReplicaReporter {
   /// Answers the planner, which has the report with this stamp. Empty if that still holds.
   Optional<MemberReport> reportUnless(long knownStamp, long nowNanos) {
     leaders.confirmAnnouncement();
-    return currentStamp() == knownStamp ? Optional.empty() : Optional.of(report(nowNanos));
+    return currentStamp() == knownStamp
+        ? Optional.empty()
+        : Optional.of(report(nowNanos, Bytes.EMPTY));
   }
 
   private long currentStamp() {
@@ -68,7 +71,7 @@ public final class ReplicaReporter {
     return stamp;
   }
 
-  MemberReport report(long nowNanos) {
+  MemberReport report(long nowNanos, Bytes health) {
     Map<Long, Rate> earlier = rates;
     rates = new HashMap<>();
     List<MemberReport.Replica> replicas = new ArrayList<>();
@@ -104,6 +107,7 @@ public final class ReplicaReporter {
         replicas,
         held,
         currentStamp(),
-        leaders.announcedChecksum());
+        leaders.announcedChecksum(),
+        health);
   }
 }

@@ -12,18 +12,18 @@ import io.quorate.server.flags.ServerUrl;
 import io.quorate.server.flags.ZooKeeperOptions;
 import io.quorate.server.flags.ZooKeeperTls;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The TLS configuration of a server, with all files loaded and checked.
 ///
-/// @param clients provides the context for the next connection of a client; absent if none of the
-///   addresses for clients and monitoring uses TLS
-/// @param zooKeeper the same for ZooKeeper's clients, if their port has its own key stores
-public record ServerTls(
-    Optional<Supplier<SslContext>> clients, Optional<Supplier<SslContext>> zooKeeper, Tls peers) {
+/// @param ofClients absent if none of the addresses for clients and monitoring uses TLS
+/// @param ofZooKeeper absent unless the port for ZooKeeper's clients has its own key stores
+public record ServerTls(Optional<Tls> ofClients, Optional<Tls> ofZooKeeper, Tls peers) {
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
   /// Loads the certificates, and creates the self-signed ones that the flags demand.
@@ -34,7 +34,7 @@ public record ServerTls(
     return new ServerTls(
         options.addresses().listenAll().anyMatch(ServerUrl::tls)
                 || options.zooKeeper().filter(ZooKeeperOptions::sharesCertificate).isPresent()
-            ? Optional.of(clients(security.clients())::acceptor)
+            ? Optional.of(clients(security.clients()))
             : Optional.empty(),
         options
             .zooKeeper()
@@ -45,11 +45,25 @@ public record ServerTls(
             : load("peers", security.peers(), security.peers().tls()));
   }
 
-  private static Supplier<SslContext> zooKeeper(ZooKeeperTls own, Security.Side clients) {
+  /// Provides the context for the next connection of a client.
+  public Optional<Supplier<SslContext>> clients() {
+    return ofClients.map(tls -> tls::acceptor);
+  }
+
+  /// The same for ZooKeeper's clients.
+  public Optional<Supplier<SslContext>> zooKeeper() {
+    return ofZooKeeper.map(tls -> tls::acceptor);
+  }
+
+  public List<Tls> all() {
+    return Stream.of(ofClients, ofZooKeeper, Optional.of(peers)).flatMap(Optional::stream).toList();
+  }
+
+  private static Tls zooKeeper(ZooKeeperTls own, Security.Side clients) {
     try {
       Tls tls = Tls.load("ZooKeeper's clients", own.appliedTo(clients.tls()), own.stores());
       LOG.info("TLS for ZooKeeper's clients: {}", tls);
-      return tls::acceptor;
+      return tls;
     } catch (TlsFileException e) {
       throw new FlagException("cannot use the key stores of --zookeeper-config: " + e.getMessage());
     }

@@ -26,18 +26,16 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.cluster.PlacementSettings;
-import io.quorate.server.keyspace.Keyspace;
-import io.quorate.server.keyspace.Keyspaces;
+import io.quorate.server.health.ClusterView;
+import io.quorate.server.health.GroupView;
+import io.quorate.server.health.HealthChecks;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
-import io.quorate.server.placement.MemberPoll;
-import io.quorate.server.placement.PlacementReport;
 import io.quorate.server.rpc.Reply;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// The calls of Quorate's `Keyspaces` service that show and configure the placement of replicas.
 public final class PlacementService {
@@ -45,12 +43,12 @@ public final class PlacementService {
 
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
-  private final MemberPoll poll;
+  private final HealthChecks health;
 
-  public PlacementService(HostedKeyspaces keyspaces, ClusterState state, MemberPoll poll) {
+  public PlacementService(HostedKeyspaces keyspaces, ClusterState state, HealthChecks health) {
     this.keyspaces = keyspaces;
     this.state = state;
-    this.poll = poll;
+    this.health = health;
   }
 
   public List<ApiMethod<?, ?>> methods() {
@@ -75,7 +73,7 @@ public final class PlacementService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of(),
-            Handler.with(Handler.atMember(this::show), Trait.AT_LEARNERS)));
+            Handler.with(Handler.atMember(this::show), Trait.AT_LEARNERS, Trait.LOCAL_LOGIN)));
   }
 
   private void show(PlacementRequest request, UnaryCall<?, PlacementResponse> reply) {
@@ -90,15 +88,15 @@ public final class PlacementService {
       return;
     }
     String name = reply.scope().isConfined() ? reply.scope().keyspace() : request.getKeyspace();
-    poll.ask(report -> {
+    health.check(view -> {
       PlacementResponse.Builder response =
           PlacementResponse.newBuilder().setPolicy(message(state.placementSettings()));
-      state.members().forEach(member -> response.addMembers(memberMessage(member, report)));
-      Stream.concat(
-              keyspaces.find(Keyspaces.DEFAULT).map(Keyspace::entry).stream(),
-              state.catalogue().entries().stream())
-          .filter(entry -> name.isEmpty() || entry.name().equals(name))
-          .forEach(entry -> response.addKeyspaces(keyspaceMessage(entry, report)));
+      state.members().forEach(member -> response.addMembers(memberMessage(member, view)));
+      for (GroupView group : view.groups()) {
+        if (group.keyspace().filter(each -> name.isEmpty() || each.equals(name)).isPresent()) {
+          response.addKeyspaces(keyspaceMessage(group));
+        }
+      }
       if (response.getKeyspacesCount() == 0) {
         reply.fail(KeyspaceSelector.unknown(name));
       } else {
@@ -107,7 +105,7 @@ public final class PlacementService {
     });
   }
 
-  private MemberPlacement memberMessage(Member member, PlacementReport report) {
+  private MemberPlacement memberMessage(Member member, ClusterView view) {
     NodeId id = new NodeId(member.id());
     return MemberPlacement.newBuilder()
         .setId(member.id())
@@ -115,43 +113,29 @@ public final class PlacementService {
         .setZone(state.placementSettings().zoneOf(id))
         .addAllClientUrls(member.clientUrls())
         .setDraining(state.placementSettings().draining().contains(id))
-        .setUp(report.isUp(id))
+        .setUp(view.answers(id))
         .build();
   }
 
-  private KeyspacePlacement keyspaceMessage(KeyspaceEntry entry, PlacementReport report) {
-    Placement placement = entry.placement();
-    List<NodeId> voters = report.voters(entry.group());
-    Collection<NodeId> wanted = wantedVoters(entry);
-    long votersUp = voters.stream().filter(report::isUp).count();
-    NodeId leader = report.leaders().get(entry.group());
+  private KeyspacePlacement keyspaceMessage(GroupView group) {
+    Placement placement = group.placement();
     return KeyspacePlacement.newBuilder()
-        .setName(entry.name())
-        .setGroup(entry.group())
+        .setName(group.keyspace().orElseThrow())
+        .setGroup(group.number())
         .setWantedReplicas(placement.replicas())
         .addAllReplicas(ids(state.memberIds(), placement::isHeldBy))
-        .setLeader(leader == null ? 0 : leader.value())
+        .setLeader(group.leader().map(NodeId::value).orElse(0L))
         .setMoving(placement.isMoving())
-        .addAllJoining(ids(wanted, id -> placement.isMoving() && !voters.contains(id)))
+        .addAllJoining(
+            ids(
+                group.wantedVoters(),
+                id -> placement.isMoving() && !group.configuration().voters().contains(id)))
         .addAllLeaving(ids(state.memberIds(), id -> placement.leaving().contains(id)))
-        .setUnderReplicated(
-            votersUp < (placement.replicas() > 0 ? placement.replicas() : wanted.size()))
-        .setRestoring(entry.isRestoring())
-        .setHeld(placement.isMoving() && report.isHeld(entry.group()))
-        .setLostMajority(votersUp <= voters.size() / 2)
+        .setUnderReplicated(group.isUnderReplicated())
+        .setRestoring(group.isRestoring())
+        .setHeld(group.isHeld())
+        .setLostMajority(!group.hasMajority())
         .build();
-  }
-
-  private Collection<NodeId> wantedVoters(KeyspaceEntry entry) {
-    if (state.limitsVotersOf(entry.group())) {
-      return state.placementSettings().voters();
-    }
-    return entry.placement().isEverywhere()
-        ? state.members().stream()
-            .filter(member -> !member.learner())
-            .map(member -> new NodeId(member.id()))
-            .toList()
-        : entry.placement().members();
   }
 
   private static List<Long> ids(Collection<NodeId> members, Predicate<NodeId> filter) {

@@ -77,7 +77,10 @@ public final class ReplicaService {
             _ -> Repeat.ALWAYS,
             Audit.never(),
             List.of(),
-            Handler.with(selector.atReplica(of, ReplicaService::describe), Trait.AT_LEARNERS)));
+            Handler.with(
+                selector.atReplica(of, ReplicaService::describe),
+                Trait.AT_LEARNERS,
+                Trait.LOCAL_LOGIN)));
   }
 
   private void describe(DescribeRequest request, UnaryCall<?, DescribeResponse> reply) {

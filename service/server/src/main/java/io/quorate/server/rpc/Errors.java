@@ -47,6 +47,9 @@ public final class Errors {
       etcd(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled");
   public static final Status AUTH_FAILED =
       etcd(Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password");
+  public static final Status LOCAL_LOGIN_FAILED =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: this member has no leader, and has stored another password for this user; ask another member, or use the earlier password");
   public static final Status USER_NAME_EMPTY =
       etcd(Code.INVALID_ARGUMENT, "etcdserver: user name is empty");
   public static final Status ROLE_NAME_EMPTY =
@@ -247,5 +250,10 @@ public final class Errors {
   public static boolean isLackOfRoom(Status status) {
     return Stream.of(OVERLOADED, READ_ENDED)
         .anyMatch(each -> Objects.equals(each.getDescription(), status.getDescription()));
+  }
+
+  /// Whether two statuses are the same error, whatever their causes.
+  public static boolean isSame(Status one, Status other) {
+    return Objects.equals(one.getDescription(), other.getDescription());
   }
 }

@@ -2,12 +2,14 @@ package io.quorate.server.steps;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import io.quorate.api.etcd.AuthenticateResponse;
 import io.quorate.grpc.ClientAddress;
 import io.quorate.server.audit.AdministrationFields;
 import io.quorate.server.audit.AuditLine;
 import io.quorate.server.audit.AuditLine.Result;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.auth.Authorization;
+import io.quorate.server.auth.LocalTokens;
 import io.quorate.server.call.Audit;
 import io.quorate.server.call.Call;
 import io.quorate.server.call.CallListener;
@@ -70,12 +72,10 @@ final class CallAudit {
       case UNAVAILABLE, UNKNOWN, INTERNAL, ABORTED, CANCELLED, DEADLINE_EXCEEDED, DATA_LOSS ->
           Result.UNKNOWN;
       default ->
-          isSame(status, Errors.WRITTEN_BUT_ANSWER_TOO_LARGE) ? Result.UNKNOWN : Result.FAILURE;
+          Errors.isSame(status, Errors.WRITTEN_BUT_ANSWER_TOO_LARGE)
+              ? Result.UNKNOWN
+              : Result.FAILURE;
     };
-  }
-
-  private static boolean isSame(Status one, Status other) {
-    return Objects.equals(one.getDescription(), other.getDescription());
   }
 
   /// Writes the lines of a call once, before its client learns of its end. A cancellation counts as
@@ -121,7 +121,7 @@ final class CallAudit {
         topic = changes.topic();
         lines = endChange(changes, status, response);
       } else {
-        lines = endLogin(status);
+        lines = endLogin(status, response);
       }
       if (lines.isPresent() && log.records(topic)) {
         int responseBytes =
@@ -130,15 +130,23 @@ final class CallAudit {
       }
     }
 
-    private Optional<Stream<AuditLine>> endLogin(Status status) {
+    private Optional<Stream<AuditLine>> endLogin(Status status, @Nullable A response) {
+      if (response instanceof AuthenticateResponse login && LocalTokens.isLocal(login.getToken())) {
+        AuditLine line = line(localLogin(), Result.SUCCESS, status);
+        line.log(
+            LOG.atWarn(),
+            "a user has logged in without a leader, by the users that this member has stored");
+        return Optional.of(Stream.of(line));
+      }
       if (status.isOk()) {
         return Optional.of(Stream.of(line(new AuditLine(), Result.SUCCESS, status)));
       }
-      if (isSame(status, Errors.AUTH_FAILED)) {
+      if (Errors.isSame(status, Errors.AUTH_FAILED)
+          || Errors.isSame(status, Errors.LOCAL_LOGIN_FAILED)) {
         log.countFailedLogin();
       }
       // Clients with a password try it even if users are disabled.
-      if (isSame(status, Errors.AUTH_NOT_ENABLED) || !log.admitsAttempt(ip, operation)) {
+      if (Errors.isSame(status, Errors.AUTH_NOT_ENABLED) || !log.admitsAttempt(ip, operation)) {
         return Optional.empty();
       }
       AuditLine line = line(new AuditLine(), Result.FAILURE, status);
@@ -204,6 +212,16 @@ final class CallAudit {
       log.note(line);
       return line;
     }
+  }
+
+  /// Notes that a read begins with the token of a local login.
+  void noteLocalRead(Call<?, ?> call) {
+    AuditLine subject = localLogin().withAll(AdministrationFields.keyspace(call.keyspace()));
+    log.note(line(call, call.head().identity().user(), subject, Result.SUCCESS, Status.OK));
+  }
+
+  private static AuditLine localLogin() {
+    return new AuditLine().with("local_login", true);
   }
 
   /// Such as `Auth.UserAdd`.

@@ -37,6 +37,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
       AuditLog audit,
       AuthStore users,
       Predicate<String> hasKeyspace,
+      Predicate<String> hasReplica,
       RequestActivity activity,
       Forwarder forwarder,
       BooleanSupplier isLearner,
@@ -47,10 +48,12 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
 
   public static CallSteps of(Parts parts) {
     Step route = parts.forwarder::route;
+    CallAudit audit = new CallAudit(parts.audit, parts.users::latest);
     List<Step> all =
         List.of(
             requireLeader(parts.knowsLeader, parts.knewLeader),
-            new CallAudit(parts.audit, parts.users::latest)::listen,
+            audit::listen,
+            new LocalLoginGuard(parts.users, parts.hasReplica, audit)::check,
             new Boundary(parts.users, parts.hasKeyspace)::check,
             RecordedCall.step(parts.activity),
             route,

@@ -85,7 +85,14 @@ public record TenantPages(
   private PageRouter pages(Set<String> alarms, HealthSource.TestRead read) {
     HealthSource source =
         new HealthSource(
-            () -> true, isLearner, Optional::empty, Optional::empty, () -> alarms, read);
+            () -> true,
+            isLearner,
+            Optional::empty,
+            Optional::empty,
+            () -> alarms,
+            () -> alarms.contains("CORRUPT"),
+            read,
+            read);
     return new PageRouter(new HealthPages(source).pages());
   }
 }

@@ -60,9 +60,11 @@ public final class UsageCall implements Requests<UsageRequest>, OpenCall {
         _ -> Repeat.ALWAYS,
         Audit.never(),
         List.of(),
-        Handler.streamAtReplica(call ->
-            selector.stream(
-                call, keyspace -> new UsageCall(keyspace, longReads, call, call.client()))));
+        Handler.with(
+            Handler.streamAtReplica(call ->
+                selector.stream(
+                    call, keyspace -> new UsageCall(keyspace, longReads, call, call.client()))),
+            Handler.Trait.LOCAL_LOGIN));
   }
 
   /// There is only one request. Without a leader, it measures what this replica has.

@@ -16,6 +16,7 @@ class HealthPagesTest {
   private boolean learner;
   private Optional<String> missingVotes = Optional.empty();
   private Optional<String> missingData = Optional.empty();
+  private Optional<String> keyspaceFailure = Optional.empty();
   private boolean hasLeader = true;
 
   private final PageRouter pages =
@@ -27,6 +28,8 @@ class HealthPagesTest {
                       () -> missingVotes,
                       () -> missingData,
                       Set::of,
+                      () -> false,
+                      (_, failure) -> failure.accept(keyspaceFailure),
                       (_, failure) -> failure.accept(Optional.empty())))
               .pages());
 
@@ -81,5 +84,13 @@ class HealthPagesTest {
         .contains("[-]linearizable_read failed: no data of keyspace orders");
     assertThat(get("/livez").status().code()).isEqualTo(200);
     assertThat(get("/health").status().code()).isEqualTo(200);
+  }
+
+  @Test
+  void the_probes_of_a_member_do_not_read_a_keyspace() {
+    keyspaceFailure = Optional.of("a long command runs");
+    assertThat(get("/livez").status().code()).isEqualTo(200);
+    assertThat(get("/readyz").status().code()).isEqualTo(200);
+    assertThat(get("/health").status().code()).isEqualTo(503);
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// The paths that a server answers over HTTP.
 final class HttpSurface {
@@ -26,7 +27,7 @@ final class HttpSurface {
   static Listing list() {
     List<Page> pages = new ArrayList<>();
     pages.add(Page.constant("/version", ""));
-    pages.add(new MetricsPage(List.of(), Runnable::run).page());
+    pages.add(new MetricsPage(List.of(), CompletableFuture::new, Runnable::run).page());
     pages.addAll(new CommandPages(Map::of, Map::of, () -> "rw").pages());
     pages.add(new DebugPage(() -> Optional.<ReplicaStatus>empty().orElseThrow()).page());
     pages.addAll(
@@ -37,6 +38,8 @@ final class HttpSurface {
                     Optional::empty,
                     Optional::empty,
                     Set::of,
+                    () -> false,
+                    (_, _) -> {},
                     (_, _) -> {}))
             .pages());
     pages.addAll(

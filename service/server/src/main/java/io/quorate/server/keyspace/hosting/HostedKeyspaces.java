@@ -47,6 +47,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,8 +101,7 @@ public final class HostedKeyspaces implements Keyspaces {
   /// When a release that had to wait is tried again, in the node's time.
   private long releaseRetryAt = Long.MAX_VALUE;
 
-  /// It has once had everything of all groups.
-  private volatile boolean hasCaughtUp;
+  private final Readiness readiness;
 
   /// Hosts the default keyspace and the decision log.
   ///
@@ -135,6 +135,7 @@ public final class HostedKeyspaces implements Keyspaces {
     this.decisions = node.host(DECISIONS_GROUP, defaultEntry.founders(), new DecisionLogMachine());
     this.groups = groupsOf(hosted, _ -> true);
     this.groupsEverywhere = groups;
+    this.readiness = new Readiness(this, state, cluster, node::now);
   }
 
   @Override
@@ -221,9 +222,9 @@ public final class HostedKeyspaces implements Keyspaces {
     return GroupHealthSummary.of(groupHealth(), node.now(), lagTolerance);
   }
 
-  /// In the order of their numbers. No group depends on a replica that a move has not promoted yet
-  /// or has removed, so those are left out.
-  private List<GroupHealth> groupHealth() {
+  /// The replicas of this server, in the order of their numbers. No group depends on a replica that
+  /// a move has not promoted yet or has removed, so those are left out.
+  public List<GroupHealth> groupHealth() {
     List<GroupHealth> all = new ArrayList<>();
     all.add(new GroupHealth(CLUSTER_GROUP, Optional.empty(), cluster.status()));
     all.add(new GroupHealth(DECISIONS_GROUP, Optional.empty(), decisions.status()));
@@ -237,56 +238,14 @@ public final class HostedKeyspaces implements Keyspaces {
     return all;
   }
 
-  // ---- readiness
-
-  /// The groups in which this server does not vote yet, with advice for the operator. Empty if it
-  /// votes in all of them, or is a learner.
-  public Optional<String> missingVotes() {
-    NodeId self = cluster.status().engine().self();
-    boolean isLearner =
-        state.members().stream()
-            .anyMatch(member -> member.id() == self.value() && member.learner());
-    return isLearner
-        ? Optional.empty()
-        : GroupHealth.names(groupHealth(), this::lacksVote)
-            .map(groups ->
-                "this member does not vote yet in %s: stop no other member before it does"
-                    .formatted(groups));
+  public Readiness readiness() {
+    return readiness;
   }
 
-  private boolean lacksVote(GroupHealth health) {
-    return !health.votes() && !state.limitsVotersOf(health.group());
-  }
-
-  /// The groups of which this server has not received everything since it started, with advice for
-  /// the operator. Keyspaces that are created later have nothing that it could lack.
+  /// Whether this server hosts what its cluster state places on it.
   @SuppressWarnings("ReferenceEquality") // the same instance until it changes
-  public Optional<String> missingData() {
-    if (hasCaughtUp) {
-      return Optional.empty();
-    }
-    boolean followsCatalogue = state.catalogue() == seen;
-    Optional<String> missing =
-        GroupHealth.names(
-            groupHealth(),
-            health ->
-                !health.hasCaughtUp() || (health.group() == CLUSTER_GROUP && !followsCatalogue));
-    hasCaughtUp = missing.isEmpty();
-    return missing.map(groups ->
-        "this member still receives %s: stop no other member before it is complete"
-            .formatted(groups));
-  }
-
-  /// Logs in which groups this server does not do its part yet, whenever that changes, until it
-  /// does its part in all of them.
-  private void reportReadiness(String reported) {
-    String missing = missingVotes().or(this::missingData).orElse("");
-    if (!missing.equals(reported)) {
-      LOG.info(missing.isEmpty() ? "this member takes part in all keyspaces" : missing);
-    }
-    if (!missing.isEmpty()) {
-      scheduler.schedule(MOMENT, () -> reportReadiness(missing));
-    }
+  boolean followsCatalogue() {
+    return state.catalogue() == seen;
   }
 
   /// Metrics of all keyspaces.
@@ -297,30 +256,41 @@ public final class HostedKeyspaces implements Keyspaces {
   /// The keyspaces that have reached their quota, and whether all together have reached the memory
   /// limit, each with a remedy; for operators.
   public List<String> shortages(Collection<Keyspace> shown) {
-    List<String> shortages = new ArrayList<>();
-    Account resident = memory.resident();
-    if (KeyspaceSize.isNearlyFull(resident)) {
-      shortages.add(
-          "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
-              .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()));
-    }
+    List<String> shortages = new ArrayList<>(memoryShortage().stream().toList());
     shown.forEach(each -> each.size().shortage().ifPresent(shortages::add));
     return shortages;
   }
 
+  /// If all keyspaces together have reached the memory limit: the reason and a remedy.
+  public Optional<String> memoryShortage() {
+    Account resident = memory.resident();
+    return KeyspaceSize.isNearlyFull(resident)
+        ? Optional.of(
+            "%s take %,d of at most %,d bytes; delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
+                .formatted(Share.RESIDENT.content(), resident.bytes(), resident.bytesMax()))
+        : Optional.empty();
+  }
+
   /// The keyspaces with damaged files, each with a remedy; for operators.
   public List<String> damages(Collection<Keyspace> shown) {
-    List<String> damages = new ArrayList<>();
-    for (Keyspace each : shown) {
-      FileDamage.describe(each.entry().name(), each.fileHealth(), this::nameOf)
-          .ifPresent(damages::add);
-      each.keys()
-          .group()
-          .heldChange()
-          .filter(HeldChange::isDamaged)
-          .ifPresent(held -> damages.add(describe(each.entry(), held)));
-    }
-    return damages;
+    return shown.stream()
+        .flatMap(each -> Stream.concat(damage(each).stream(), heldCopy(each).stream()))
+        .toList();
+  }
+
+  /// The damage in this server's files of a keyspace, with a remedy.
+  public Optional<String> damage(Keyspace keyspace) {
+    return FileDamage.describe(keyspace.entry().name(), keyspace.fileHealth(), this::nameOf);
+  }
+
+  /// The copy that a keyspace does not give up because the others are damaged, with a remedy.
+  public Optional<String> heldCopy(Keyspace keyspace) {
+    return keyspace
+        .keys()
+        .group()
+        .heldChange()
+        .filter(HeldChange::isDamaged)
+        .map(held -> describe(keyspace.entry(), held));
   }
 
   /// A member that is being removed may be in many keyspaces, so it is forced as a whole.
@@ -473,7 +443,7 @@ public final class HostedKeyspaces implements Keyspaces {
     isRegistered = true;
     sessionIds.registered();
     state.onCatalogueChange(() -> scheduler.execute(this::reconcileAtOnce));
-    scheduler.schedule(MOMENT, () -> reportReadiness(""));
+    readiness.logChanges(scheduler);
   }
 
   private void reconcileAtOnce() {

@@ -10,6 +10,7 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.protocol.Engine;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Consistency;
+import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.Staleness;
@@ -274,7 +275,13 @@ public final class KeyspaceRequests {
   /// Executes an empty read to check whether reads work. Passes the error to `failure`, or empty if
   /// they do. An overloaded node counts as healthy for serializable reads.
   public void probe(Consistency consistency, Consumer<Optional<String>> failure) {
-    keys.query(
+    probe(keys.group(), consistency, failure);
+  }
+
+  /// The same for any group.
+  public static void probe(
+      Group<?, ?> group, Consistency consistency, Consumer<Optional<String>> failure) {
+    group.query(
         consistency,
         _ -> true,
         outcome ->

@@ -100,12 +100,17 @@ public final class KeyspaceSize {
   /// If the keyspace's quota or its part of the memory refuses requests of ordinary size, or will
   /// soon: the reason and a remedy, for operators.
   public Optional<String> shortage() {
+    return memoryShortage().or(this::quotaShortage);
+  }
+
+  /// As [#shortage], for its part of the memory alone.
+  public Optional<String> memoryShortage() {
     if (isNearlyFull(resident, residentReserve()) && !isNearlyFull(resident)) {
       return Optional.of(
           "keyspace %s takes %,d of %,d bytes of resident memory, and the rest is kept for other keyspaces; revoke leases, delete keys and compact, or restart the server with more memory: QUORATE_MEMORY=..."
               .formatted(name, keys.replica().residentBytes(), resident.bytesMax()));
     }
-    return quotaShortage();
+    return Optional.empty();
   }
 
   /// As [#shortage], for the quota alone.

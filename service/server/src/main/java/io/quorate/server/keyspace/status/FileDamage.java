@@ -42,11 +42,11 @@ public final class FileDamage {
           health.isOnlyCopy()
               ? "no other member has a copy, so the server is finding out whether values are lost"
               : "the values are being fetched from the other members";
-      return Optional.of("files of keyspace %s; %s".formatted(keyspace, next));
+      return Optional.of("files of keyspace %s are damaged; %s".formatted(keyspace, next));
     }
     return health.areKeysDamaged()
         ? Optional.of(
-            "a file of the keys of keyspace %s; it is being rewritten from its second copy"
+            "a file of the keys of keyspace %s is damaged; it is being rewritten from its second copy"
                 .formatted(keyspace))
         : Optional.empty();
   }

@@ -40,6 +40,11 @@ public record GroupHealth(long group, Optional<String> keyspace, ReplicaStatus s
     Engine.Status engine = status.engine();
     return engine.configurationIndex() <= engine.commitIndex()
         && !engine.configuration().isJoint()
-        && (engine.leads() || status.currentAt() > status.hostedAt());
+        && hasJoined();
+  }
+
+  /// As [#hasCaughtUp], but also while the members of the group change.
+  public boolean hasJoined() {
+    return status.engine().leads() || status.currentAt() > status.hostedAt();
   }
 }

@@ -82,13 +82,13 @@ class HostedKeyspacesTest {
               .encode());
       keyspaces.reconcile();
       assertThat(keyspaces.find("orders")).isPresent();
-      assertThat(keyspaces.missingVotes().orElse("")).doesNotContain("orders");
+      assertThat(keyspaces.readiness().missingVotes().orElse("")).doesNotContain("orders");
       assertThat(keyspaces.summary(Duration.ZERO).problems())
           .noneMatch(each -> each.group() == 1000);
 
       state.apply(2, new KeyspaceCommand.Settle(1000, moving.version(), 5).encode());
       keyspaces.reconcile();
-      assertThat(keyspaces.missingVotes().orElse("")).contains("orders");
+      assertThat(keyspaces.readiness().missingVotes().orElse("")).contains("orders");
     }
   }
 
@@ -200,9 +200,12 @@ class HostedKeyspacesTest {
     try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       HostedKeyspaces keyspaces = hostedBy(node, state);
-      assertThat(keyspaces.missingData()).get().asString().contains("stop no other member");
+      assertThat(keyspaces.readiness().missingData())
+          .get()
+          .asString()
+          .contains("stop no other member");
       node.start();
-      while (keyspaces.missingData().isPresent()) {
+      while (keyspaces.readiness().missingData().isPresent()) {
         Thread.sleep(1);
       }
       state.apply(
@@ -214,7 +217,8 @@ class HostedKeyspacesTest {
           .loop()
           .call(() -> {
             keyspaces.reconcile();
-            assertThat(keyspaces.missingVotes().or(keyspaces::missingData)).isEmpty();
+            assertThat(keyspaces.readiness().missingVotes().or(keyspaces.readiness()::missingData))
+                .isEmpty();
             return true;
           });
     }

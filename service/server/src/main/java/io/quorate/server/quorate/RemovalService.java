@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListRemovedMembersResponse;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.audit.AdministrationFields;
 import io.quorate.server.auth.Access.General;
@@ -17,6 +18,7 @@ import io.quorate.server.call.Repeat;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.ForcedChanges;
 import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.keyspace.Keyspaces;
@@ -25,8 +27,9 @@ import io.quorate.server.rpc.Reply;
 import java.util.List;
 import java.util.Optional;
 
-/// The call of Quorate's `Keyspaces` service behind the option `--force` of removals and moves.
-public final class ForcedRemovalService {
+/// The calls of Quorate's `Keyspaces` service behind the option `--force` of removals and moves,
+/// and behind `quorate rejoin`.
+public final class RemovalService {
   private static final Status NOTHING_NAMED =
       Status.INVALID_ARGUMENT.withDescription(
           "quorate: name a member, or a keyspace other than 'default', whose replicas may leave");
@@ -35,7 +38,7 @@ public final class ForcedRemovalService {
   private final ClusterState state;
   private final ForcedChanges forced;
 
-  public ForcedRemovalService(HostedKeyspaces keyspaces, ClusterState state, ForcedChanges forced) {
+  public RemovalService(HostedKeyspaces keyspaces, ClusterState state, ForcedChanges forced) {
     this.keyspaces = keyspaces;
     this.state = state;
     this.forced = forced;
@@ -54,7 +57,31 @@ public final class ForcedRemovalService {
                     ? AdministrationFields.member(force.getMember())
                     : AdministrationFields.keyspace(force.getKeyspace())),
             List.of(),
-            Handler.atMember(this::force)));
+            Handler.atMember(this::force)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getListRemovedMembersMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.REPORT.work(),
+            _ -> Repeat.ALWAYS,
+            Audit.never(),
+            List.of(),
+            Handler.atMember((_, reply) ->
+                keyspaces.refresh(
+                    outcome -> reply.continueRead(outcome, _ -> reply.answer(removedMembers()))))));
+  }
+
+  private ListRemovedMembersResponse removedMembers() {
+    ListRemovedMembersResponse.Builder response = ListRemovedMembersResponse.newBuilder();
+    for (Member member : state.removedMembers().members()) {
+      response
+          .addMembersBuilder()
+          .setId(member.id())
+          .setName(member.name())
+          .addAllPeerUrls(member.peerUrls())
+          .setLearner(member.learner());
+    }
+    return response.build();
   }
 
   private void force(ForceRemovalRequest request, Reply<ForceRemovalResponse> reply) {

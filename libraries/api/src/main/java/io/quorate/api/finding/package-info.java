@@ -1,0 +1,2 @@
+/// Quorate's service that reports the health of a cluster.
+package io.quorate.api.finding;

@@ -1,0 +1,32 @@
+package io.quorate.server;
+
+import io.quorate.net.tls.Tls;
+import io.quorate.runtime.NodeHandle;
+import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.health.Machine;
+/// The disk and the certificates of a real server.
+import io.quorate.server.port.FileBudget;
+import java.util.ArrayList;
+import java.util.List;
+
+record ServerMachine(ServerOptions options, NodeHandle node, FileBudget files, List<Tls> tls)
+    implements Machine {
+
+  @Override
+  public List<String> shortages() {
+    List<String> shortages = new ArrayList<>();
+    if (node.logIsFull()) {
+      // A store that cannot open a file acts as on a full disk.
+      files.shortage().ifPresent(shortages::add);
+      shortages.add(
+          "the disk with %s is full; delete keys and compact, or free other space on it"
+              .formatted(options.walFolder().orElse(options.dataFolder())));
+    }
+    return shortages;
+  }
+
+  @Override
+  public boolean diskStalls() {
+    return node.diskStalls();
+  }
+}
