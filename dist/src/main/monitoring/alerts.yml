@@ -1,6 +1,205 @@
 # Alert rules for Prometheus: add this file to rule_files in prometheus.yml.
 # They complement etcd's own rules, which work with this server as well.
+# Each runbook_url names a section of the manual, relative to the installation. Prefix it with the address of your copy.
 groups:
+  # One rule for each kind of finding. Every member reports the findings of the whole cluster.
+  - name: quorate-findings
+    rules:
+      - alert: QuorateNoMajority
+        expr: max by (job, keyspace) (quorate_finding{kind="no_majority"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.keyspace }}Keyspace {{ . }}{{ else }}The cluster{{ end }} has no majority, as at least one member sees it."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disaster-recovery.md
+      - alert: QuorateNoLeader
+        expr: max by (job, keyspace) (quorate_finding{kind="no_leader"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.keyspace }}Keyspace {{ . }}{{ else }}The cluster{{ end }} has no leader."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#findings
+      - alert: QuorateDiverged
+        expr: max by (job, keyspace) (quorate_finding{kind="diverged"})
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.keyspace }}Keyspace {{ . }}{{ else }}The cluster{{ end }} has replicas with different data."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#a-replicas-state-differs
+      - alert: QuorateLostValues
+        expr: max by (job, keyspace) (quorate_finding{kind="lost_values"})
+        labels:
+          severity: critical
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} has lost values, because files are damaged."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#lost-values
+      - alert: QuorateDiskFull
+        expr: max by (job, member) (quorate_finding{kind="disk_full"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Member {{ $labels.member }} has a full disk."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#full-disk
+      - alert: QuorateDiskStalled
+        expr: max by (job, member) (quorate_finding{kind="disk_stalled"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Member {{ $labels.member }} has a disk whose writes do not end."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#full-disk
+      - alert: QuorateMemoryFull
+        expr: max by (job, member, keyspace) (quorate_finding{kind="memory_full"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ with $labels.member }}Member {{ . }}{{ else }}Keyspace {{ $labels.keyspace }}{{ end }} refuses writes for lack of memory."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/limits.md#memory
+      - alert: QuorateQuotaReached
+        expr: max by (job, keyspace) (quorate_finding{kind="quota_reached"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} has reached its quota."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/keyspaces.md#quota
+      - alert: QuorateAlarm
+        expr: max by (job, keyspace) (quorate_finding{kind="alarm"})
+        labels:
+          severity: critical
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} refuses writes until its alarm is disarmed."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/monitoring.md#alarms
+      - alert: QuorateCertificateExpired
+        expr: max by (job, member) (quorate_finding{kind="certificate_expired"})
+        labels:
+          severity: critical
+        annotations:
+          summary: "Member {{ $labels.member }} has an expired certificate."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/tls.md#start-with-tls
+      - alert: QuorateTransactionsInDoubt
+        expr: max by (job, member) (quorate_finding{kind="in_doubt"})
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Member {{ $labels.member }} has transactions that wait for an operator."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/transactions.md#transactions-in-doubt
+      - alert: QuorateRestoreUnfinished
+        expr: max by (job, keyspace) (quorate_finding{kind="restoring"})
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} is closed until its restore has finished."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disaster-recovery.md#one-keyspace-has-lost-its-majority
+      - alert: QuorateMemberUnreachable
+        expr: count by (job, member) (quorate_finding{kind="member_down"}) > on (job) group_left count by (job) (quorate_findings{kind="member_down"}) / 2
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Member {{ $labels.member }} does not answer most other members."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#findings
+      - alert: QuorateDamagedFiles
+        expr: max by (job, keyspace) (quorate_finding{kind="damaged"})
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} has damaged files that are not repaired."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#damaged-disk
+      - alert: QuorateMoveHeld
+        expr: max by (job, keyspace) (quorate_finding{kind="held"})
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} cannot give up a replica, because the others are damaged."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/disks.md#the-last-good-copy
+      - alert: QuorateUnderReplicated
+        expr: max by (job) (quorate_findings{kind="under_replicated"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups have fewer voters than they should."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/keyspaces.md#placement
+      - alert: QuorateLagging
+        expr: max by (job) (quorate_findings{kind="lagging"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups have a replica that is behind."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#findings
+      - alert: QuorateSlowQuorum
+        expr: max by (job) (quorate_findings{kind="slow"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} groups need more than a tenth of the election timeout to reach a quorum."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#status
+      - alert: QuorateNotChecked
+        expr: min by (job) (quorate_findings{kind="unchecked"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "No member can check the whole cluster."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#findings
+      - alert: QuorateCertificateExpiring
+        expr: max by (job, member) (quorate_finding{kind="certificate_expiring"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Member {{ $labels.member }} has a certificate that expires soon."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/tls.md#start-with-tls
+      - alert: QuorateKeyspaceAlmostFull
+        expr: max by (job, keyspace) (quorate_finding{kind="near_quota"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Keyspace {{ $labels.keyspace }} is near its quota."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/keyspaces.md#quota
+      - alert: QuorateZoneRisk
+        expr: max by (job) (quorate_findings{kind="zone_risk"}) > 0
+        for: 1h
+        labels:
+          severity: info
+        annotations:
+          summary: "The loss of one zone would stop {{ $value }} groups."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/health.md#zones
+  # What only Prometheus sees: failed scrapes, and trends.
   - name: quorate
     rules:
       - alert: QuorateMemberDown
@@ -10,14 +209,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not answer."
-      - alert: QuorateNoLeader
-        expr: quorate_keyspace_has_leader == 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.instance }} knows no leader of keyspace {{ $labels.keyspace }}."
-          description: Writes fail. Check whether a majority of the members runs and can connect to each other.
+          runbook_url: docs/troubleshooting.md#messages-of-servers
       - alert: QuorateLeaderChanges
         expr: increase(quorate_keyspace_leader_changes_total[15m]) > 4
         for: 5m
@@ -26,50 +218,7 @@ groups:
         annotations:
           summary: "Keyspace {{ $labels.keyspace }} changed its leader {{ $value | humanize }} times in 15 minutes."
           description: Look for slow disks, long pauses of a server, and lost connections. Compare quorate_broadcast_seconds with the election timeout.
-      - alert: QuorateSlowQuorum
-        expr: quorate_groups_slow > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} needs more than a tenth of the election timeout to reach a quorum."
-          description: Leaders may be lost without a failure. Raise --election-timeout, or find the slow disk or connection.
-      - alert: QuorateLagging
-        expr: quorate_groups_lagging > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} is behind the other members."
-      - alert: QuorateDiverged
-        expr: quorate_diverged_replicas > 0
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.instance }} reports replicas with different data."
-          description: "'quorate status' names the member. Keep a copy of its data directory, then run 'quorate repair'."
-      - alert: QuorateLostValues
-        expr: quorate_keyspace_lost_values > 0
-        labels:
-          severity: critical
-        annotations:
-          summary: "Keyspace {{ $labels.keyspace }} has lost values, because files are damaged."
-          description: "'quorate status' names the keys. Write them again, then compact."
-      - alert: QuorateAlarm
-        expr: etcd_debugging_server_alarms > 0
-        labels:
-          severity: critical
-        annotations:
-          summary: "Alarm {{ $labels.alarm_type }} of member {{ $labels.server_id }} is active."
-          description: Writes may fail. Remove the cause, then run 'etcdctl alarm disarm'.
-      - alert: QuorateKeyspaceAlmostFull
-        expr: quorate_keyspace_bytes / (quorate_keyspace_quota_bytes > 0) > 0.9
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Keyspace {{ $labels.keyspace }} uses {{ $value | humanizePercentage }} of its quota."
-          description: Delete keys, then compact. Puts fail when the quota is used up.
+          runbook_url: docs/health.md#status
       - alert: QuorateMemoryForKeysAlmostFull
         expr: quorate_keys_bytes / (quorate_keys_bytes_max > 0) > 0.9
         for: 10m
@@ -78,21 +227,7 @@ groups:
         annotations:
           summary: "Leases and the index of the values on {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory."
           description: Give all members more memory (QUORATE_MEMORY=...), or delete keys and compact.
-      - alert: QuorateDiskFull
-        expr: quorate_log_full == 1
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "The disk of {{ $labels.instance }} is full."
-          description: Free space; the server continues by itself.
-      - alert: QuorateDiskStalled
-        expr: quorate_disk_stalled == 1
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "Writes to the disk of {{ $labels.instance }} do not end."
+          runbook_url: docs/limits.md#memory
       - alert: QuorateDiskSlow
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
         for: 10m
@@ -100,14 +235,7 @@ groups:
           severity: warning
         annotations:
           summary: "One of 100 writes to the log of {{ $labels.instance }} takes longer than {{ $value | humanizeDuration }}."
-      - alert: QuorateTransactionsInDoubt
-        expr: quorate_transactions_in_doubt > 0
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $value }} transactions on {{ $labels.instance }} wait for an operator."
-          description: "Their keys are locked. Run 'quorate txn list', then 'quorate txn resolve'."
+          runbook_url: docs/sizing.md#disk
       - alert: QuorateKeyspaceRequestsFail
         expr: sum by (job, keyspace) (rate(quorate_keyspace_request_failures_total[5m])) / (sum by (job, keyspace) (rate(quorate_keyspace_requests_total[5m])) > 1) > 0.05
         for: 10m
@@ -116,6 +244,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests in keyspace {{ $labels.keyspace }} fail."
           description: "'quorate top' shows the methods and clients, and 'quorate status' the problems of the cluster."
+          runbook_url: docs/activity.md#top
       - alert: QuorateKeyspaceRequestsSlow
         expr: histogram_quantile(0.99, sum by (job, keyspace, le) (rate(quorate_keyspace_request_duration_seconds_bucket[5m]))) > 1
         for: 10m
@@ -124,6 +253,7 @@ groups:
         annotations:
           summary: "The p99 latency of keyspace {{ $labels.keyspace }} is {{ $value | humanizeDuration }}."
           description: "'quorate top' and the server's log name the slow requests."
+          runbook_url: docs/activity.md#slow-requests
       - alert: QuorateLateHeartbeats
         expr: increase(etcd_server_heartbeat_send_failures_total[5m]) > 10
         for: 10m
@@ -132,6 +262,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps sending heartbeats late."
           description: "Followers may start elections. Look for CPU throttling and long garbage collections."
+          runbook_url: docs/sizing.md#processors
       - alert: QuorateNodeThreadBusy
         expr: rate(quorate_node_thread_busy_seconds_total[5m]) > 0.8
         for: 15m
@@ -140,6 +271,7 @@ groups:
         annotations:
           summary: "The thread of all groups on {{ $labels.instance }} is busy {{ $value | humanizePercentage }} of the time."
           description: "Latency rises in all its keyspaces. Look for CPU throttling, find the load with 'quorate top', or place keyspaces on more members."
+          runbook_url: docs/sizing.md#processors
       - alert: QuorateOpenFilesAlmostUsedUp
         expr: process_open_fds{job=~".*(etcd|quorate).*"} / process_max_fds > 0.7
         for: 10m
@@ -148,6 +280,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit of open files."
           description: Connections are refused first, and then writes stop. Raise the limit (ulimit -n, LimitNOFILE), and restart the member.
+          runbook_url: docs/sizing.md#open-files
       - alert: QuorateReadsTimeOut
         expr: increase(etcd_server_read_indexes_failed_total[5m]) > 0
         for: 10m
@@ -156,6 +289,7 @@ groups:
         annotations:
           summary: "Linearizable reads time out on {{ $labels.instance }}."
           description: "The member lags or cannot reach a leader. Run 'quorate status'."
+          runbook_url: docs/health.md#findings
       - alert: QuorateFailedLogins
         expr: rate(quorate_failed_logins_total[5m]) > 1
         for: 5m
@@ -164,6 +298,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} logins per second fail on {{ $labels.instance }}."
           description: "The server's log names the addresses of the clients."
+          runbook_url: docs/users.md#logins
       - alert: QuorateAuditLogIncomplete
         expr: increase(quorate_audit_lost_requests_total[15m]) > 0
         labels:
@@ -171,3 +306,4 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} serves requests that its audit log does not record."
           description: "The disk of the audit log is full or stalls."
+          runbook_url: docs/audit.md#limits

@@ -98,7 +98,7 @@ class KeyspaceSettingsCommandsTest {
           client
               .keyspaceAdmin()
               .beginRestore(BeginRestoreRequest.newBuilder().setName("b").build());
-      assertThat(expect(1, "status")).contains("RESTORING: keyspace b; closed until");
+      assertThat(expect(1, "status")).contains("RESTORING: keyspace b is closed until");
       expect(0, "keyspace drop b --force");
       assertThat(await(0, "status")).doesNotContain("RESTORING");
     }

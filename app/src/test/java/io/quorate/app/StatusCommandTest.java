@@ -132,9 +132,7 @@ class StatusCommandTest {
       assertThat(status(endpoint)).isOne();
       assertThat(out.toString())
           .containsPattern(
-              "NO SPACE: keyspace orders takes 90,\\d+ bytes of its quota of 100,000; delete keys,"
-                  + " then compact, reported by "
-                  + endpoint);
+              "NO SPACE: keyspace orders takes 90,\\d+ bytes of its quota of 100,000 \\(reported by a\\); delete keys, then compact");
     }
   }
 
@@ -164,9 +162,9 @@ class StatusCommandTest {
       assertThat(status(endpoint)).isOne();
       assertThat(out.toString())
           .contains(
-              "NO LEADER: cluster state (group 1), reported by " + endpoint,
-              "NO LEADER: keyspace default (group 2), reported by " + endpoint,
-              "NO LEADER: decision log (group 3), reported by " + endpoint,
+              "NO MAJORITY: the cluster state has no majority: 1 of 2 voters answer a; start b",
+              "DOWN: member b has not joined",
+              "NOT CHECKED: keyspace default",
               "quorate recover-quorum");
       assertThat(status(endpoint, "--json")).isOne();
       JsonNode groups =

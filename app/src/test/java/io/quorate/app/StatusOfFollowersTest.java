@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The output of `quorate status` for members in rare states.
+/// The output of `quorate status` for members in rare states, of a release without findings.
 class StatusOfFollowersTest {
   private static final DescribeResponse LEADER =
       member(0xa1)
@@ -72,7 +72,7 @@ class StatusOfFollowersTest {
             "ENDPOINT LEADS PRIORITY HEARD BROADCAST ELECTION TIMEOUT LEADER LOST EVERY MARGIN VERSION",
             "0 3 of 3 0 0ms 1.5ms 1000ms > 30d 666x <0.5",
             "1 0 of 3 0 40ms - 1000ms 12h - <0.5");
-    assertThat(out.toString().lines()).allMatch(line -> line.length() <= 110);
+    assertThat(out.toString().lines().skip(1)).allMatch(line -> line.length() <= 110);
   }
 
   @Test
@@ -93,9 +93,7 @@ class StatusOfFollowersTest {
             .build();
     assertThat(status(LEADER, lagging)).isOne();
     assertThat(rows()).contains("1 a2 follower 7 9 18766 51234 12s - 0 KiB 12h ago");
-    assertThat(out.toString())
-        .contains("LAGGING: keyspace default (group 2), reported by ")
-        .contains(" (51234 entries, 12s behind)");
+    assertThat(out.toString()).contains("reports: groups with problems: 1", "NOT CHECKED");
 
     assertThat(status(List.of("--json"), LEADER, lagging)).isOne();
     JsonNode member = JsonMapper.shared().readTree(out.toString()).get(1).get("member");
@@ -121,7 +119,6 @@ class StatusOfFollowersTest {
             .build();
     assertThat(status(slow, FOLLOWER)).isOne();
     assertThat(rows()).contains("0 0 of 3 0 0ms 130.0ms 1000ms > 30d 7x <0.5");
-    assertThat(out.toString()).contains("SLOW: keyspace default (group 2)", " (130ms)");
   }
 
   private static DescribeResponse.Builder member(long id) {

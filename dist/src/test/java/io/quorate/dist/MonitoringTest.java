@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.client.Transactions;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.Checkout;
+import io.quorate.testsupport.Programs;
+import io.quorate.testsupport.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,11 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -77,6 +82,8 @@ class MonitoringTest {
       return new String(page.readAllBytes(), UTF_8)
           .lines()
           .filter(line -> !line.startsWith("#"))
+          // A healthy cluster has no series of single findings. They have the labels of the counts.
+          .flatMap(line -> Stream.of(line, line.replace("quorate_findings{", "quorate_finding{")))
           .flatMap(line -> Series.in(line).stream())
           .toList();
     } catch (IOException e) {
@@ -137,5 +144,53 @@ class MonitoringTest {
             .lines()
             .filter(line -> line.strip().startsWith("expr:"))
             .toList());
+  }
+
+  @Test
+  void each_kind_of_finding_has_an_alert_rule() throws IOException {
+    assertThat(page())
+        .filteredOn(series -> series.name.equals("quorate_findings"))
+        .extracting(series -> series.labels.get("kind"))
+        .containsExactlyInAnyOrderElementsOf(
+            matches("kind=\"(\\w+)\"").stream().distinct().toList());
+  }
+
+  @Test
+  void each_alert_rule_links_to_a_section_of_the_manual() throws IOException {
+    List<String> links = matches("runbook_url: (\\S+)");
+    assertThat(links).hasSameSizeAs(matches("- alert: (\\w+)"));
+    for (String link : links) {
+      String[] parts = link.split("#", 2);
+      List<String> anchors =
+          Files.readString(Checkout.ROOT.resolve(parts[0]))
+              .lines()
+              .filter(line -> line.startsWith("#"))
+              .map(line ->
+                  line.toLowerCase(Locale.ROOT)
+                      .replaceAll("^#+ |[^a-z0-9 -]", "")
+                      .replace(' ', '-'))
+              .toList();
+      assertThat(anchors).as(link).containsAll(List.of(parts).subList(1, parts.length));
+    }
+  }
+
+  @SystemTest
+  @Test
+  void each_alert_rule_fires_in_the_tests_of_promtool() throws Exception {
+    Path promtool = Path.of("/usr/bin/promtool");
+    Programs.require(promtool, "prometheus");
+    Path tests = Checkout.ROOT.resolve("dist/src/test/monitoring/alerts-test.yml");
+    assertThat(Files.readString(tests)).contains(matches("- alert: (\\w+)"));
+    assertThat(Child.of(promtool.toString(), "test", "rules", tests.toString()).runChecked())
+        .contains("SUCCESS");
+  }
+
+  /// The first group of each match in the alert rules.
+  private static List<String> matches(String pattern) throws IOException {
+    return Pattern.compile(pattern)
+        .matcher(Files.readString(FILES.resolve("alerts.yml")))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
   }
 }

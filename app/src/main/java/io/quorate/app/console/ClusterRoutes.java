@@ -29,7 +29,7 @@ final class ClusterRoutes implements AutoCloseable {
 
   /// @param allowsWrites whether the console may change the cluster
   ClusterRoutes(List<Endpoint> members, boolean allowsWrites, Duration timeout) {
-    this.cluster = EtcdClient.of(members, timeout);
+    this.cluster = EtcdClient.of(members, timeout).followMembers();
     this.transactions = Transactions.of(members, timeout);
     this.monitor = new ClusterMonitor(members, cluster);
     this.activity = new ClusterActivity(members, timeout);

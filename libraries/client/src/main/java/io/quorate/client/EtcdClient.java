@@ -129,6 +129,16 @@ public final class EtcdClient implements AutoCloseable {
     return new EtcdClient(callsWithoutSession.with(state.interceptor()), callsWithoutSession);
   }
 
+  /// From now on, this client also uses the addresses that the members advertise, if it reaches the
+  /// same cluster there. The given nodes come first. To be called once.
+  ///
+  /// @return this client
+  @API(status = API.Status.INTERNAL)
+  public EtcdClient followMembers() {
+    new MemberDiscovery(callsWithoutSession).ask();
+    return this;
+  }
+
   /// The node that gets the next request first.
   public Endpoint endpoint() {
     return calls.nodes().endpoint(calls.nodes().preferred());
@@ -709,6 +719,7 @@ public final class EtcdClient implements AutoCloseable {
   /// @throws EtcdException if no node answers, or with an error
   /// @throws IOException if the backup cannot be written
   public void backup(OutputStream out) throws IOException {
+    EtcdException refusal = null;
     for (int attempt = 1; ; attempt++) {
       int node = calls.nodes().preferred();
       ClientCall<SnapshotRequest, SnapshotResponse> call =
@@ -724,10 +735,17 @@ public final class EtcdClient implements AutoCloseable {
         }
         return;
       } catch (StatusRuntimeException e) {
-        if (hasBegun
-            || attempt == calls.nodes().count()
-            || e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-          throw new EtcdException(calls.nodes().endpoint(node), Failure.of(e.getStatus()));
+        EtcdException failure =
+            new EtcdException(calls.nodes().endpoint(node), Failure.of(e.getStatus()));
+        if (hasBegun || e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+          throw failure;
+        }
+        // What a server has said tells more than that another one is down.
+        if (refusal == null || e.getStatus().getCause() == null) {
+          refusal = failure;
+        }
+        if (attempt >= calls.nodes().count()) {
+          throw refusal;
         }
         calls.nodes().leave(node);
       } finally {

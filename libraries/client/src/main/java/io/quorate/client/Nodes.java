@@ -9,10 +9,12 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The nodes of a cluster, with a connection to each. Requests go to the preferred node. A node
-/// that fails loses that role to the next one.
+/// that fails loses that role to the next one. Nodes may be [added][#learn], and keep their
+/// numbers.
 final class Nodes implements AutoCloseable {
   private final Environment environment;
   private final List<Endpoint> endpoints;
@@ -28,8 +30,8 @@ final class Nodes implements AutoCloseable {
   private Nodes(
       Environment environment, List<Endpoint> endpoints, List<ManagedChannel> connections) {
     this.environment = environment;
-    this.endpoints = List.copyOf(endpoints);
-    this.connections = List.copyOf(connections);
+    this.endpoints = new CopyOnWriteArrayList<>(endpoints);
+    this.connections = new CopyOnWriteArrayList<>(connections);
     this.routes = new ReplicaRoutes(environment, this.endpoints, this.connections);
   }
 
@@ -52,6 +54,19 @@ final class Nodes implements AutoCloseable {
 
   int count() {
     return endpoints.size();
+  }
+
+  /// Adds the node at an address that a member advertises, if that turns out to lead to this
+  /// cluster.
+  void learn(String url, long cluster) {
+    routes.reach(url, endpoints.get(0), Long.toHexString(cluster), this::add);
+  }
+
+  private synchronized void add(Endpoint endpoint, ManagedChannel connection) {
+    if (!connections.contains(connection)) {
+      connections.add(connection); // before other threads count it
+      endpoints.add(endpoint);
+    }
   }
 
   Endpoint endpoint(int node) {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /// Takes the calls for a keyspace from a node that forwards them to the replica that this node
 /// names. A replica is used only after it has answered with the id of the cluster, and only while
@@ -151,25 +152,39 @@ final class ReplicaRoutes implements AutoCloseable {
     return isDue;
   }
 
-  /// In the client's network, an advertised address may belong to another cluster.
   private void check(String hint, int node, String keyspace) {
     List<String> words = List.of(hint.split(" ", -1));
+    for (String url : words.subList(1, words.size())) {
+      reach(
+          url,
+          given.get(node),
+          words.get(0),
+          (endpoint, replica) -> confirm(hint, keyspace, new Route(node, replica)));
+    }
+  }
+
+  /// Connects to an advertised address. In the client's network, it may belong to another cluster.
+  ///
+  /// @param model has the settings for the connection
+  /// @param cluster its id in hexadecimal digits
+  /// @param reached runs if a member of that cluster has answered
+  void reach(
+      String url, Endpoint model, String cluster, BiConsumer<Endpoint, ManagedChannel> reached) {
     CallOptions options =
         CallOptions.DEFAULT.withDeadline(environment.deadlineAfter(CHECK_INTERVAL.toNanos()));
-    for (String url : words.subList(1, words.size())) {
-      connect(url, given.get(node))
-          .ifPresent(replica -> {
-            Channels.reconnect(replica);
-            UnaryCalls.send(
-                replica.newCall(ClusterGrpc.getMemberListMethod(), options),
-                MemberListRequest.getDefaultInstance(),
-                members -> {
-                  if (Long.toHexString(members.getHeader().getClusterId()).equals(words.get(0))) {
-                    confirm(hint, keyspace, new Route(node, replica));
-                  }
-                },
-                failure -> {});
-          });
+    Endpoint endpoint = endpointAt(url, model).orElse(null);
+    ManagedChannel connection = endpoint == null ? null : connect(endpoint).orElse(null);
+    if (endpoint != null && connection != null) {
+      Channels.reconnect(connection);
+      UnaryCalls.send(
+          connection.newCall(ClusterGrpc.getMemberListMethod(), options),
+          MemberListRequest.getDefaultInstance(),
+          members -> {
+            if (Long.toHexString(members.getHeader().getClusterId()).equals(cluster)) {
+              reached.accept(endpoint, connection);
+            }
+          },
+          failure -> {});
     }
   }
 
@@ -178,28 +193,36 @@ final class ReplicaRoutes implements AutoCloseable {
     routes.put(keyspace, route);
   }
 
-  /// A connection with the TLS settings, user and interceptors of a given endpoint; empty if the
-  /// URL does not suit them.
-  private synchronized Optional<ManagedChannel> connect(String url, Endpoint model) {
+  /// With the TLS settings, user and interceptors of a given endpoint; empty if the URL does not
+  /// suit them.
+  private static Optional<Endpoint> endpointAt(String url, Endpoint model) {
     try {
       Endpoint advertised = Endpoint.parse(url);
-      if (isClosed
-          || advertised.tls().isPresent() != model.tls().isPresent()
+      if (advertised.tls().isPresent() != model.tls().isPresent()
           || (isThisMachine(advertised) && !isThisMachine(model))) {
         return Optional.empty();
       }
-      Endpoint replica =
+      return Optional.of(
           new Endpoint(
               advertised.host(),
               advertised.port(),
               model.tls(),
               model.credentials(),
-              model.interceptors());
-      return Optional.of(
-          connectionsByAddress.computeIfAbsent(
-              replica.toString(), address -> environment.connect(List.of(replica)).get(0)));
-    } catch (IllegalArgumentException | EtcdException e) {
+              model.interceptors()));
+    } catch (IllegalArgumentException e) {
       return Optional.empty(); // such as a Unix socket; the given node goes on forwarding
+    }
+  }
+
+  private synchronized Optional<ManagedChannel> connect(Endpoint endpoint) {
+    try {
+      return isClosed
+          ? Optional.empty()
+          : Optional.of(
+              connectionsByAddress.computeIfAbsent(
+                  endpoint.toString(), address -> environment.connect(List.of(endpoint)).get(0)));
+    } catch (IllegalArgumentException | EtcdException e) {
+      return Optional.empty();
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,44 +35,39 @@ final class UnaryCalls {
   static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
 
   private final Nodes nodes;
+  private final IntFunction<Channel> newChannel;
+
+  /// Of the nodes that were known at the beginning.
   private final List<Channel> channels;
+
   private final Duration timeout;
 
   /// When all requests end, or null if each has the whole timeout.
   private final @Nullable Deadline deadline;
 
-  /// @param channels the connections, with the headers that every request has
+  /// @param newChannel the connection to a node, with the headers that every request has
   private UnaryCalls(
-      Nodes nodes, List<Channel> channels, Duration timeout, @Nullable Deadline deadline) {
+      Nodes nodes, IntFunction<Channel> newChannel, Duration timeout, @Nullable Deadline deadline) {
     this.nodes = nodes;
-    this.channels = channels;
+    this.newChannel = newChannel;
+    this.channels = IntStream.range(0, nodes.count()).mapToObj(newChannel).toList();
     this.timeout = timeout;
     this.deadline = deadline;
   }
 
   UnaryCalls(Nodes nodes, Duration timeout) {
-    this(
-        nodes,
-        IntStream.range(0, nodes.count()).<Channel>mapToObj(nodes::connection).toList(),
-        timeout,
-        null);
+    this(nodes, nodes::connection, timeout, null);
   }
 
   UnaryCalls inKeyspace(String name) {
-    return new UnaryCalls(
-        nodes,
-        IntStream.range(0, nodes.count()).mapToObj(node -> nodes.inKeyspace(node, name)).toList(),
-        timeout,
-        deadline);
+    return new UnaryCalls(nodes, node -> nodes.inKeyspace(node, name), timeout, deadline);
   }
 
   /// The same calls, each of which passes through this interceptor first.
   UnaryCalls with(ClientInterceptor interceptor) {
     return new UnaryCalls(
         nodes,
-        channels.stream()
-            .map(channel -> ClientInterceptors.intercept(channel, interceptor))
-            .toList(),
+        node -> ClientInterceptors.intercept(channelTo(node), interceptor),
         timeout,
         deadline);
   }
@@ -79,7 +75,7 @@ final class UnaryCalls {
   /// The same calls, for several requests that belong to one call of the program: all end when the
   /// timeout has passed once from now on.
   UnaryCalls untilTimeout() {
-    return new UnaryCalls(nodes, channels, timeout, deadline());
+    return new UnaryCalls(nodes, this::channelTo, timeout, deadline());
   }
 
   private Deadline deadline() {
@@ -115,7 +111,11 @@ final class UnaryCalls {
 
   private Channel channel(int node) {
     var unused = nodes.connection(node); // connects again if necessary
-    return channels.get(node);
+    return channelTo(node);
+  }
+
+  private Channel channelTo(int node) {
+    return node < channels.size() ? channels.get(node) : newChannel.apply(node);
   }
 
   /// @param value reads the response. If it throws, the write was executed with an unknown result,

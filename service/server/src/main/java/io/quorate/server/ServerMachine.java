@@ -4,11 +4,11 @@ import io.quorate.net.tls.Tls;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.health.Machine;
-/// The disk and the certificates of a real server.
 import io.quorate.server.port.FileBudget;
 import java.util.ArrayList;
 import java.util.List;
 
+/// The disk and the certificates of a real server.
 record ServerMachine(ServerOptions options, NodeHandle node, FileBudget files, List<Tls> tls)
     implements Machine {
 

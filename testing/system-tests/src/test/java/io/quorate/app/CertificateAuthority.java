@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Issues certificates for servers and clients on the loopback interface, as files in a folder.
-final class CertificateAuthority {
+public final class CertificateAuthority {
   private final Path folder;
   private final X509Bundle root;
 
-  CertificateAuthority(Path folder) throws Exception {
+  public CertificateAuthority(Path folder) throws Exception {
     this.folder = folder;
     this.root =
         new CertificateBuilder()
@@ -21,11 +21,11 @@ final class CertificateAuthority {
     Files.writeString(file(), root.getCertificatePEM());
   }
 
-  Path file() {
+  public Path file() {
     return folder.resolve("authority.pem");
   }
 
-  KeyPairFiles issue(String commonName) throws Exception {
+  public KeyPairFiles issue(String commonName) throws Exception {
     X509Bundle bundle =
         new CertificateBuilder()
             .subject("CN=" + commonName)

@@ -78,7 +78,7 @@ class RepairProcessTest {
       assertThat(differing.lastLogLines()).contains("quorate repair");
       Said status = quorate("status", "--endpoints", endpoint(leader));
       assertThat(status.exitCode()).as("though nothing is wrong with default").isOne();
-      assertThat(status.text()).contains("CORRUPT: keyspace orders (group 1000)");
+      assertThat(status.text()).contains("CORRUPT: keyspace orders has another state");
       assertThat(Metrics.metric(leader, "quorate_diverged_replicas")).isOne();
       writes.verify(others);
 

@@ -98,6 +98,12 @@ public abstract class ClusterCommand extends Subcommand {
     return connect(parsedEndpoints());
   }
 
+  /// As [#connect()], for a command that runs for long: it goes on through other members if the
+  /// named ones fail.
+  protected final EtcdClient connectForLong() {
+    return connect().followMembers();
+  }
+
   /// As [#connect()], for some of the members.
   protected EtcdClient connect(List<Endpoint> members) {
     return EtcdClient.of(members, timeout());

@@ -136,7 +136,7 @@ public final class MigrateCommand extends Subcommand {
         var _ = old.status(); // a wrong source must fail before the target is started
         awaitLeader(to);
       }
-      return migrate(old, copy);
+      return migrate(old.followMembers(), copy.followMembers());
     }
   }
 

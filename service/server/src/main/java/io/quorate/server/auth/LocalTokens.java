@@ -3,10 +3,10 @@ package io.quorate.server.auth;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
-/// The tokens of local logins: those that a member without a leader grants by the users that it has
-/// stored. Only this process accepts them, for five minutes at most. Thread-safe.
 import java.util.function.LongSupplier;
 
+/// The tokens of local logins: those that a member without a leader grants by the users that it has
+/// stored. Only this process accepts them, for five minutes at most. Thread-safe.
 public final class LocalTokens {
   private static final String PREFIX = "local:";
   private static final Duration LIFETIME = Duration.ofMinutes(5);

@@ -1,13 +1,13 @@
 package io.quorate.server.cluster;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
 /// The last members that were removed, until a member starts under their name or at their address.
 /// They let a replacement go on after its removal, whoever has begun it. Immutable.
 ///
 /// @param members the last one to be removed comes last
-import java.util.Collections;
-import java.util.List;
-
 public record RemovedMembers(List<Member> members) {
   static final RemovedMembers NONE = new RemovedMembers(List.of());
   private static final int KEPT_MAX = 16;

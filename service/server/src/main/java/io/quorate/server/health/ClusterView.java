@@ -3,16 +3,16 @@ package io.quorate.server.health;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
 import java.time.Instant;
-/// What one member, the observer, knows about its cluster at one moment. Immutable.
-///
-/// @param now by the observer's clock, for the dates of certificates
-/// @param groups the cluster state comes first, and keyspaces are sorted by name after `default`
-/// @param alarms those in the log
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+/// What one member, the observer, knows about its cluster at one moment. Immutable.
+///
+/// @param now by the observer's clock, for the dates of certificates
+/// @param groups the cluster state comes first, and keyspaces are sorted by name after `default`
+/// @param alarms those in the log
 public record ClusterView(
     NodeId observer,
     Instant now,

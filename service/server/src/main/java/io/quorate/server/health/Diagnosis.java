@@ -1,10 +1,6 @@
 package io.quorate.server.health;
 
 import io.quorate.server.health.Finding.Kind;
-/// Maps what a member knows to findings. Pure.
-///
-/// Invariant, once faults have settled: each group without a leader has a finding that is critical,
-/// or unknown if the observer is cut off. A cluster without faults has only notices.
 import io.quorate.server.keyspace.Keyspaces;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +11,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+/// Maps what a member knows to findings. Pure.
+///
+/// Invariant, once faults have settled: each group without a leader has a finding that is critical,
+/// or unknown if the observer is cut off. A cluster without faults has only notices.
 public final class Diagnosis {
   /// What a tenant can remedy itself.
   private static final Set<Kind> OF_TENANTS =

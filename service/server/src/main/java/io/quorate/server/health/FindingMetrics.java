@@ -1,8 +1,6 @@
 package io.quorate.server.health;
 
 import io.quorate.server.health.Finding.Kind;
-/// The findings as metrics. Each scrape gets a view of its own. If that does not come in time, the
-/// metrics say that the cluster was not checked.
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import java.time.Duration;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+/// The findings as metrics. Each scrape gets a view of its own. If that does not come in time, the
+/// metrics say that the cluster was not checked.
 public final class FindingMetrics {
   /// A request may wait for a poll that has begun before it.
   private static final Duration WAIT_MAX = HealthChecks.TIMEOUT.multipliedBy(2);

@@ -1,9 +1,6 @@
 package io.quorate.server.health;
 
 import io.grpc.Status;
-/// Quorate's `Findings` service.
-///
-/// @param threads diagnose the views, and build the responses
 import io.quorate.api.finding.CheckStopRequest;
 import io.quorate.api.finding.FindingsGrpc;
 import io.quorate.api.finding.FindingsResponse;
@@ -23,6 +20,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+/// Quorate's `Findings` service.
+///
+/// @param threads diagnose the views, and build the responses
 public record FindingService(HealthChecks checks, Executor threads) {
 
   public List<ApiMethod<?, ?>> methods() {

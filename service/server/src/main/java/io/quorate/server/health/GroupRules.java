@@ -3,7 +3,6 @@ package io.quorate.server.health;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Replica;
-/// The findings about one group. Pure.
 import io.quorate.server.keyspace.Keyspaces;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+/// The findings about one group. Pure.
 record GroupRules(ClusterView view, GroupView group) {
   /// From this part of its quota on, a keyspace is near it.
   private static final double NEAR_QUOTA = 0.8;

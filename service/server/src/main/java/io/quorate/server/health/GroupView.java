@@ -3,6 +3,12 @@ package io.quorate.server.health;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Placement;
+import io.quorate.server.keyspace.status.GroupNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
 /// A group, as the observer of a [ClusterView] sees it.
 ///
 /// @param keyspace empty for the cluster state and the decision log
@@ -13,12 +19,6 @@ import io.quorate.server.cluster.Placement;
 /// @param isHeld whether a move waits for the repair of a damaged copy
 /// @param replicas those that have answered
 /// @param unchecked the holders whose release cannot report on its replica
-import io.quorate.server.keyspace.status.GroupNames;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-
 public record GroupView(
     long number,
     Optional<String> keyspace,

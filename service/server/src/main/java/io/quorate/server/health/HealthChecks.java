@@ -6,10 +6,6 @@ import io.quorate.runtime.GroupHost;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.Member;
-/// Builds [ClusterView]s on request. Without requests, it does nothing.
-///
-/// One poll runs at a time. Requests that arrive meanwhile share the next one, so each gets a view
-/// that is newer than itself, and many clients cause no more polls than one. Thread-safe.
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.placement.MemberPoll;
 import java.time.Duration;
@@ -18,6 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
+/// Builds [ClusterView]s on request. Without requests, it does nothing.
+///
+/// One poll runs at a time. Requests that arrive meanwhile share the next one, so each gets a view
+/// that is newer than itself, and many clients cause no more polls than one. Thread-safe.
 public final class HealthChecks {
   /// A member that has not answered after this time is reported as down.
   static final Duration TIMEOUT = Duration.ofSeconds(2);

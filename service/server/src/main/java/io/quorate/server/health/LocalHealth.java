@@ -8,8 +8,6 @@ import io.quorate.net.tls.Tls;
 import io.quorate.protocol.Engine;
 import io.quorate.runtime.ReplicaStatus;
 import io.quorate.server.cluster.Quota;
-/// Collects the [MemberHealth] of this server. Takes time in proportion to its replicas, and waits
-/// for none of them.
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Condition;
 import io.quorate.server.keyspace.Keyspace;
@@ -25,6 +23,8 @@ import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
+/// Collects the [MemberHealth] of this server. Takes time in proportion to its replicas, and waits
+/// for none of them.
 public final class LocalHealth {
   private final HostedKeyspaces keyspaces;
   private final LongSupplier now;

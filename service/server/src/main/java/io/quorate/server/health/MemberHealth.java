@@ -6,7 +6,6 @@ import io.quorate.bytes.Encoder;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Quota;
-/// What a member says about itself. Later releases may append fields, and add kinds of conditions.
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+/// What a member says about itself. Later releases may append fields, and add kinds of conditions.
 record MemberHealth(
     List<Replica> replicas, List<Condition> conditions, List<Certificate> certificates) {
   static final MemberHealth NONE = new MemberHealth(List.of(), List.of(), List.of());

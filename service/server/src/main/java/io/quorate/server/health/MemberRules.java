@@ -4,7 +4,6 @@ import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Condition;
-/// The findings about members, and those that members report themselves. Pure.
 import io.quorate.server.keyspace.Keyspaces;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/// The findings about members, and those that members report themselves. Pure.
 record MemberRules(ClusterView view) {
   /// A certificate expires soon within this time, or within a quarter of its validity if that is
   /// shorter. So one that is renewed after two thirds of its validity never does.

@@ -3,13 +3,13 @@ package io.quorate.server.health;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.health.Finding.Kind;
 import io.quorate.server.health.MemberHealth.Replica;
-/// Finds the groups that would have no majority if a member stopped. Pure.
-///
-/// A voter counts only if it has caught up, since the group cannot commit until it has.
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
+/// Finds the groups that would have no majority if a member stopped. Pure.
+///
+/// A voter counts only if it has caught up, since the group cannot commit until it has.
 record StopCheck(ClusterView view, MemberView stopped) {
 
   /// @param excluded keyspaces that may stop

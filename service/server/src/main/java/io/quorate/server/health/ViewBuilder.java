@@ -5,7 +5,6 @@ import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.event.EventNames;
 import io.quorate.runtime.peer.MemberVersion;
-/// Joins the answers to a poll with the cluster state.
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.cluster.KeyspaceEntry;
@@ -30,6 +29,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Joins the answers to a poll with the cluster state.
 final class ViewBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(ViewBuilder.class);
   private static final ClusterVersion FIRST_WITH_POLLS = new ClusterVersion(0, 5);

@@ -2,15 +2,15 @@ package io.quorate.server.placement;
 
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Member;
-/// How many members vote in the cluster's own groups. The [Planner] chooses them. Pure.
-///
-/// A group survives the loss of a zone if that has fewer than half of the voters. With members in
-/// the zones a, b, c and a, four voters would not, and three do.
 import io.quorate.server.cluster.PlacementSettings;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
+/// How many members vote in the cluster's own groups. The [Planner] chooses them. Pure.
+///
+/// A group survives the loss of a zone if that has fewer than half of the voters. With members in
+/// the zones a, b, c and a, four voters would not, and three do.
 final class OwnVoters {
   /// All voting members of the cluster.
   static final int ALL = 0;

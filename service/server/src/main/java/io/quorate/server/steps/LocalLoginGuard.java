@@ -1,11 +1,6 @@
 package io.quorate.server.steps;
 
 import io.grpc.Status;
-/// Confines the calls with one of the [LocalTokens]. The cluster may have changed the password or
-/// deleted the user meanwhile. So such a call only reads what this member has, only while it has no
-/// leader, and is audited.
-///
-/// @param hasReplica whether this member executes the calls of a keyspace itself
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
 import io.quorate.server.auth.Identity;
@@ -17,6 +12,11 @@ import io.quorate.server.rpc.Errors;
 import java.util.Optional;
 import java.util.function.Predicate;
 
+/// Confines the calls with one of the [LocalTokens]. The cluster may have changed the password or
+/// deleted the user meanwhile. So such a call only reads what this member has, only while it has no
+/// leader, and is audited.
+///
+/// @param hasReplica whether this member executes the calls of a keyspace itself
 record LocalLoginGuard(AuthStore users, Predicate<String> hasReplica, CallAudit audit) {
   private static final Status NOT_ALLOWED =
       Status.UNAVAILABLE.withDescription(

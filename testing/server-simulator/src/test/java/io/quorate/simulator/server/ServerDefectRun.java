@@ -27,6 +27,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [FloodedKeyspace].
   private static final String FLOOD = "flood";
 
+  /// The same for [RandomOutages].
+  private static final String OUTAGES = "outages";
+
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
 
@@ -59,6 +62,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(MOVES)) {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
+    }
+    if (name.equals(OUTAGES)) {
+      return seed -> RandomOutages.brokenRule(seed, engine);
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);

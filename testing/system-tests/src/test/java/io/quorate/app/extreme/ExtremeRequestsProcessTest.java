@@ -18,6 +18,7 @@ import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.MaintenanceGrpc;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.WatchGrpc;
+import io.quorate.api.finding.FindingsGrpc;
 import io.quorate.api.health.HealthGrpc;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.lock.LockGrpc;
@@ -86,6 +87,7 @@ class ExtremeRequestsProcessTest {
               AuthGrpc.getServiceDescriptor(),
               ClusterGrpc.getServiceDescriptor(),
               ElectionGrpc.getServiceDescriptor(),
+              FindingsGrpc.getServiceDescriptor(),
               HealthGrpc.getServiceDescriptor(),
               KVGrpc.getServiceDescriptor(),
               KeyspacesGrpc.getServiceDescriptor(),

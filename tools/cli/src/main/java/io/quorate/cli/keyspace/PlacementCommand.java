@@ -40,6 +40,7 @@ public final class PlacementCommand extends CommandGroup {
       description = {
         "",
         "Keyspaces that lack replicas or move come first. This works without a quorum, too."
+            + " 'quorate status' says what to do about them."
       })
   static final class Show extends ClusterCommand {
     @Option(names = "--keyspace", paramLabel = "NAME", description = "Show only this keyspace.")
@@ -52,10 +53,7 @@ public final class PlacementCommand extends CommandGroup {
               PlacementGrid.of(
                   client.keyspaceAdmin().placement(keyspace),
                   client.keyspaceAdmin()::heldKeyspaces),
-          (grid, out) -> {
-            PlacementText.print(grid, Integer.MAX_VALUE, out);
-            PlacementText.problems(grid).forEach((kind, text) -> out.println(kind + ": " + text));
-          });
+          (grid, out) -> PlacementText.print(grid, Integer.MAX_VALUE, out));
     }
   }
 

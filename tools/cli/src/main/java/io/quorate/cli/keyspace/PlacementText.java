@@ -9,17 +9,11 @@ import io.quorate.cli.keyspace.PlacementGrid.State;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /// A [PlacementGrid] for people.
 public final class PlacementText {
-  /// A problem names at most this many keyspaces.
-  private static final int NAMES_MAX = 10;
-
   /// With longer names of members, the grid numbers its columns to stay narrow.
   private static final int TITLE_LENGTH_MAX = 8;
 
@@ -97,62 +91,5 @@ public final class PlacementText {
       case MOVING -> "MOVING";
       case OK -> "OK";
     };
-  }
-
-  /// The keyspaces that lack replicas or data, with a remedy, by the kind of the problem.
-  public static Map<String, String> problems(PlacementGrid grid) {
-    Map<String, String> problems = new LinkedHashMap<>();
-    for (State state :
-        List.of(State.NO_MAJORITY, State.RESTORING, State.HELD, State.UNDER_REPLICATED)) {
-      List<Row> rows = grid.keyspaces().stream().filter(row -> row.state() == state).toList();
-      if (!rows.isEmpty()) {
-        problems.put(word(state), names(rows) + "; " + remedy(state, rows, grid));
-      }
-    }
-    return problems;
-  }
-
-  private static String names(List<Row> rows) {
-    return (rows.size() == 1 ? "keyspace " : "keyspaces ")
-        + rows.stream().limit(NAMES_MAX).map(Row::name).collect(Collectors.joining(", "))
-        + (rows.size() > NAMES_MAX ? " and %d more".formatted(rows.size() - NAMES_MAX) : "");
-  }
-
-  private static String remedy(State state, List<Row> rows, PlacementGrid grid) {
-    if (state == State.RESTORING) {
-      return "closed until 'quorate keyspace restore' has finished; if that is not running, run it";
-    }
-    String down =
-        grid.members().stream()
-            .filter(member ->
-                !member.up()
-                    && rows.stream().anyMatch(row -> row.replicas().containsKey(member.id())))
-            .map(Column::name)
-            .collect(Collectors.joining(", "));
-    List<String> remedies = new ArrayList<>();
-    if (!down.isEmpty()) {
-      remedies.add("start " + down);
-    }
-    long usable =
-        grid.members().stream().filter(member -> member.up() && !member.draining()).count();
-    if (state == State.NO_MAJORITY) {
-      boolean isClusterLost = rows.stream().anyMatch(row -> row.name().equals("default"));
-      remedies.add(
-          "see 'quorate %s --help' if the members are lost"
-              .formatted(isClusterLost ? "recover-quorum" : "keyspace restore"));
-    } else if (state == State.HELD) {
-      remedies.add("wait for the repair of the damaged copies that would remain");
-      remedies.add(
-          "accept the loss of values with 'quorate keyspace update --force %s'"
-              .formatted(rows.size() == 1 ? rows.getFirst().name() : "NAME"));
-    } else if (!down.isEmpty() && rows.stream().allMatch(row -> row.wantedReplicas() == 0)) {
-      remedies.add("use 'quorate member remove'");
-    } else if (rows.stream().anyMatch(row -> row.wantedReplicas() > usable)) {
-      remedies.add("add members");
-    } else {
-      remedies.add(
-          grid.policy().paused() ? "use 'quorate placement resume'" : "wait for new replicas");
-    }
-    return String.join(", or ", remedies);
   }
 }

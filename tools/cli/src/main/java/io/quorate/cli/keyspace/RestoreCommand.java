@@ -89,7 +89,7 @@ final class RestoreCommand extends ClusterCommand {
   @Override
   public Integer call() throws IOException {
     requireAtLeast(0, "--bump-revision", addedRevisions);
-    try (EtcdClient client = connect()) {
+    try (EtcdClient client = connectForLong()) {
       KeyspaceUpload upload = new KeyspaceUpload(client.keyspaceAdmin(), keyspace);
       if (reusesRevisions) {
         upload.reuseRevisions();

@@ -52,7 +52,7 @@ public final class ElectCommand extends HoldCommand {
   }
 
   private int lead() throws InterruptedException {
-    try (EtcdClient client = connect();
+    try (EtcdClient client = connectForLong();
         Leadership leadership =
             client.campaign(subject(), Bytes.utf8(String.valueOf(value)), ttl())) {
       return hold(client, leadership);
@@ -60,7 +60,7 @@ public final class ElectCommand extends HoldCommand {
   }
 
   private int listen() throws InterruptedException {
-    try (EtcdClient client = connect();
+    try (EtcdClient client = connectForLong();
         LeaderWatch leaders = client.watchLeader(subject())) {
       while (true) {
         leaders.next().ifPresent(this::print);

@@ -176,7 +176,7 @@ public final class LeaseCommand extends CommandGroup {
 
     @Override
     public Integer call() throws InterruptedException {
-      try (EtcdClient client = connect()) {
+      try (EtcdClient client = once ? connect() : connectForLong()) {
         LeaseKeepAliveResponse renewed = renew(client);
         while (renewed.getTTL() > 0) {
           long ttl = renewed.getTTL();

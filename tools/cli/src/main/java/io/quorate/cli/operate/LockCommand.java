@@ -48,7 +48,7 @@ public final class LockCommand extends HoldCommand {
   }
 
   private int lock() throws IOException, InterruptedException {
-    try (EtcdClient client = connect();
+    try (EtcdClient client = connectForLong();
         Lock lock = client.lock(subject(), ttl())) {
       if (command.isEmpty()) {
         return hold(client, lock);

@@ -11,6 +11,7 @@ import io.quorate.api.etcd.MemberRemoveResponse;
 import io.quorate.api.etcd.MemberUpdateRequest;
 import io.quorate.api.etcd.ResponseHeader;
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.health.SafeToStopCommand;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -26,13 +27,15 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Add.class,
       MemberCommand.Remove.class,
       MemberCommand.Update.class,
-      MemberCommand.Promote.class
+      MemberCommand.Promote.class,
+      SafeToStopCommand.class
     },
     footer = {
       "",
       "Examples:",
       "  quorate member list -w table",
       "  quorate member add n4 --peer-urls http://10.0.0.4:2380",
+      "  quorate member safe-to-stop n2",
       "  quorate member remove 8e9e05c52164694d"
     })
 public final class MemberCommand extends CommandGroup {

@@ -1,13 +1,19 @@
 package io.quorate.cli.operate;
 
+import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ListRemovedMembersRequest;
 import io.quorate.cli.Access;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Concurrently;
+import io.quorate.cli.DurationText;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Failure;
+import io.quorate.client.ReadLevel;
 import io.quorate.testkit.CheckFailedException;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +38,9 @@ import picocli.CommandLine.Parameters;
           + " new one stays one.",
       "",
       "The command refuses to remove a member that still answers, that the cluster needs for a"
-          + " majority, or that may have the last good copy of some values."
+          + " majority, or that may have the last good copy of some values.",
+      "",
+      "The cluster records each step. If the command is interrupted, run it again."
     },
     footer = {
       "",
@@ -47,6 +55,11 @@ public final class RejoinCommand extends ClusterCommand {
   /// What a server advises if the member may have the last good copy.
   private static final String FORCED_REMOVAL = "quorate member remove --force";
 
+  /// What a server answers while keyspaces still have the member.
+  private static final String DRAINING = "the member is draining";
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
   @Parameters(
       paramLabel = "NAME-OR-ID",
       description = "Name of the lost member, or its ID as etcdctl prints it.")
@@ -59,25 +72,93 @@ public final class RejoinCommand extends ClusterCommand {
               + " disk had are lost.")
   private boolean force;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description =
+          "How long to wait until the member's keyspaces have given it up (default: ${DEFAULT-VALUE}).")
+  private String wait = "3m";
+
   private RejoinCommand() {}
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
+    Duration patience = parseOption("--wait", wait, DurationText::parse);
     List<Endpoint> endpoints = parsedEndpoints();
-    return ask(
-        client -> rejoin(client, endpoints), (done, out) -> done.lines().forEach(out::println));
+    try (EtcdClient client = connectForLong()) {
+      show(rejoin(client, endpoints, patience), (done, out) -> done.lines().forEach(out::println));
+      return DONE;
+    } catch (EtcdException | IllegalArgumentException e) {
+      return failed(String.valueOf(e.getMessage()));
+    }
   }
 
-  /// A change whose outcome is unknown ends the command.
-  private RejoinReport rejoin(EtcdClient client, List<Endpoint> endpoints) {
-    List<ClusterMember> members = client.members();
-    ClusterMember lost = lost(members);
-    refuseIfAlive(lost, Stream.concat(endpoints.stream(), advertised(lost, client)).toList());
-    if (force) {
-      var _ = client.keyspaceAdmin().forceRemoval(lost.id());
+  /// Begins with the first step that the cluster has not recorded. A change whose outcome is
+  /// unknown ends the command.
+  private RejoinReport rejoin(EtcdClient client, List<Endpoint> endpoints, Duration patience)
+      throws InterruptedException {
+    List<ClusterMember> members = currentMembers(client);
+    ClusterMember lost =
+        members.stream().anyMatch(this::isNamed) ? null : removedEarlier(client).orElse(null);
+    if (lost == null) {
+      lost = lost(members);
+      refuseIfAlive(lost, Stream.concat(endpoints.stream(), advertised(lost, client)).toList());
+      remove(client, lost, patience);
+      members = currentMembers(client);
     }
-    remove(client, lost);
-    return RejoinReport.of(lost, add(client, lost), members);
+    List<String> peerUrls = lost.peerUrls();
+    List<ClusterMember> added =
+        which(
+            members, member -> member.clientUrls().isEmpty() && member.peerUrls().equals(peerUrls));
+    return RejoinReport.of(lost, added.isEmpty() ? add(client, lost) : added.getFirst(), members);
+  }
+
+  private static List<ClusterMember> currentMembers(EtcdClient client) {
+    MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    return client
+        .read(ClusterGrpc.getMemberListMethod(), request, ReadLevel.LINEARIZABLE)
+        .getMembersList()
+        .stream()
+        .map(each ->
+            new ClusterMember(
+                each.getID(),
+                each.getName(),
+                each.getPeerURLsList(),
+                each.getClientURLsList(),
+                each.getIsLearner()))
+        .toList();
+  }
+
+  private boolean isNamed(ClusterMember member) {
+    return member.name().equals(nameOrId) || id(member).equals(nameOrId);
+  }
+
+  /// A cluster remembers removed members from version 0.6 on.
+  private Optional<ClusterMember> removedEarlier(EtcdClient client) {
+    try {
+      return client
+          .read(
+              KeyspacesGrpc.getListRemovedMembersMethod(),
+              ListRemovedMembersRequest.getDefaultInstance(),
+              ReadLevel.LINEARIZABLE)
+          .getMembersList()
+          .reversed()
+          .stream()
+          .map(each ->
+              new ClusterMember(
+                  each.getId(),
+                  each.getName(),
+                  each.getPeerUrlsList(),
+                  List.of(),
+                  each.getLearner()))
+          .filter(this::isNamed)
+          .findFirst();
+    } catch (EtcdException e) {
+      if (e.failure().code().equals("UNIMPLEMENTED")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   private ClusterMember lost(List<ClusterMember> members) {
@@ -133,12 +214,40 @@ public final class RejoinCommand extends ClusterCommand {
     }
   }
 
-  private static void remove(EtcdClient client, ClusterMember lost) {
+  private void remove(EtcdClient client, ClusterMember lost, Duration patience)
+      throws InterruptedException {
+    long startNanos = System.nanoTime();
+    for (boolean isFirst = true; !tryRemoval(client, lost); isFirst = false) {
+      if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0) {
+        throw new CheckFailedException(
+            "keyspaces still have %s, and its removal goes on ('quorate status' shows what they wait for); run this command again"
+                .formatted(shown(lost)));
+      }
+      if (isFirst) {
+        err().println("waiting until all keyspaces have given up " + shown(lost));
+      }
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  /// Returns false while the member is draining.
+  private boolean tryRemoval(EtcdClient client, ClusterMember lost) {
     try {
+      if (force) {
+        var _ = client.keyspaceAdmin().forceRemoval(lost.id());
+      }
       client.removeMember(lost.id());
+      return true;
     } catch (EtcdException e) {
-      if (e.failure().message().contains(FORCED_REMOVAL)) {
-        throw refused(e.failure().message().replace(FORCED_REMOVAL, "quorate rejoin --force"));
+      String message = e.failure().message();
+      if (message.contains(FORCED_REMOVAL)) {
+        throw refused(message.replace(FORCED_REMOVAL, "quorate rejoin --force"));
+      }
+      if (message.contains(DRAINING)) {
+        return false;
+      }
+      if (currentMembers(client).stream().noneMatch(member -> member.id() == lost.id())) {
+        return true; // the cluster has finished the removal by itself
       }
       if (isRefusal(e.failure())) {
         throw refused(
@@ -164,9 +273,10 @@ public final class RejoinCommand extends ClusterCommand {
           : client.addMember(lost.peerUrls());
     } catch (EtcdException e) {
       throw new CheckFailedException(
-          "%s was removed, but adding the new member failed (%s); continue with 'etcdctl --endpoints=%s member add %s%s --peer-urls=%s', then start it with an empty data directory"
+          "%s (%s) was removed, but adding the new member failed (%s); run this command again or, before cluster version 0.6, 'etcdctl --endpoints=%s member add %s%s --peer-urls=%s', then start it with an empty data directory"
               .formatted(
-                  shown(lost),
+                  lost.name(),
+                  id(lost),
                   e.failure(),
                   asked,
                   lost.name(),

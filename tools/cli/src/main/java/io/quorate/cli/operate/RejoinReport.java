@@ -3,6 +3,7 @@ package io.quorate.cli.operate;
 import io.quorate.client.ClusterMember;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The result of `quorate rejoin`.
 ///
@@ -22,10 +23,10 @@ record RejoinReport(
     start = List.copyOf(start);
   }
 
-  /// @param before the members before the change
-  static RejoinReport of(ClusterMember lost, ClusterMember added, List<ClusterMember> before) {
+  /// @param others the members after the removal
+  static RejoinReport of(ClusterMember lost, ClusterMember added, List<ClusterMember> others) {
     String cluster =
-        before.stream()
+        Stream.concat(others.stream(), Stream.of(lost))
             .filter(member -> !member.name().isEmpty())
             .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url))
             .collect(Collectors.joining(","));

@@ -91,11 +91,11 @@ public final class WatchCommand extends KeyspaceRequestCommand {
   public Integer call() throws IOException, InterruptedException {
     if (!interactive) {
       Task watch = task();
-      try (EtcdClient client = connect()) {
+      try (EtcdClient client = connectForLong()) {
         return watch.run(client);
       }
     }
-    try (EtcdClient client = connect()) {
+    try (EtcdClient client = connectForLong()) {
       BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         start(line, client);

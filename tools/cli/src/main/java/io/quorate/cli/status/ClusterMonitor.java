@@ -2,8 +2,8 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.Concurrently;
 import io.quorate.cli.JsonRoutes;
+import io.quorate.cli.health.Verdict;
 import io.quorate.cli.keyspace.PlacementGrid;
-import io.quorate.cli.status.ClusterProblems.Problem;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -29,11 +29,11 @@ public final class ClusterMonitor implements AutoCloseable {
   /// No page is open if none has asked for this time.
   private static final long UNUSED_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// @param problems of all keyspaces, as the members that answer see them
+  /// @param health null if no member answers
   /// @param placement null if the cluster does not use placement
   record Report(
       List<WatchedMember.State> members,
-      List<Problem> problems,
+      @Nullable Verdict health,
       @Nullable PlacementGrid placement) {}
 
   private final Endpoint first;
@@ -61,7 +61,9 @@ public final class ClusterMonitor implements AutoCloseable {
   /// The replicas of a keyspace, as their members answer now.
   private List<MemberReport> replicas(String keyspace) {
     return Concurrently.map(
-            members, member -> MemberReport.ask(member.endpoint(), member.client(), keyspace))
+            members,
+            member ->
+                MemberReport.askReplica(member.endpoint(), member.client(), Optional.of(keyspace)))
         .stream()
         .filter(report -> !report.lacksReplica())
         .map(report -> report.withPlacement(null))
@@ -74,7 +76,7 @@ public final class ClusterMonitor implements AutoCloseable {
     List<MemberReport> reports = members.stream().map(WatchedMember::report).toList();
     return new Report(
         states,
-        ClusterProblems.of(reports).all(),
+        MemberReport.verdictOf(reports).orElse(null),
         MemberReport.withBestPlacement(reports).map(MemberReport::placement).orElse(null));
   }
 

@@ -6,12 +6,16 @@ import io.quorate.cli.OutputFailedException;
 import io.quorate.cli.StandardStream;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
 import io.quorate.client.EventListener;
 import io.quorate.client.ServerEvent;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -30,7 +34,8 @@ import picocli.CommandLine.Option;
       "Prints the recent events that each member has kept, and then new ones: changes of leaders"
           + " and members, connections, disk problems, snapshots, replicas that differ. Each member"
           + " reports what it has observed itself. The command prints an error for each member that"
-          + " it cannot reach, and ends when no member is left.",
+          + " it cannot reach. When no named member is left, it goes on with another one, and ends"
+          + " when none answers.",
       "",
       "With --json, each line is one event as a JSON object."
     },
@@ -77,20 +82,21 @@ public final class EventsCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     requireAtLeast(1, "--count", count);
     List<EtcdClient> clients = new ArrayList<>();
-    try (EtcdClient cluster = EtcdClient.of(parsedEndpoints(), timeoutAtMost(NAMES_TIMEOUT))) {
+    try (EtcdClient cluster =
+        EtcdClient.of(parsedEndpoints(), timeoutAtMost(NAMES_TIMEOUT)).followMembers()) {
       names.refresh(cluster);
-      List<CompletableFuture<Void>> streams = new ArrayList<>();
-      for (Endpoint endpoint : parsedEndpoints()) {
-        EtcdClient client = EtcdClient.of(endpoint, timeout());
-        clients.add(client);
-        streams.add(watch(client, endpoint).whenComplete((_, failure) -> over(endpoint, failure)));
-      }
-      var _ =
-          CompletableFuture.allOf(streams.toArray(CompletableFuture<?>[]::new))
-              .whenComplete((_, _) -> end.countDown());
+      Set<Endpoint> watched = new HashSet<>(parsedEndpoints());
+      CompletableFuture<?> streams = watchAll(parsedEndpoints(), clients);
       while (!end.await(1, TimeUnit.SECONDS)) {
         if (StandardStream.OUTPUT.isAbandoned()) {
           return DONE;
+        }
+        if (streams.isDone()) {
+          Optional<Endpoint> next = answeringMember(cluster).filter(watched::add);
+          if (next.isEmpty()) {
+            break;
+          }
+          streams = watchAll(List.of(next.get()), clients);
         }
         names.refresh(cluster);
       }
@@ -98,6 +104,26 @@ public final class EventsCommand extends ClusterCommand {
       clients.forEach(EtcdClient::close);
     }
     return result();
+  }
+
+  /// Completes when all streams have ended.
+  private CompletableFuture<?> watchAll(List<Endpoint> endpoints, List<EtcdClient> clients) {
+    List<CompletableFuture<Void>> streams = new ArrayList<>();
+    for (Endpoint endpoint : endpoints) {
+      EtcdClient client = EtcdClient.of(endpoint, timeout());
+      clients.add(client);
+      streams.add(watch(client, endpoint).whenComplete((_, failure) -> over(endpoint, failure)));
+    }
+    return CompletableFuture.allOf(streams.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static Optional<Endpoint> answeringMember(EtcdClient cluster) {
+    try {
+      var _ = cluster.members();
+      return Optional.of(cluster.endpoint());
+    } catch (EtcdException _) {
+      return Optional.empty();
+    }
   }
 
   /// The stream itself has no time limit. A member that does not answer delays no other one.

@@ -1,5 +1,6 @@
 package io.quorate.cli.status;
 
+import io.quorate.cli.health.Verdict;
 import io.quorate.cli.keyspace.PlacementGrid;
 import io.quorate.client.ClusterVersions;
 import io.quorate.client.Endpoint;
@@ -11,11 +12,11 @@ import io.quorate.client.HostedGroups;
 import io.quorate.client.MemoryAccount;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.ReplicaDescription;
-import io.quorate.server.keyspace.status.GroupNames;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memberVersions what the member knows about the releases of all members
 /// @param memory the accounts of its heap
 /// @param placement of all keyspaces; null if the cluster does not use placement
+/// @param health the member's findings about the whole cluster; null if it did not answer
 record MemberReport(
     String endpoint,
     @Nullable String problem,
@@ -41,12 +43,13 @@ record MemberReport(
     @Nullable String timeline,
     List<Versions.OfMember> memberVersions,
     List<MemoryAccount> memory,
-    @Nullable PlacementGrid placement) {
+    @Nullable PlacementGrid placement,
+    @Nullable Verdict health) {
   private static final Set<String> NO_ANSWER = Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED");
 
   /// Without versions.
   MemberReport(String endpoint, @Nullable String problem, @Nullable Member member) {
-    this(endpoint, problem, member, null, null, null, List.of(), List.of(), null);
+    this(endpoint, problem, member, null, null, null, List.of(), List.of(), null, null);
   }
 
   /// The answer of a member.
@@ -144,21 +147,37 @@ record MemberReport(
           micros(said.slowBroadcast()),
           said.diverged().stream().map(Long::toHexString).toList());
     }
-
-    String name() {
-      return GroupNames.withNumber(group, Optional.ofNullable(keyspace));
-    }
   }
 
-  /// Asks a member for its replica of a keyspace.
+  /// Asks a member for its findings, and for its replica of a keyspace. The findings remain if that
+  /// keyspace does not answer.
   ///
   /// @param client of this member only
-  static MemberReport ask(Endpoint endpoint, EtcdClient client, String keyspace) {
-    EtcdClient ofKeyspace = client.inKeyspace(keyspace);
+  static MemberReport ask(Endpoint endpoint, EtcdClient client, Optional<String> keyspace) {
+    Optional<Verdict> verdict;
     try {
+      verdict = Verdict.ask(client);
+    } catch (EtcdException e) {
+      return unreachable(endpoint.toString(), problem(e.failure()));
+    }
+    MemberReport report = askReplica(endpoint, client, keyspace);
+    return report.withHealth(
+        verdict.orElseGet(() ->
+            report.problem == null
+                ? EarlierRelease.verdict(report.endpoint, report.member)
+                : null));
+  }
+
+  /// @param keyspace empty for that of the user or the address
+  static MemberReport askReplica(Endpoint endpoint, EtcdClient client, Optional<String> keyspace) {
+    EtcdClient ofKeyspace = keyspace.map(client::inKeyspace).orElse(client);
+    PlacementGrid placement = null;
+    try {
+      placement = askPlacement(client);
       NodeStatus status = client.status();
-      PlacementGrid placement = askPlacement(client);
-      if (placement != null && placement.excludes(Long.toHexString(status.memberId()), keyspace)) {
+      if (placement != null
+          && keyspace.isPresent()
+          && placement.excludes(Long.toHexString(status.memberId()), keyspace.get())) {
         return new MemberReport(endpoint.toString(), null, null).withPlacement(placement);
       }
       return of(
@@ -171,8 +190,13 @@ record MemberReport(
           .with(ofKeyspace.memory())
           .withPlacement(placement);
     } catch (EtcdException e) {
-      return unreachable(endpoint.toString(), problem(e.failure()));
+      return unreachable(endpoint.toString(), problem(e.failure())).withPlacement(placement);
     }
+  }
+
+  /// The findings to show for several members.
+  static Optional<Verdict> verdictOf(List<MemberReport> reports) {
+    return Verdict.mostTelling(reports.stream().map(MemberReport::health).filter(Objects::nonNull));
   }
 
   private static @Nullable PlacementGrid askPlacement(EtcdClient client) {
@@ -205,12 +229,35 @@ record MemberReport(
 
   /// Whether the member has answered that it does not hold the keyspace.
   boolean lacksReplica() {
-    return member == null && placement != null;
+    return member == null && problem == null && placement != null;
   }
 
   MemberReport withPlacement(@Nullable PlacementGrid grid) {
     return new MemberReport(
-        endpoint, problem, member, version, clusterVersion, timeline, memberVersions, memory, grid);
+        endpoint,
+        problem,
+        member,
+        version,
+        clusterVersion,
+        timeline,
+        memberVersions,
+        memory,
+        grid,
+        health);
+  }
+
+  MemberReport withHealth(@Nullable Verdict verdict) {
+    return new MemberReport(
+        endpoint,
+        problem,
+        member,
+        version,
+        clusterVersion,
+        timeline,
+        memberVersions,
+        memory,
+        placement,
+        verdict);
   }
 
   /// With the versions that the member names.
@@ -225,7 +272,8 @@ record MemberReport(
         said.timeline() == 0 ? null : Long.toHexString(said.timeline()),
         all,
         memory,
-        placement);
+        placement,
+        health);
   }
 
   MemberReport with(List<MemoryAccount> accounts) {
@@ -238,7 +286,8 @@ record MemberReport(
         timeline,
         memberVersions,
         accounts,
-        placement);
+        placement,
+        health);
   }
 
   MemberReport withVersion(@Nullable String release) {
@@ -251,7 +300,8 @@ record MemberReport(
         timeline,
         memberVersions,
         memory,
-        placement);
+        placement,
+        health);
   }
 
   /// If the member does not answer at all, the text says it without the code.

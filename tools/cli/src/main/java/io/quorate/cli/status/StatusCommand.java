@@ -2,31 +2,29 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Concurrently;
+import io.quorate.cli.health.Verdict;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// `quorate status`.
 @Command(
     name = "status",
-    header = "Shows the replicas of each member.",
+    header = "Shows the problems of a cluster, and the replicas of its members.",
     description = {
       "",
-      "Asks each endpoint about its own replica of a keyspace. This works without a quorum, too.",
+      "Any one endpoint checks all members and keyspaces, also without a quorum. Its findings come"
+          + " first, each with the next step. A user who is bound to a keyspace gets those of that"
+          + " keyspace. 'The cluster state' stores the members, the users and the list of keyspaces,"
+          + " and 'the decision log' the outcomes of transactions.",
       "",
-      "The tables show one keyspace. Problems of all keyspaces are listed below them: groups"
-          + " without a leader, groups in which a member lags by more than an election timeout,"
-          + " replicas whose state differs, and groups whose margin is below ten. Each keyspace is"
-          + " one group. The group 'cluster state' stores the members and the list of keyspaces,"
-          + " and 'decision log' the outcomes of transactions.",
-      "",
-      "If keyspaces are on only some members, two more tables show the members and the first 20"
-          + " keyspaces of 'quorate placement show', and under-replicated keyspaces are problems.",
+      "The tables show each endpoint's replica of one keyspace, and where keyspaces are placed.",
       "",
       "  LAG                committed entries that the member knows and has not applied",
       "  SNAPSHOT           last entry in the latest snapshot, and its size",
@@ -45,7 +43,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Exit codes: 0 all members answered, agree on the leader, and report no problems; 1"
+      "Exit codes: 0 all endpoints answered, and no finding is critical or a warning; 1"
           + " otherwise; 64 invalid options.",
       "",
       "Examples:",
@@ -53,8 +51,8 @@ import picocli.CommandLine.Option;
       "  quorate status --keyspace orders"
     })
 public final class StatusCommand extends ClusterCommand {
-  /// For each answer of a member.
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  /// For each answer of a member, which waits two seconds for members that are down.
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// On a busy machine this command itself may need seconds until it can connect.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -62,8 +60,13 @@ public final class StatusCommand extends ClusterCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Keyspace to show (default: ${DEFAULT-VALUE}).")
-  private String keyspace = "default";
+      description = "Keyspace to show (default: that of the user or the address, usually default).")
+  private @Nullable String keyspace;
+
+  @Option(
+      names = "--all",
+      description = "List every finding, instead of the first ones of each kind.")
+  private boolean listsAll;
 
   public StatusCommand() {
     super(TIMEOUT);
@@ -72,32 +75,21 @@ public final class StatusCommand extends ClusterCommand {
   @Override
   public Integer call() {
     List<MemberReport> reports = Versions.completed(Concurrently.map(parsedEndpoints(), this::ask));
-    show(reports, StatusText::print);
-    return isHealthy(reports) ? DONE : FAILED;
+    show(reports, (all, out) -> StatusText.print(all, listsAll, out));
+    boolean haveAllAnswered = reports.stream().allMatch(report -> report.problem() == null);
+    return haveAllAnswered && MemberReport.verdictOf(reports).filter(Verdict::ok).isPresent()
+        ? DONE
+        : FAILED;
   }
 
   private MemberReport ask(Endpoint endpoint) {
     try (EtcdClient client = EtcdClient.of(endpoint, timeout())) {
       client.awaitConnection(hasTimeout() ? timeout() : CONNECT_TIMEOUT);
-      return MemberReport.ask(endpoint, client, keyspace);
+      return MemberReport.ask(endpoint, client, Optional.ofNullable(keyspace));
     } catch (EtcdException e) {
       return MemberReport.unreachable(endpoint.toString(), e.failure().message());
     } catch (IllegalArgumentException e) {
       return MemberReport.unreachable(endpoint.toString(), String.valueOf(e.getMessage()));
     }
-  }
-
-  private static boolean isHealthy(List<MemberReport> reports) {
-    List<Optional<String>> leaders =
-        reports.stream()
-            .filter(report -> !report.lacksReplica())
-            .map(report ->
-                Optional.ofNullable(report.member())
-                    .flatMap(member -> Optional.ofNullable(member.leader())))
-            .distinct()
-            .toList();
-    return leaders.size() == 1
-        && leaders.getFirst().isPresent()
-        && ClusterProblems.of(reports).isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.Advice;
 import io.quorate.cli.Table;
+import io.quorate.cli.health.Verdict;
 import io.quorate.cli.keyspace.PlacementText;
 import io.quorate.cli.status.MemberReport.FileCheck;
 import io.quorate.cli.status.MemberReport.Member;
@@ -17,8 +18,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The output of `quorate status` for people: a table of replicas, a table of leadership and its
-/// timing, the placement, and the problems.
+/// The output of `quorate status` for people: the findings, a table of replicas, a table of
+/// leadership and its timing, and the placement.
 final class StatusText {
   private static final String[] REPLICAS = {
     "ENDPOINT",
@@ -45,12 +46,20 @@ final class StatusText {
     "VERSION"
   };
 
-  /// Keeps the problems on the screen when there are hundreds of keyspaces.
-  private static final int KEYSPACES_MAX = 20;
+  /// Keeps the findings on the screen when there are hundreds of keyspaces.
+  private static final int KEYSPACES_MAX = 5;
 
   private StatusText() {}
 
-  static void print(List<MemberReport> reports, PrintWriter out) {
+  static void print(List<MemberReport> reports, boolean listsAll, PrintWriter out) {
+    MemberReport.verdictOf(reports).ifPresent(verdict -> print(verdict, listsAll, out));
+    for (MemberReport report : reports) {
+      if (report.problem() != null) {
+        out.println(
+            (report.health() == null ? "no answer from " : "cannot show the replica at ")
+                + Advice.addTo(report.endpoint() + ": " + report.problem()));
+      }
+    }
     Table replicas = new Table(REPLICAS);
     Table leading = new Table(LEADING);
     for (MemberReport report : reports) {
@@ -75,11 +84,6 @@ final class StatusText {
         .ifPresent(grid -> PlacementText.print(grid, KEYSPACES_MAX, out));
     out.println();
     reports.stream()
-        .filter(report -> report.problem() != null)
-        .forEach(report ->
-            out.println(
-                "no answer from " + Advice.addTo(report.endpoint() + ": " + report.problem())));
-    reports.stream()
         .map(MemberReport::member)
         .filter(Objects::nonNull)
         .map(StatusText::membersAsSeenBy)
@@ -87,17 +91,29 @@ final class StatusText {
         .forEach(out::println);
     Versions.lines(reports).forEach(out::println);
     Timelines.lines(reports).forEach(out::println);
-    ClusterProblems.of(reports).lines().forEach(out::println);
-    List<Member> answering =
-        reports.stream().map(MemberReport::member).filter(Objects::nonNull).toList();
     if (reports.stream().allMatch(MemberReport::lacksReplica)) {
       out.println(
           "No endpoint holds this keyspace: 'quorate placement show --keyspace NAME' names its members.");
     }
-    if (!answering.isEmpty() && answering.stream().allMatch(member -> member.leader() == null)) {
-      out.println(
-          "Start all members. If a majority is lost, or keeps logging 'older copy', stop all and run 'quorate recover-quorum --data-dir DIR --compare OTHERS'.");
+  }
+
+  private static void print(Verdict verdict, boolean listsAll, PrintWriter out) {
+    if (verdict.members() > 0) {
+      out.printf(
+          "%s: %s reaches %d of %d members%s.%n",
+          verdict.ok() ? "No problem found" : "Problems found",
+          verdict.observer(),
+          verdict.answeringMembers(),
+          verdict.members(),
+          verdict.spareMembers() < 0
+              ? ""
+              : "; %s may fail"
+                  .formatted(
+                      verdict.spareMembers() == 0
+                          ? "none of them"
+                          : verdict.spareMembers() + " of them"));
     }
+    (listsAll ? verdict.allLines() : verdict.lines()).forEach(out::println);
   }
 
   /// How full each account is. Members of one release have the same accounts.

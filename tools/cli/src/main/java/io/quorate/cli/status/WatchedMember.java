@@ -1,12 +1,14 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.MetricsPage;
+import io.quorate.cli.health.Verdict;
 import io.quorate.cli.keyspace.PlacementGrid;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EventListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ final class WatchedMember implements AutoCloseable {
 
   private volatile @Nullable Long watchStreams; // null if the metrics were not available
   private volatile @Nullable PlacementGrid placement; // null unless the last answer had one
+  private volatile @Nullable Verdict health; // null unless the last request was answered
   private volatile @Nullable Answer last; // null before the first answer
   private volatile @Nullable String problem; // null if the last request was answered
 
@@ -54,10 +57,11 @@ final class WatchedMember implements AutoCloseable {
 
   /// Returns when the member has answered, or the time is up.
   void ask() {
-    MemberReport report = MemberReport.ask(endpoint, client, "default");
+    MemberReport report = MemberReport.ask(endpoint, client, Optional.empty());
     MemberReport.Member member = report.member();
     problem = report.problem();
     placement = report.placement();
+    health = report.health();
     if (member != null) {
       if (requests++ % REQUESTS_PER_METRICS == 0) {
         watchStreams = countWatchStreams();
@@ -89,7 +93,8 @@ final class WatchedMember implements AutoCloseable {
   MemberReport report() {
     State now = state();
     return new MemberReport(now.endpoint, now.problem, now.problem == null ? now.member : null)
-        .withPlacement(placement);
+        .withPlacement(placement)
+        .withHealth(health);
   }
 
   /// What the page shows of the member.

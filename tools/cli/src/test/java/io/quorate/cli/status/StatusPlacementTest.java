@@ -46,41 +46,23 @@ class StatusPlacementTest {
             "thin 3 L o . x under-replicated",
             "moves 2 -L o +o . moving",
             "a0 3 L o o . ok",
-            "and 283 more",
-            "NO MAJORITY: keyspace void; start n4",
-            "UNDER-REPLICATED: keyspace thin; start n4, or wait for new replicas")
+            "and 298 more")
         .doesNotContain("a17");
   }
 
   @Test
-  void one_line_lists_the_under_replicated_keyspaces() {
-    List<ReplicaSet> keyspaces =
-        IntStream.range(0, 200).mapToObj(i -> settled("a" + i, List.of(1L, 2L, 3L), true)).toList();
-    assertThat(ClusterProblems.of(List.of(report(2, keyspaces))).lines())
-        .singleElement()
-        .asString()
-        .contains("a9 and 190 more; start n3, or add members");
-  }
-
-  @Test
-  void a_move_that_waits_for_a_repair_is_a_problem_with_a_way_out() {
+  void a_move_that_waits_for_a_repair_is_marked() {
     ReplicaSet moving =
         new ReplicaSet(
             "orders", 7, 1, List.of(2L, 4L), 2, true, NONE, List.of(4L), false, false, false);
-
-    assertThat(ClusterProblems.of(List.of(report(4, List.of(moving)))).lines()).isEmpty();
-    assertThat(text(report(3, List.of(moving), "orders")))
-        .containsSubsequence(
-            "orders 1 . L . -x held",
-            "HELD: keyspace orders; start n4, or wait for the repair",
-            "'quorate keyspace update --force orders'");
+    assertThat(text(report(3, List.of(moving), "orders"))).contains("orders 1 . L . -x held");
   }
 
   @Test
   void the_view_of_a_member_that_is_cut_off_is_not_shown() {
     MemberReport cutOff = report(1, List.of(settled("a", List.of(2L, 3L, 4L), true)));
     MemberReport connected = report(3, List.of(settled("a", List.of(2L, 3L, 4L), false)));
-    assertThat(ClusterProblems.of(List.of(cutOff, connected)).lines()).isEmpty();
+    assertThat(MemberReport.withBestPlacement(List.of(cutOff, connected))).contains(connected);
   }
 
   private static ReplicaSet settled(String name, List<Long> replicas, boolean underReplicated) {
@@ -105,7 +87,7 @@ class StatusPlacementTest {
 
   private static String text(MemberReport report) {
     StringWriter out = new StringWriter();
-    StatusText.print(List.of(report), new PrintWriter(out, true));
+    StatusText.print(List.of(report), false, new PrintWriter(out, true));
     return out.toString().replaceAll(" +", " ");
   }
 }

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.status.Versions.OfMember;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class VersionsTest {
   /// Its id is 1.
-  private static final MemberReport OLD = ClusterProblemsTest.member("old:1", 0);
+  private static final MemberReport OLD = oldMember();
 
   private static final List<OfMember> MIXED =
       List.of(
@@ -41,6 +42,44 @@ class VersionsTest {
 
   private static MemberReport upgraded(String clusterVersion) {
     return new MemberReport(
-        "new:1", null, OLD.member(), "0.5", clusterVersion, null, MIXED, List.of(), null);
+        "new:1", null, OLD.member(), "0.5", clusterVersion, null, MIXED, List.of(), null, null);
+  }
+
+  private static MemberReport oldMember() {
+    return new MemberReport(
+        "old:1",
+        null,
+        new MemberReport.Member(
+            "1",
+            Map.of("ab", "n1"),
+            "follower",
+            null,
+            1,
+            1,
+            List.of(),
+            List.of(),
+            0,
+            0,
+            0,
+            0,
+            null,
+            null,
+            0,
+            0,
+            0,
+            0,
+            0,
+            null,
+            0,
+            0,
+            0,
+            0,
+            List.of(),
+            false,
+            List.of(),
+            List.of(),
+            false,
+            new MemberReport.FileCheck(0, 0, null),
+            new MemberReport.Groups(1000, 0, 0, 0, 0, 0, 0, List.of())));
   }
 }

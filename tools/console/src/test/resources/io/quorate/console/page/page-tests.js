@@ -3,7 +3,6 @@
 const { decisivePlace, openAt, rowAt, rowsOf } = await import("quorate/run/rows");
 const { chapterAt, endsAlike, fetchRecording, firstDifference, placeOf, readRecording, sentAt, stateAt, underWay } = await import("quorate/run/recording");
 const { findStep } = await import("quorate/run/find");
-const { summary } = await import("quorate/views/cluster");
 const { GAP_MS, HISTORY_MS, segments, withSample } = await import("quorate/cluster/samples");
 const { squarify } = await import("quorate/cluster/treemap");
 const { formatted } = await import("quorate/keys/text");
@@ -243,13 +242,6 @@ const tests = {
     equal(segments(samples, "requests", "all").map(({ length }) => length), [4, 1]);
     equal(segments(withSample([], { total: { requests: 0 }, members: [{ error: "down" }] }, 0), "requests", "all"), []);
     equal(withSample(samples, report(60), late + HISTORY_MS).length, 2);
-  },
-  "a cluster tolerates only as many failures as its weakest keyspace"() {
-    const voters = ["a", "b", "c", "d", "e"];
-    const members = voters.map((id) => (id === "e" ? { problem: "down" } : { member: { id, voters, groups: { led: 0 } } }));
-    const keyspace = { wantedReplicas: 3, replicas: { a: "STAYING", b: "STAYING", c: "JOINING", e: "LEAVING" } };
-    equal(summary(members, null).tone, "good");
-    equal(summary(members, { members: voters.map((id) => ({ id })), keyspaces: [keyspace] }).tone, "warn");
   },
 };
 

@@ -3,11 +3,6 @@ package io.quorate.server.keyspace.hosting;
 import io.quorate.runtime.Group;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.keyspace.Keyspace;
-/// Holds a server back after its start until it does its part in each group, so that a rolling
-/// restart does not stop the next member too early. Once it has done so, no keyspace holds it back.
-///
-/// A keyspace in which the server cannot catch up is not waited for: otherwise one tenant would
-/// take each restarted member away from all others. Thread-safe.
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.store.FileHealth;
@@ -21,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Holds a server back after its start until it does its part in each group, so that a rolling
+/// restart does not stop the next member too early. Once it has done so, no keyspace holds it back.
+///
+/// A keyspace in which the server cannot catch up is not waited for: otherwise one tenant would
+/// take each restarted member away from all others. Thread-safe.
 public final class Readiness {
   private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(1);

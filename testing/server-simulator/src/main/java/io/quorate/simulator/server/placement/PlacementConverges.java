@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Without faults and operators, replicas and leaders reach a good placement and stay there.
@@ -102,7 +103,7 @@ public final class PlacementConverges {
     Placement placement = committed.of(group);
     Configuration configuration = committed.configuration(group);
     List<NodeId> all = committed.members();
-    int wanted = isTenant(group) ? placement.replicas() : OWN_VOTERS_MAX;
+    int wanted = isTenant(group) ? placement.replicas() : ownVoters(all);
     int voters = wanted == 0 ? all.size() : Math.min(wanted, all.size());
     CONVERGES.require(
         !placement.isMoving()
@@ -122,6 +123,23 @@ public final class PlacementConverges {
         group.number(),
         configuration.voters(),
         all);
+    ZONES.require(
+        isTenant(group) || Zones.count(all) < 3 || Zones.areAllDispensable(configuration.voters()),
+        "one zone has half of the voters %s of group %d",
+        configuration.voters(),
+        group.number());
+  }
+
+  /// Five, unless any five would depend on a zone. Four voters in three zones always do.
+  private static int ownVoters(List<NodeId> all) {
+    long inPairs =
+        all.stream()
+            .collect(Collectors.groupingBy(Zones::of, Collectors.counting()))
+            .values()
+            .stream()
+            .mapToLong(size -> Math.min(size, 2))
+            .sum();
+    return Zones.count(all) < 3 || inPairs >= OWN_VOTERS_MAX ? OWN_VOTERS_MAX : 3;
   }
 
   private void checkHolders(ReplicatedGroup group) {

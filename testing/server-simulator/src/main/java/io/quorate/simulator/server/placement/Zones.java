@@ -16,4 +16,11 @@ public final class Zones {
   static long count(Collection<NodeId> machines) {
     return machines.stream().map(Zones::of).distinct().count();
   }
+
+  /// Whether a majority remains after the loss of any one zone.
+  static boolean areAllDispensable(Collection<NodeId> voters) {
+    return voters.stream()
+        .allMatch(lost ->
+            2 * voters.stream().filter(each -> of(each).equals(of(lost))).count() < voters.size());
+  }
 }

@@ -1,8 +1,16 @@
 // Parts that the pages of a cluster share.
 
 import { html } from "preact";
+import { Loading } from "quorate/parts";
 import { useServer } from "quorate/server";
 import { t } from "quorate/words";
+
+/** Shows `page` for the keyspace in the address. Without one, that is the user's first: `default`, or a tenant's own. */
+export function OfKeyspace({ page, path, query }) {
+  const { value, error } = useServer(path ? null : "/api/keyspaces");
+  const keyspace = path || value?.[0]?.name || ((value || error) && "default");
+  return keyspace ? html`<${page} keyspace=${keyspace} query=${query} />` : html`<${Loading} />`;
+}
 
 /** A name can also be typed, since not every user may list the keyspaces. */
 export function KeyspaceField({ keyspace, placeholder, onChange }) {

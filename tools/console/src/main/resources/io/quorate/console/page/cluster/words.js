@@ -1,8 +1,31 @@
-// The words of the pages Activity and Space, of znodes and of Kubernetes objects.
+// The words of findings, of the pages Activity and Space, of znodes and of Kubernetes objects.
 
 import { words } from "quorate/words";
 
 Object.assign(words, {
+  "finding.no_majority": ["no majority", "失去多数派"],
+  "finding.no_leader": ["no leader", "没有领导者"],
+  "finding.diverged": ["corrupt", "数据损坏"],
+  "finding.lost_values": ["lost values", "值已丢失"],
+  "finding.disk_full": ["disk full", "磁盘已满"],
+  "finding.disk_stalled": ["disk stalled", "磁盘停滞"],
+  "finding.memory_full": ["memory full", "内存已满"],
+  "finding.quota_reached": ["quota reached", "达到配额"],
+  "finding.alarm": ["alarm", "告警"],
+  "finding.certificate_expired": ["certificate expired", "证书已过期"],
+  "finding.in_doubt": ["in doubt", "未决"],
+  "finding.restoring": ["restoring", "等待恢复"],
+  "finding.member_down": ["down", "离线"],
+  "finding.damaged": ["damaged files", "文件损坏"],
+  "finding.held": ["move held", "迁移受阻"],
+  "finding.under_replicated": ["under-replicated", "副本不足"],
+  "finding.lagging": ["lagging", "落后"],
+  "finding.slow": ["slow", "缓慢"],
+  "finding.unchecked": ["not checked", "未检查"],
+  "finding.certificate_expiring": ["certificate expires", "证书即将过期"],
+  "finding.near_quota": ["near quota", "接近配额"],
+  "finding.zone_risk": ["zone risk", "可用区风险"],
+
   "activity.window": ["Window", "时间窗口"],
   "activity.pause": ["Pause", "暂停"],
   "activity.missing": ["Missing", "缺失"],

@@ -3,11 +3,12 @@
 import { html, useState } from "preact";
 import { PlacementLegend, placementColumns } from "quorate/cluster/placement";
 import { bytes } from "quorate/cluster/units";
+import "quorate/cluster/words";
 import { quoted } from "quorate/keys/text";
 import { Age, Badge, Button, ConfirmDialog, Empty, Failure, Loading, Table, say, useTitle } from "quorate/parts";
 import { address } from "quorate/route";
 import { send, useServer } from "quorate/server";
-import { count, t } from "quorate/words";
+import { count, t, words } from "quorate/words";
 
 const SECOND = 1000;
 /** A member whose last answer is older answers slowly, or not any more. It has ten seconds for each answer. */
@@ -15,6 +16,9 @@ const SLOW_MS = 4 * SECOND;
 /** Younger transactions are still running. */
 const STUCK_MS = 3 * SECOND;
 const ROWS = 50;
+/** Further findings of a kind are folded, so that hundreds of keyspaces fit on a screen. */
+const FINDINGS_PER_KIND = 2;
+const TONES = { critical: "bad", warning: "warn", unknown: "calm", notice: "calm" };
 
 export function View({ path }) {
   return path ? html`<${Keyspace} name=${path} />` : html`<${Cluster} />`;
@@ -28,21 +32,21 @@ function Cluster() {
   if (!members) {
     return cluster.error ? html`<${Failure} error=${cluster.error} retry=${cluster.reload} />` : html`<${Loading} />`;
   }
-  if (members.every((each) => !each.member)) {
+  if (members.every((each) => !each.member) && !cluster.value.health) {
     return html`<${NoAnswer} members=${members} />`;
   }
   const stuck = (transactions.value?.transactions ?? []).filter((each) => (each.ageMs ?? STUCK_MS) >= STUCK_MS);
-  const state = summary(members, cluster.value.placement);
+  const { health } = cluster.value;
   return html`<div class="page cluster">
     <header>
       <div>
-        <h1>${state.answer}</h1>
-        <p class="soft">${state.leader}</p>
+        <h1>${!health ? t("cluster.none") : health.members ? t("cluster.answer", { alive: health.answeringMembers, all: health.members }) : t("nav.cluster")}</h1>
+        ${health && html`<p class="soft">${t("cluster.observer", { name: health.observer })}</p>`}
       </div>
-      <${Badge} tone=${state.tone}>${state.spare}<//>
+      ${health?.members > 0 && html`<${Badge} tone=${health.ok ? "good" : TONES[health.findings[0].severity]}>${spare(health.spareMembers)}<//>`}
       <${Age} at=${cluster.at} staleAfter=${3} />
     </header>
-    <${Problems} cluster=${cluster} stuck=${stuck} isComplete=${state.isComplete} />
+    ${health && html`<${Findings} health=${health} />`}
     <${Members} members=${members} at=${cluster.at} />
     ${stuck.length > 0 && html`<${Stuck} transactions=${stuck} reload=${transactions.reload} />`}
     <${Keyspaces} placement=${cluster.value.placement} />
@@ -67,54 +71,35 @@ function short(problem) {
   return problem.replace(/^DEADLINE_EXCEEDED.*/, t("cluster.timeout"));
 }
 
-/** How many members answer, and how many more may fail before a keyspace loses its majority. */
-export function summary(members, placement) {
-  const answering = members.filter((each) => each.member && !each.problem).map((each) => each.member);
-  const last = answering[0] ?? members.find((each) => each.member).member;
-  const answers = (ids) => ids.filter((id) => answering.some((each) => each.id === id)).length;
-  const counted = placement?.members.map(({ id }) => id) ?? last.voters;
-  const voters = counted.length;
-  const alive = answers(counted);
-  const placed = (placement?.keyspaces ?? []).filter((each) => each.wantedReplicas > 0);
-  const groups = [last.voters, ...placed.map(({ replicas }) => Object.keys(replicas).filter((id) => replicas[id] !== "JOINING"))];
-  const spare = Math.min(...groups.map((ids) => answers(ids) - (Math.floor(ids.length / 2) + 1)));
-  const unasked = voters - alive - members.filter((each) => each.problem).length;
-  const leader = answering.toSorted((a, b) => b.groups.led - a.groups.led)[0];
-  return {
-    answer: placement ? t("placement.answer", { alive, voters }) : t("cluster.answer", { alive, voters }),
-    isComplete: alive === voters,
-    spare: unasked > 0 ? t("cluster.unasked", { n: unasked }) : spare < 0 ? t("cluster.no-majority") : spare === 0 ? t("cluster.spare-none") : t("cluster.spare", { spare }),
-    tone: unasked > 0 ? "calm" : spare < 0 ? "bad" : spare === 0 && voters > 1 ? "warn" : "good",
-    leader: leader?.groups.led
-      ? t("cluster.leader", { name: nameOf(leader), led: count(leader.groups.led), hosted: count(leader.groups.hosted), term: leader.term })
-      : t("cluster.no-leader"),
-  };
+function spare(members) {
+  return members < 0 ? t("cluster.no-majority") : members === 0 ? t("cluster.spare-none") : t("cluster.spare", { spare: members });
 }
 
 function nameOf(member) {
   return member.names[member.id] ?? member.id;
 }
 
-function Problems({ cluster, stuck, isComplete }) {
-  const { members, problems } = cluster.value;
-  const all = [
-    ...members
-      .filter((each) => each.problem)
-      .map((each) => ({ kind: "NO ANSWER", text: each.name ? `${each.name} (${each.endpoint})` : each.endpoint, detail: short(each.problem) })),
-    ...problems.map((each) => ({ ...each, detail: t("cluster.reported", { by: each.reportedBy.join(", ") }) })),
-    ...(stuck.length > 0 ? [{ kind: "IN DOUBT", text: t("cluster.stuck", { n: count(stuck.length) }), detail: t("cluster.stuck-about") }] : []),
-  ];
-  if (all.length === 0) {
-    return isComplete && html`<p class="problems good">${t("cluster.healthy")}</p>`;
+/** What a member has found, in its words and its order. */
+function Findings({ health: { findings } }) {
+  if (findings.length === 0) {
+    return html`<p class="problems good">${t("cluster.healthy")}</p>`;
   }
   return html`<ul class="problems" aria-label=${t("cluster.problems")}>
-    ${all.map(
-      (each) => html`<li key=${each.kind + each.text}>
-        <${Badge} tone=${["SLOW", "LAGGING", "UNDER-REPLICATED"].includes(each.kind) ? "warn" : "bad"}>${t(`problem.${each.kind}`)}<//>
-        <span><b>${each.text}</b> <span class="soft">${each.detail}</span></span>
-      </li>`,
-    )}
+    ${[...Map.groupBy(findings, ({ kind }) => kind)].map(([kind, all]) => {
+      const others = all.slice(FINDINGS_PER_KIND);
+      return html`<li key=${kind} data-kind=${kind}>
+        <${Badge} tone=${TONES[all[0].severity]}>${words[`finding.${kind}`] ? t(`finding.${kind}`) : all[0].title}<//>
+        <div>
+          ${all.slice(0, FINDINGS_PER_KIND).map(sentence)}
+          ${others.length > 0 && html`<details><summary>${t("cluster.more", { n: count(others.length) })}</summary>${others.map(sentence)}</details>`}
+        </div>
+      </li>`;
+    })}
   </ul>`;
+}
+
+function sentence(finding) {
+  return html`<div key=${finding.sentence} lang="en"><b>${finding.sentence}</b> <span class="soft">${finding.nextStep}</span></div>`;
 }
 
 const replicaColumns = () => [

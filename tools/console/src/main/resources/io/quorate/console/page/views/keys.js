@@ -1,7 +1,7 @@
 // The keys of a cluster, in columns of folders. A folder costs one request, however full it is.
 
 import { html, useEffect, useRef, useState } from "preact";
-import { KeyspaceField } from "quorate/cluster/fields";
+import { KeyspaceField, OfKeyspace } from "quorate/cluster/fields";
 import "quorate/cluster/words";
 import { useKeys } from "quorate/keyboard";
 import { useFolder } from "quorate/keys/folder";
@@ -18,8 +18,11 @@ const NONE = "none";
 
 /** The address has the keyspace as its path, each open folder as `in`, the chosen key as `key`, and the separator as `by`. */
 export function View({ path, query }) {
+  return html`<${OfKeyspace} page=${KeysPage} path=${path} query=${query} />`;
+}
+
+function KeysPage({ keyspace, query }) {
   useTitle(t("nav.keys"));
-  const keyspace = path || "default";
   const by = query.get("by") ?? "/";
   const folders = query.getAll("in");
   const key = query.get("key");

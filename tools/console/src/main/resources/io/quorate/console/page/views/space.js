@@ -1,7 +1,7 @@
 // What takes the space of a keyspace, as in `quorate du`. A measurement visits every key, so it is never polled.
 
 import { html, useState } from "preact";
-import { Facts, KeyspaceField, Share } from "quorate/cluster/fields";
+import { Facts, KeyspaceField, OfKeyspace, Share } from "quorate/cluster/fields";
 import { Treemap, sizeOf } from "quorate/cluster/treemap";
 import { bytes, percent } from "quorate/cluster/units";
 import "quorate/cluster/words";
@@ -16,8 +16,11 @@ const LISTED_KEYS = 10;
 
 /** The address has the keyspace as its path, and the prefix as `in`. */
 export function View({ path, query }) {
+  return html`<${OfKeyspace} page=${SpacePage} path=${path} query=${query} />`;
+}
+
+function SpacePage({ keyspace, query }) {
   useTitle(t("nav.space"));
-  const keyspace = path || "default";
   const prefix = query.get("in") ?? "";
   const [asked, ask] = useState(0);
   const { value, error, at } = useServer(`/api/usage?${new URLSearchParams({ keyspace, prefix, asked })}`);
