@@ -128,8 +128,10 @@ class OutageCommandsTest {
   void rejoin_finishes_whatever_step_has_been_done() {
     await(0, "keyspace create shop --replicas 3", "shop");
     await(0, "status", "timeline");
+    expect(0, "placement pause");
     cluster.nodes().get(2).kill();
-    await(1, "rejoin node3 --wait 0s", "run this command again");
+    await(1, "rejoin node3 --wait 0s", "its removal goes on");
+    expect(0, "placement resume");
     LocalCluster.await(
         "the removal",
         () ->

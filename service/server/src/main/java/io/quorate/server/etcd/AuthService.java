@@ -141,7 +141,7 @@ final class AuthService {
             AuthGrpc.getAuthenticateMethod(),
             Reach.EVERYBODY,
             (_, _) -> General.ANYBODY,
-            (_, _) -> Effect.REPORT.work(),
+            (_, _) -> Effect.LOCAL_REPORT.work(), // the handler reads the users itself
             _ -> Repeat.NEVER,
             new Audit.Login<>(AuthenticateRequest::getName),
             List.of("auth/authenticate"),

@@ -114,6 +114,9 @@ final class LinkCalls {
       isProbeRequested = false;
       unansweredProbes++;
       link.probe();
+    } else {
+      // The member may return unnoticed, so the probe of the next call gets a whole tick.
+      unansweredProbes = Math.min(unansweredProbes, UNREACHABLE_TICKS - 1);
     }
     if (unansweredProbes > UNREACHABLE_TICKS) {
       unsentCalls().forEach(CallEnd::losePeer);

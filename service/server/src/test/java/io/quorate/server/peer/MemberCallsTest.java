@@ -132,6 +132,20 @@ class MemberCallsTest implements Scheduler {
   }
 
   @Test
+  void a_member_that_has_returned_gets_the_next_call_whenever_that_begins() {
+    for (int delay = 0; delay < 200; delay++) {
+      loss = 1;
+      runMillis(1000);
+      echo(HELLO);
+      runMillis(2000 + delay);
+      loss = 0;
+      echo(HELLO);
+      runMillis(100);
+      assertThat(outcomes.getLast()).isEqualTo(new Outcome.Done<>(HELLO, 0));
+    }
+  }
+
+  @Test
   void a_call_to_a_dead_member_is_unknown_if_it_was_sent_and_otherwise_refused() {
     echo(HELLO);
     runMillis(10);
