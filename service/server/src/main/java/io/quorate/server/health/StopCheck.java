@@ -79,6 +79,6 @@ record StopCheck(ClusterView view, MemberView stopped) {
                 stopped.name(), group.name(), voters.size() - missing.size() - 1, voters.size()),
         missing.isEmpty()
             ? "give it at least three replicas"
-            : "wait until %s has started and caught up".formatted(view.namesOf(missing.stream())));
+            : "wait for %s to start and catch up".formatted(view.namesOf(missing.stream())));
   }
 }

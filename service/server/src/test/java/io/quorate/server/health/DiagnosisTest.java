@@ -269,7 +269,7 @@ class DiagnosisTest {
     shopAtN2 = replica(SHOP, false, Duration.ZERO, Duration.ZERO, List.of(), 0);
     assertThat(obstaclesToStopN3())
         .containsExactly(
-            "NO_MAJORITY shop: without n3, keyspace shop would have 1 of 3 voters; wait until n2 has started and caught up");
+            "NO_MAJORITY shop: without n3, keyspace shop would have 1 of 3 voters; wait for n2 to start and catch up");
     assertThat(obstaclesToStopN3("shop")).isEmpty();
     conditionsOfN2.add(
         Condition.of(Kind.DISK_FULL, Finding.NO_GROUP, "the disk is full; free space"));
