@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.bytes.Bytes;
 import io.quorate.cli.MetricsPage;
 import io.quorate.cli.StandardOutput;
+import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyRange;
 import io.quorate.client.Outcome;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -142,6 +144,45 @@ class OutageCommandsTest {
     assertThat(report).contains("node3=http://");
     assertThat(expect(0, "rejoin node3")).isEqualTo(report);
     assertThat(cluster.nodes().getFirst().client().members()).hasSize(3);
+  }
+
+  @Test
+  void rejoin_does_not_bring_back_a_member_that_was_removed_on_purpose() {
+    await(0, "status", "timeline");
+    QuorateNode last = cluster.nodes().get(2);
+    String id = Long.toHexString(last.client().status().memberId());
+    last.kill();
+    await(0, "member remove " + id, "removed");
+    assertThat(expect(1, "rejoin node3")).contains("no member 'node3'");
+  }
+
+  @Test
+  void a_member_that_is_cut_off_is_asked_last(@TempDir Path folder) {
+    for (String command : List.of("user add root:pw", "auth enable")) {
+      await(0, command, "");
+    }
+    cluster.nodes().getFirst().isolate();
+    await(1, "status --user root:pw", "NO MAJORITY");
+    String everywhere =
+        " --user root:pw --endpoints "
+            + cluster.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
+    await(0, "member safe-to-stop node1" + everywhere, "may stop");
+    // A stream is refused only after three election timeouts without a leader.
+    LocalCluster.await(
+        "a current backup",
+        () ->
+            attempt(0, "snapshot save " + folder.resolve("b.db") + everywhere)
+                .filter(said -> !said.contains("may be behind")));
+  }
+
+  @Test
+  void endpoints_of_different_clusters_are_no_healthy_cluster() {
+    try (QuorateServer other = QuorateServer.start()) {
+      await(
+          1,
+          "status --endpoints %s,%s".formatted(cluster.endpoint(), other.endpoint()),
+          "different clusters");
+    }
   }
 
   @Test

@@ -180,6 +180,15 @@ class RejoinCommandTest {
     assertThat(err.toString()).contains("no member 'n3'; the members are n1 (a1), n2 (a2)");
   }
 
+  @Test
+  void an_addition_that_waits_for_another_new_member_names_that() {
+    asked.members.add(neverStarted(member(0xa9, "", "http://" + NOBODY)));
+    asked.additions = Optional.of(UNHEALTHY);
+    assertThat(rejoin("n3")).isOne();
+    assertThat(err.toString())
+        .contains("adds no member before a9 (at http://:1", "start it, and run this command again");
+  }
+
   private void assertRefused(String nameOrId, String... words) {
     assertThat(rejoin(nameOrId)).isOne();
     assertThat(err.toString()).contains(words);

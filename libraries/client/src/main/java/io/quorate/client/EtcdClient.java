@@ -3,13 +3,9 @@ package io.quorate.client;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import com.google.protobuf.ByteString;
-import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.CompactionRequest;
@@ -26,8 +22,6 @@ import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.MemberRemoveRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
-import io.quorate.api.etcd.SnapshotRequest;
-import io.quorate.api.etcd.SnapshotResponse;
 import io.quorate.api.etcd.StatusRequest;
 import io.quorate.api.etcd.TxnRequest;
 import io.quorate.api.etcd.TxnResponse;
@@ -44,7 +38,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -714,44 +707,13 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /// Writes a backup in etcd's format: all keys of this client's keyspace, the leases and the
-  /// users. The node may need a while before it sends the first bytes, so there is no timeout.
+  /// users. The node may need a while before it sends the first bytes, so there is no timeout. A
+  /// node without a leader may be behind, so it is used only if no other one sends a backup.
   ///
   /// @throws EtcdException if no node answers, or with an error
   /// @throws IOException if the backup cannot be written
   public void backup(OutputStream out) throws IOException {
-    EtcdException refusal = null;
-    for (int attempt = 1; ; attempt++) {
-      int node = calls.nodes().preferred();
-      ClientCall<SnapshotRequest, SnapshotResponse> call =
-          calls.newCall(node, MaintenanceGrpc.getSnapshotMethod());
-      boolean hasBegun = false;
-      try {
-        Iterator<SnapshotResponse> parts =
-            ClientCalls.blockingServerStreamingCall(call, SnapshotRequest.getDefaultInstance());
-        while (parts.hasNext()) {
-          ByteString part = parts.next().getBlob();
-          hasBegun = true;
-          part.writeTo(out);
-        }
-        return;
-      } catch (StatusRuntimeException e) {
-        EtcdException failure =
-            new EtcdException(calls.nodes().endpoint(node), Failure.of(e.getStatus()));
-        if (hasBegun || e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-          throw failure;
-        }
-        // What a server has said tells more than that another one is down.
-        if (refusal == null || e.getStatus().getCause() == null) {
-          refusal = failure;
-        }
-        if (attempt >= calls.nodes().count()) {
-          throw refusal;
-        }
-        calls.nodes().leave(node);
-      } finally {
-        call.cancel("the backup has ended", null);
-      }
-    }
+    BackupDownload.run(calls, out);
   }
 
   // ---- keyspaces, which only Quorate has

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// All methods and the handler run in [#context], which executes one task at a time. They need no
 /// locks.
 final class ResumingStream<Q, R> {
-  private static final Metadata.Key<String> REQUIRES_LEADER =
-      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-
   private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
   private static final Backoff FIRST_BACKOFF =
       Backoff.exponential(Duration.ofMillis(10), PAUSE_MAX);
@@ -94,7 +91,7 @@ final class ResumingStream<Q, R> {
     Attempt attempt = new Attempt(node, calls.newCall(node, method));
     current = attempt;
     Metadata headers = new Metadata();
-    headers.put(REQUIRES_LEADER, "true");
+    headers.put(Channels.REQUIRES_LEADER, "true");
     if (isOfOneKeyspace) {
       if (group != 0) {
         headers.put(Channels.KEYSPACE_GROUP, Long.toUnsignedString(group));

@@ -477,7 +477,7 @@ public final class ServerCore {
         new KeyspaceService(keyspaces, participants, state, poll, options.engine()).methods());
     methods.addAll(new PlacementService(keyspaces, state, health).methods());
     methods.addAll(new FindingService(health, workers.monitoring()).methods());
-    methods.addAll(new RemovalService(keyspaces, state, membership.forced()).methods());
+    methods.addAll(new RemovalService(keyspaces, state, membership).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
     methods.add(

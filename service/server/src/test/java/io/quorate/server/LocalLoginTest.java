@@ -20,6 +20,7 @@ import io.quorate.api.usage.UsageRequest;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,13 @@ class LocalLoginTest {
             "the loss of the leader",
             () -> cluster.server(0).server().core().cluster().status().engine().leader().isEmpty());
 
-    String token = cluster.token(0, "root");
+    // The login does not wait for the request timeout of seven seconds.
+    String token =
+        AuthGrpc.newBlockingStub(cluster.server(0).channel())
+            .withDeadlineAfter(Duration.ofSeconds(6))
+            .authenticate(
+                AuthenticateRequest.newBuilder().setName("root").setPassword("root").build())
+            .getToken();
     Channel shop = with(token, 0, "shop");
     assertThat(findings(shop).getFindings(0).getKind()).isEqualTo("no_majority");
     assertThat(downloadedBytes(shop)).isPositive();

@@ -40,6 +40,10 @@ public final class Channels {
   public static final Metadata.Key<String> KEYSPACE_HISTORY =
       Metadata.Key.of("quorate-keyspace-history", Metadata.ASCII_STRING_MARSHALLER);
 
+  /// With `true`, a node without a leader refuses the call.
+  public static final Metadata.Key<String> REQUIRES_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
   public static final String ASK_FOR_HISTORY = "name";
 
   private Channels() {}
@@ -67,6 +71,13 @@ public final class Channels {
     headers.put(KEYSPACE, name);
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// Adds [#REQUIRES_LEADER] to each call.
+  public static ClientInterceptor requireLeader() {
+    Metadata headers = new Metadata();
+    headers.put(REQUIRES_LEADER, "true");
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
   /// Has the trailers of reads name the [history][#keyspaceHistory] of the keyspace.

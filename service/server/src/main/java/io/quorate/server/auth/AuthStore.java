@@ -7,7 +7,11 @@ import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -62,6 +66,10 @@ public final class AuthStore {
 
   /// The calls that began without a leader, by the action that ends them.
   private final Map<Runnable, Unconfirmed> unconfirmed = new ConcurrentHashMap<>();
+
+  /// The replies of [#refreshUnlessCutOff] that have not been called.
+  private final Set<Consumer<Outcome<Authorization>>> impatient =
+      Collections.synchronizedSet(new LinkedHashSet<>());
 
   /// The users with which a call began, and when.
   private record Unconfirmed(AuthState state, long begun) {}
@@ -158,6 +166,24 @@ public final class AuthStore {
         });
   }
 
+  /// As [#refresh], but is refused as soon as this server [#isCutOff].
+  ///
+  /// @param reply another object for each call
+  public void refreshUnlessCutOff(Consumer<Outcome<Authorization>> reply) {
+    if (isCutOff()) {
+      reply.accept(new Outcome.Refused<>(Outcome.Reason.NO_LEADER));
+      return;
+    }
+    impatient.add(reply);
+    refresh(outcome -> end(reply, outcome));
+  }
+
+  private void end(Consumer<Outcome<Authorization>> reply, Outcome<Authorization> outcome) {
+    if (impatient.remove(reply)) {
+      reply.accept(outcome);
+    }
+  }
+
   /// Called on the node's thread.
   private void confirm(long time) {
     if (!isConfirmed || time - currentAt > 0) {
@@ -210,6 +236,10 @@ public final class AuthStore {
     }
     if (isIsolated()) {
       isConfirmed = false;
+    }
+    if (!impatient.isEmpty() && isCutOff()) {
+      List.copyOf(impatient)
+          .forEach(reply -> end(reply, new Outcome.Refused<>(Outcome.Reason.NO_LEADER)));
     }
     if (!isConfirmed || !unconfirmed.isEmpty()) {
       refreshInBackground();

@@ -41,7 +41,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
-  /// The format of snapshots that also have a timeline, the used revisions and removed members.
+  /// The format of snapshots that also have a timeline, the used revisions and rejoins.
   private static final int VERSION_WITH_TIMELINE = 7;
 
   /// Where the log of a restored cluster begins.
@@ -54,7 +54,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
-  private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
+  private volatile Rejoins rejoins = Rejoins.NONE;
   private volatile long timeline;
   private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
@@ -134,8 +134,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   }
 
   /// None unless the state [#tracksRevisions], since earlier formats lack them. Thread-safe.
-  public RemovedMembers removedMembers() {
-    return removedMembers;
+  public Rejoins rejoins() {
+    return rejoins;
   }
 
   /// Returns the same instance until the members change.
@@ -257,14 +257,13 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    if (command instanceof MemberCommand.Remove remove && tracksRevisions()) {
-      removedMembers = removedMembers.afterRemoval(memberList.member(remove.id()));
-    }
     memberList = memberList.after(command, index);
     if (command instanceof MemberCommand.Remove remove) {
       placementSettings = placementSettings.withoutMember(new NodeId(remove.id()));
     } else if (command instanceof MemberCommand.Publish publish) {
-      removedMembers = removedMembers.afterStart(memberList.member(publish.id()));
+      rejoins = rejoins.without(memberList.member(publish.id()));
+    } else if (command instanceof MemberCommand.BeginRejoin begin && tracksRevisions()) {
+      rejoins = rejoins.with(memberList.member(begin.id()));
     }
     return new MemberAnswer.Members(memberList.members());
   }
@@ -404,7 +403,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     PlacementSettings settings = placementSettings;
     long presentTimeline = timeline;
     UsedRevisions used = usedRevisions;
-    RemovedMembers former = removedMembers;
+    Rejoins former = rejoins;
     int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
@@ -469,10 +468,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     boolean hasTimeline = format >= VERSION_WITH_TIMELINE;
     long loadedTimeline = hasTimeline ? in.u64() : 0;
     UsedRevisions loadedRevisions = hasTimeline ? UsedRevisions.read(in) : UsedRevisions.NONE;
-    RemovedMembers former =
-        hasTimeline ? new RemovedMembers(MemberFormat.readMembers(in)) : RemovedMembers.NONE;
+    Rejoins former = hasTimeline ? new Rejoins(MemberFormat.readMembers(in)) : Rejoins.NONE;
     return () -> {
-      removedMembers = former;
+      rejoins = former;
       timeline = loadedTimeline;
       usedRevisions = loadedRevisions;
       memberList = loadedMembers;

@@ -23,6 +23,9 @@ public sealed interface MemberCommand extends ClusterCommand {
     }
   }
 
+  /// Adds a member to the [Rejoins]. May be submitted only if [ClusterState#supportsTimelines].
+  record BeginRejoin(long id) implements MemberCommand {}
+
   /// A change that a client requests. A strict change is refused if too few voters have started, as
   /// with etcd's `--strict-reconfig-check`.
   sealed interface Change extends MemberCommand {
@@ -58,6 +61,7 @@ public sealed interface MemberCommand extends ClusterCommand {
         out.u8(Kind.PUBLISH).u64(id).text(name);
         MemberFormat.writeTexts(urls, out);
       }
+      case BeginRejoin(var id) -> out.u8(Kind.BEGIN_REJOIN).u64(id);
       case Add(var basis, var member, var learnersMax, var strict) -> {
         out.u8(Kind.ADD).u64(basis);
         MemberFormat.write(member, out);
@@ -84,6 +88,7 @@ public sealed interface MemberCommand extends ClusterCommand {
       case Kind.REMOVE -> new Remove(in.u64(), in.u64(), in.u8() != 0);
       case Kind.MOVE -> new Move(in.u64(), in.u64(), MemberFormat.readTexts(in));
       case Kind.PROMOTE -> new Promote(in.u64(), in.u64(), in.u8() != 0);
+      case Kind.BEGIN_REJOIN -> new BeginRejoin(in.u64());
       default -> throw new IOException("kind %d of command is unknown".formatted(kind));
     };
   }
@@ -96,6 +101,7 @@ public sealed interface MemberCommand extends ClusterCommand {
     private static final int REMOVE = 4;
     private static final int MOVE = 5;
     private static final int PROMOTE = 6;
+    private static final int BEGIN_REJOIN = 7;
 
     private Kind() {}
   }

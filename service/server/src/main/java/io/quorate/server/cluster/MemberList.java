@@ -40,6 +40,7 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
     return switch (command) {
       case MemberCommand.FoundCluster _ -> Optional.empty();
       case MemberCommand.Publish(var id, _, _) -> unless(byId.containsKey(id), Refusal.NOT_FOUND);
+      case MemberCommand.BeginRejoin(var id) -> unless(byId.containsKey(id), Refusal.NOT_FOUND);
       case MemberCommand.Change change when change.basis() < version ->
           Optional.of(Refusal.CHANGED);
       case MemberCommand.Add add -> refusal(add);
@@ -61,6 +62,7 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
           byId.isEmpty() ? foundedBy(founders, index) : this;
       case MemberCommand.Publish(var id, var name, var urls) ->
           with(id, member -> member.published(name, urls), version);
+      case MemberCommand.BeginRejoin _ -> this;
       case MemberCommand.Add add -> with(add.member(), index);
       case MemberCommand.Remove(_, var id, _) -> without(id, index);
       case MemberCommand.Move(_, var id, var urls) ->

@@ -284,6 +284,17 @@ public final class Membership {
     change(MemberChange.add(member, rules), reply);
   }
 
+  /// Adds a member to the [Rejoins], if the cluster version has them.
+  public void beginRejoin(long id, Consumer<Outcome<MemberAnswer>> reply) {
+    if (ClusterState.supportsTimelines(node.clusterVersion())) {
+      cluster.submit(
+          new MemberCommand.BeginRejoin(id).encode(),
+          outcome -> reply.accept(outcome.map(MemberAnswer.class::cast)));
+    } else {
+      reply.accept(currentMembers());
+    }
+  }
+
   public void remove(long id, Consumer<Outcome<MemberAnswer>> reply) {
     MemberChange removal = MemberChange.remove(id, rules);
     check(

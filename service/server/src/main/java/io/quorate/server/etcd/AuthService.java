@@ -52,6 +52,7 @@ import io.quorate.server.auth.AuthErrors;
 import io.quorate.server.auth.AuthFormat;
 import io.quorate.server.auth.AuthState;
 import io.quorate.server.auth.AuthStore;
+import io.quorate.server.auth.Authorization;
 import io.quorate.server.auth.KeyRange;
 import io.quorate.server.auth.KeyspaceBinding;
 import io.quorate.server.auth.Logins;
@@ -347,19 +348,21 @@ final class AuthService {
 
   /// Without a leader, `root` gets a local login. It does not wait for an election that is in vain.
   private void authenticate(AuthenticateRequest request, UnaryCall<?, AuthenticateResponse> reply) {
-    if (users.isCutOff() && isDecidedLocally(request)) {
-      logIn(request, users.latest().state(), true, reply);
-      return;
+    Consumer<Outcome<Authorization>> decide =
+        outcome -> {
+          if (outcome instanceof Outcome.Refused<?>
+              && !users.hasLeader()
+              && isDecidedLocally(request)) {
+            logIn(request, users.latest().state(), true, reply);
+          } else {
+            reply.continueRead(outcome, latest -> logIn(request, latest.state(), false, reply));
+          }
+        };
+    if (isDecidedLocally(request)) {
+      users.refreshUnlessCutOff(decide);
+    } else {
+      users.refresh(decide);
     }
-    users.refresh(outcome -> {
-      if (outcome instanceof Outcome.Refused<?>
-          && !users.hasLeader()
-          && isDecidedLocally(request)) {
-        logIn(request, users.latest().state(), true, reply);
-      } else {
-        reply.continueRead(outcome, latest -> logIn(request, latest.state(), false, reply));
-      }
-    });
   }
 
   /// A member that has never had a leader cannot tell whether users are enabled.

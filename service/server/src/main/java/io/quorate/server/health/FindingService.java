@@ -85,7 +85,12 @@ public record FindingService(HealthChecks checks, Executor threads) {
                 member.name().equals(wanted)
                     || Long.toHexString(member.id().value()).equals(wanted))
             .toList();
-    if (named.size() == 1) {
+    if (!StopCheck.isPossible(view)) {
+      call.fail(
+          Status.UNAVAILABLE.withDescription(
+              "quorate: nothing was checked, because member %s has no leader or is behind; stop no member before 'quorate status' shows a majority"
+                  .formatted(view.nameOf(view.observer()))));
+    } else if (named.size() == 1) {
       List<Finding> findings =
           new StopCheck(view, named.getFirst())
               .findings(Set.copyOf(request.getExcludedKeyspacesList()));

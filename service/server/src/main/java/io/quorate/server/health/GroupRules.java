@@ -24,7 +24,7 @@ record GroupRules(ClusterView view, GroupView group) {
   List<Finding> findings() {
     Stream<Optional<Finding>> replication =
         group.leader().isEmpty()
-            ? Stream.of(Optional.of(group.hasMajority() ? noLeader() : noMajority()))
+            ? Stream.of(outage())
             : Stream.of(underReplication(), lag(), slowness());
     return Stream.concat(
             replication, Stream.of(divergence(), restoring(), hold(), quota(), zoneRisk()))
@@ -34,6 +34,22 @@ record GroupRules(ClusterView view, GroupView group) {
 
   private boolean isClusterState() {
     return group.number() == Keyspaces.CLUSTER_GROUP;
+  }
+
+  private Optional<Finding> outage() {
+    return isElecting()
+        ? Optional.empty()
+        : Optional.of(group.hasMajority() ? noLeader() : noMajority());
+  }
+
+  /// Whether a keyspace is just being created or handed over: all of its members are up, and none
+  /// has been without a leader for an election timeout. The cluster's own groups get no such time,
+  /// so a cluster that has just started does not count as healthy.
+  private boolean isElecting() {
+    return group.number() > Keyspaces.DECISIONS_GROUP
+        && !group.replicas().isEmpty()
+        && group.replicas().values().stream().allMatch(replica -> replica.behind().isZero())
+        && group.configuration().allVoters().stream().allMatch(view::answers);
   }
 
   private Finding noMajority() {
@@ -81,16 +97,20 @@ record GroupRules(ClusterView view, GroupView group) {
     String down =
         view.namesOf(
             group.wantedVoters().stream()
-                .filter(id -> view.member(id).filter(MemberView::isDown).isPresent()));
+                .filter(id ->
+                    view.member(id)
+                        .filter(each -> each.isDown() && !each.isDraining())
+                        .isPresent()));
     if (!down.isEmpty()) {
       steps.add("start " + down);
     }
     long usable =
         view.members().stream()
-            .filter(member -> member.takesReplicas() && !member.isDown())
+            .filter(member -> !member.isLearner() && !member.isDraining() && !member.isDown())
             .count();
     if (group.placement().replicas() == 0) {
-      steps.add(down.isEmpty() ? "wait until all members vote" : "use 'quorate member remove'");
+      steps.add(
+          down.isEmpty() ? "wait for the change of the members" : "use 'quorate member remove'");
     } else if (usable < group.wantedCount()) {
       steps.add("add members");
     } else {

@@ -55,8 +55,7 @@ record MemberRules(ClusterView view) {
                   Kind.MEMBER_DOWN,
                   member,
                   "%s does not answer %s".formatted(subject, view.nameOf(view.observer())),
-                  "start it or check the network, or run 'quorate rejoin %s' if its disk is lost"
-                      .formatted(member.name())));
+                  stepForSilent(member)));
       case NEVER_STARTED ->
           Optional.of(
               Finding.of(
@@ -65,6 +64,24 @@ record MemberRules(ClusterView view) {
                   subject + " has not joined the cluster yet",
                   "start it, or run 'quorate member remove %x'".formatted(member.id().value())));
     };
+  }
+
+  private String stepForSilent(MemberView member) {
+    if (!member.isDraining()) {
+      return "start it or check the network, or run 'quorate rejoin %s' if its disk is lost"
+          .formatted(member.name());
+    }
+    if (view.areMovesPaused()) {
+      return "its removal waits for 'quorate placement resume'";
+    }
+    String down =
+        view.namesOf(
+            view.members().stream()
+                .filter(other -> other.isDown() && !other.isDraining())
+                .map(MemberView::id));
+    return down.isEmpty()
+        ? "wait for its removal"
+        : "its removal may wait for a member to take its replicas: start, rejoin or remove " + down;
   }
 
   private Optional<Finding> expiry(MemberView member, MemberHealth.Certificate certificate) {

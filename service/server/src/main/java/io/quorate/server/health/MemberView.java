@@ -11,7 +11,8 @@ record MemberView(
     NodeId id,
     String name,
     String zone,
-    boolean takesReplicas,
+    boolean isLearner,
+    boolean isDraining,
     Contact contact,
     MemberHealth health) {
 

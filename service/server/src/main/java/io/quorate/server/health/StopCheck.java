@@ -12,20 +12,15 @@ import java.util.List;
 /// A voter counts only if it has caught up, since the group cannot commit until it has.
 record StopCheck(ClusterView view, MemberView stopped) {
 
+  /// Whether the observer knows all members and keyspaces. Otherwise it cannot check anything.
+  static boolean isPossible(ClusterView view) {
+    Replica own = view.clusterState().replicas().get(view.observer());
+    return own != null && own.isCurrent();
+  }
+
   /// @param excluded keyspaces that may stop
   List<Finding> findings(Collection<String> excluded) {
     List<Finding> findings = new ArrayList<>();
-    GroupView clusterState = view.clusterState();
-    Replica own = clusterState.replicas().get(view.observer());
-    if ((own == null || !own.isCurrent()) && !stopsNothingMore(clusterState)) {
-      findings.add(
-          Finding.of(
-              Kind.LAGGING,
-              clusterState,
-              "member %s may not know all keyspaces, since it is not up to date"
-                  .formatted(view.nameOf(view.observer())),
-              "wait, or ask another member"));
-    }
     for (GroupView group : view.groups()) {
       if (needsMember(group) && group.keyspace().filter(excluded::contains).isEmpty()) {
         findings.add(loss(group));
@@ -44,9 +39,9 @@ record StopCheck(ClusterView view, MemberView stopped) {
         && !group.configuration().isQuorum(voter -> remains(group, voter));
   }
 
-  /// A member that an observer with the cluster's majority does not reach is as good as stopped.
+  /// A group that has stopped while the member is down cannot lose anything by that.
   private boolean stopsNothingMore(GroupView group) {
-    return stopped.isDown() && group.leader().isEmpty() && !view.isCutOff();
+    return stopped.isDown() && group.leader().isEmpty();
   }
 
   /// A member of release 0.5 counts if it answers.

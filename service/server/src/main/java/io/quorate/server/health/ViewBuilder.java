@@ -86,7 +86,8 @@ final class ViewBuilder {
             id,
             names.node(id).orElse(id.toString()),
             settings.zoneOf(id),
-            !member.learner() && !settings.draining().contains(id),
+            member.learner(),
+            settings.draining().contains(id),
             contact,
             health.orElse(MemberHealth.NONE)));
     for (Replica replica : members.getLast().health().replicas()) {

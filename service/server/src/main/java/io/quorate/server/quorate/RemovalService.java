@@ -1,10 +1,12 @@
 package io.quorate.server.quorate;
 
 import io.grpc.Status;
+import io.quorate.api.keyspace.BeginRejoinRequest;
+import io.quorate.api.keyspace.BeginRejoinResponse;
 import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
-import io.quorate.api.keyspace.ListRemovedMembersResponse;
+import io.quorate.api.keyspace.ListRejoinsResponse;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.audit.AdministrationFields;
 import io.quorate.server.auth.Access.General;
@@ -20,6 +22,7 @@ import io.quorate.server.cluster.ForcedChanges;
 import io.quorate.server.cluster.KeyspaceEntry;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
+import io.quorate.server.cluster.Membership;
 import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
@@ -36,12 +39,14 @@ public final class RemovalService {
 
   private final HostedKeyspaces keyspaces;
   private final ClusterState state;
+  private final Membership membership;
   private final ForcedChanges forced;
 
-  public RemovalService(HostedKeyspaces keyspaces, ClusterState state, ForcedChanges forced) {
+  public RemovalService(HostedKeyspaces keyspaces, ClusterState state, Membership membership) {
     this.keyspaces = keyspaces;
     this.state = state;
-    this.forced = forced;
+    this.membership = membership;
+    this.forced = membership.forced();
   }
 
   public List<ApiMethod<?, ?>> methods() {
@@ -59,7 +64,16 @@ public final class RemovalService {
             List.of(),
             Handler.atMember(this::force)),
         new ApiMethod<>(
-            KeyspacesGrpc.getListRemovedMembersMethod(),
+            KeyspacesGrpc.getBeginRejoinMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((begin, _) -> AdministrationFields.member(begin.getMember())),
+            List.of(),
+            Handler.atMember(this::beginRejoin)),
+        new ApiMethod<>(
+            KeyspacesGrpc.getListRejoinsMethod(),
             Reach.CLUSTER,
             (_, _) -> General.ROOT,
             (_, _) -> Effect.REPORT.work(),
@@ -68,12 +82,27 @@ public final class RemovalService {
             List.of(),
             Handler.atMember((_, reply) ->
                 keyspaces.refresh(
-                    outcome -> reply.continueRead(outcome, _ -> reply.answer(removedMembers()))))));
+                    outcome -> reply.continueRead(outcome, _ -> reply.answer(rejoins()))))));
   }
 
-  private ListRemovedMembersResponse removedMembers() {
-    ListRemovedMembersResponse.Builder response = ListRemovedMembersResponse.newBuilder();
-    for (Member member : state.removedMembers().members()) {
+  private void beginRejoin(BeginRejoinRequest request, Reply<BeginRejoinResponse> reply) {
+    membership.beginRejoin(
+        request.getMember(),
+        outcome ->
+            reply.continueChange(
+                outcome,
+                answer -> {
+                  if (answer instanceof MemberAnswer.Refusal refusal) {
+                    reply.fail(MemberErrors.of(refusal));
+                  } else {
+                    reply.answer(BeginRejoinResponse.getDefaultInstance());
+                  }
+                }));
+  }
+
+  private ListRejoinsResponse rejoins() {
+    ListRejoinsResponse.Builder response = ListRejoinsResponse.newBuilder();
+    for (Member member : state.rejoins().members()) {
       response
           .addMembersBuilder()
           .setId(member.id())

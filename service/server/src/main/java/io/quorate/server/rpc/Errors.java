@@ -9,7 +9,6 @@ import io.quorate.runtime.Outcome.Reason;
 import io.quorate.runtime.session.SessionResult;
 import io.quorate.server.watch.ChangeFeed;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /// The errors that clients receive. Those of etcd have its exact code and text, because clients
 /// compare both. Others begin with `quorate:`.
@@ -248,8 +247,7 @@ public final class Errors {
 
   /// Whether a read has failed because its queue or the memory for views was full.
   public static boolean isLackOfRoom(Status status) {
-    return Stream.of(OVERLOADED, READ_ENDED)
-        .anyMatch(each -> Objects.equals(each.getDescription(), status.getDescription()));
+    return isSame(status, OVERLOADED) || isSame(status, READ_ENDED);
   }
 
   /// Whether two statuses are the same error, whatever their causes.

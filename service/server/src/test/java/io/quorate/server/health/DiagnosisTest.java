@@ -48,6 +48,8 @@ class DiagnosisTest {
   private final SortedSet<AlarmList.Alarm> alarms = new TreeSet<>();
   private Replica shopAtN2 = replica(SHOP, true, Duration.ZERO, Duration.ZERO, List.of(), 0);
   private boolean isShopHeld;
+  private NodeId draining;
+  private Optional<NodeId> leaderOfShop = Optional.of(N1);
 
   private static Replica replica(
       long group,
@@ -97,7 +99,7 @@ class DiagnosisTest {
         placement,
         false,
         Configuration.of(ALL),
-        Optional.of(N1),
+        number == SHOP ? leaderOfShop : Optional.of(N1),
         ALL,
         3,
         number == SHOP && isShopHeld,
@@ -114,7 +116,8 @@ class DiagnosisTest {
                     id,
                     "n" + id.value(),
                     zones.getOrDefault(id, ""),
-                    true,
+                    false,
+                    id.equals(draining),
                     contact(id),
                     id.equals(N2) ? ofN2 : MemberHealth.NONE))
             .toList();
@@ -167,6 +170,24 @@ class DiagnosisTest {
                     .isEqualTo(
                         "UNDER_REPLICATED shop: keyspace shop has 2 of 3 voters; start n3, or add members"),
             last -> assertThat(last).startsWith("UNDER_REPLICATED other"));
+  }
+
+  @Test
+  void a_removal_that_waits_names_the_members_that_could_end_it() {
+    contacts.put(N2, Contact.SILENT);
+    contacts.put(N3, Contact.SILENT);
+    draining = N3;
+    assertThat(findings())
+        .anyMatch(line ->
+            line.startsWith("MEMBER_DOWN n3") && line.endsWith("start, rejoin or remove n2"));
+  }
+
+  @Test
+  void a_short_election_among_members_that_answer_is_no_finding() {
+    leaderOfShop = Optional.empty();
+    assertThat(findings()).isEmpty();
+    shopAtN2 = replica(SHOP, true, Duration.ofSeconds(2), Duration.ZERO, List.of(), 0);
+    assertThat(findings()).singleElement().asString().startsWith("NO_LEADER shop");
   }
 
   @Test

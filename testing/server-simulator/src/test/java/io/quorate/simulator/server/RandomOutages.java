@@ -246,10 +246,10 @@ final class RandomOutages implements AutoCloseable {
             .setMember("n" + stopped.value())
             .addExcludedKeyspaces(single.getValue())
             .build();
-    FindingsResponse said =
-        ask(observer, client -> client.call(FindingsGrpc.getCheckStopMethod(), request));
+    Outcome<FindingsResponse> said =
+        ask(observer, client -> client.write(FindingsGrpc.getCheckStopMethod(), request));
     SAFE.require(
-        said.getOk() == isSafe,
+        isSafe == (said instanceof Outcome.Done(FindingsResponse response) && response.getOk()),
         "about %s among %s with %s, %s says %s",
         stopped,
         side,

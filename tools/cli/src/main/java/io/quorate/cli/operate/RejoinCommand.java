@@ -2,8 +2,9 @@ package io.quorate.cli.operate;
 
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.MemberListRequest;
+import io.quorate.api.keyspace.BeginRejoinRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
-import io.quorate.api.keyspace.ListRemovedMembersRequest;
+import io.quorate.api.keyspace.ListRejoinsRequest;
 import io.quorate.cli.Access;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Concurrently;
@@ -103,6 +104,7 @@ public final class RejoinCommand extends ClusterCommand {
     if (lost == null) {
       lost = lost(members);
       refuseIfAlive(lost, Stream.concat(endpoints.stream(), advertised(lost, client)).toList());
+      record(client, lost);
       remove(client, lost, patience);
       members = currentMembers(client);
     }
@@ -110,7 +112,8 @@ public final class RejoinCommand extends ClusterCommand {
     List<ClusterMember> added =
         which(
             members, member -> member.clientUrls().isEmpty() && member.peerUrls().equals(peerUrls));
-    return RejoinReport.of(lost, added.isEmpty() ? add(client, lost) : added.getFirst(), members);
+    return RejoinReport.of(
+        lost, added.isEmpty() ? add(client, lost, members) : added.getFirst(), members);
   }
 
   private static List<ClusterMember> currentMembers(EtcdClient client) {
@@ -133,13 +136,26 @@ public final class RejoinCommand extends ClusterCommand {
     return member.name().equals(nameOrId) || id(member).equals(nameOrId);
   }
 
-  /// A cluster remembers removed members from version 0.6 on.
+  private static void record(EtcdClient client, ClusterMember lost) {
+    try {
+      var _ =
+          client.call(
+              KeyspacesGrpc.getBeginRejoinMethod(),
+              BeginRejoinRequest.newBuilder().setMember(lost.id()).build());
+    } catch (EtcdException e) {
+      if (!e.failure().code().equals("UNIMPLEMENTED")) {
+        throw e;
+      }
+    }
+  }
+
+  /// The member of an earlier run of this command. A cluster records that from version 0.6 on.
   private Optional<ClusterMember> removedEarlier(EtcdClient client) {
     try {
       return client
           .read(
-              KeyspacesGrpc.getListRemovedMembersMethod(),
-              ListRemovedMembersRequest.getDefaultInstance(),
+              KeyspacesGrpc.getListRejoinsMethod(),
+              ListRejoinsRequest.getDefaultInstance(),
               ReadLevel.LINEARIZABLE)
           .getMembersList()
           .reversed()
@@ -265,13 +281,20 @@ public final class RejoinCommand extends ClusterCommand {
         || failure.reason() == Failure.Reason.QUORUM_AT_RISK;
   }
 
-  private static ClusterMember add(EtcdClient client, ClusterMember lost) {
+  private static ClusterMember add(
+      EtcdClient client, ClusterMember lost, List<ClusterMember> others) {
     Endpoint asked = client.endpoint();
     try {
       return lost.learner()
           ? client.addLearner(lost.peerUrls())
           : client.addMember(lost.peerUrls());
     } catch (EtcdException e) {
+      List<ClusterMember> unstarted = which(others, member -> member.clientUrls().isEmpty());
+      if (isRefusal(e.failure()) && !unstarted.isEmpty()) {
+        throw new CheckFailedException(
+            "%s (%s) was removed, but the cluster adds no member before %s has started; start it, and run this command again"
+                .formatted(lost.name(), id(lost), shown(unstarted)));
+      }
       throw new CheckFailedException(
           "%s (%s) was removed, but adding the new member failed (%s); run this command again or, before cluster version 0.6, 'etcdctl --endpoints=%s member add %s%s --peer-urls=%s', then start it with an empty data directory"
               .formatted(

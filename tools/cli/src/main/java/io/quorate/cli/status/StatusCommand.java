@@ -77,7 +77,9 @@ public final class StatusCommand extends ClusterCommand {
     List<MemberReport> reports = Versions.completed(Concurrently.map(parsedEndpoints(), this::ask));
     show(reports, (all, out) -> StatusText.print(all, listsAll, out));
     boolean haveAllAnswered = reports.stream().allMatch(report -> report.problem() == null);
-    return haveAllAnswered && MemberReport.verdictOf(reports).filter(Verdict::ok).isPresent()
+    return haveAllAnswered
+            && !Timelines.differ(reports)
+            && MemberReport.verdictOf(reports).filter(Verdict::ok).isPresent()
         ? DONE
         : FAILED;
   }

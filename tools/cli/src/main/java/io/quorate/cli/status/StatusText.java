@@ -60,6 +60,10 @@ final class StatusText {
                 + Advice.addTo(report.endpoint() + ": " + report.problem()));
       }
     }
+    if (Timelines.differ(reports)) {
+      out.println(
+          "The endpoints belong to different clusters, or some have missed a recovery: see their timelines below.");
+    }
     Table replicas = new Table(REPLICAS);
     Table leading = new Table(LEADING);
     for (MemberReport report : reports) {
