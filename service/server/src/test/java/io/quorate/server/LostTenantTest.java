@@ -27,7 +27,9 @@ class LostTenantTest {
       cluster.kill(1);
       cluster.restart(1);
       TestServer restarted = cluster.server(1);
-      assertThat(restarted.get("/readyz").body()).contains("still receives keyspace lost");
+      restarted.await(
+          "the wait for the keyspace alone",
+          () -> restarted.get("/readyz").body().contains("still receives keyspace lost"));
       while (restarted.get("/readyz").statusCode() != 200) {
         Thread.sleep(500); // the timeout of the class ends this
       }

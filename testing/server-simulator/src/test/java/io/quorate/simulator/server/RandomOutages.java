@@ -203,18 +203,18 @@ final class RandomOutages implements AutoCloseable {
     keyspaces.forEach((group, name) -> {
       boolean works = sides.stream().anyMatch(each -> hasMajority(group, each));
       boolean isReached = hasMajority(group, side);
-      NOT_MISSED.require(
-          isReached || subjects(said, isCutOff ? "unchecked" : "no_majority").contains(name),
-          "%s reaches no majority of %s, and says %s",
-          observer,
-          name,
-          said);
       // A member with the cluster's majority speaks for its clients, who cannot use the other side.
       TRUE.require(
           !stopped.contains(name) || !(isCutOff ? works : isReached),
           "%s works, and %s says %s",
           name,
           observer,
+          said);
+      NOT_MISSED.require(
+          isReached || subjects(said, isCutOff ? "unchecked" : "no_majority").contains(name),
+          "%s reaches no majority of %s, and says %s",
+          observer,
+          name,
           said);
       NOT_MISSED.require(
           !isReached
