@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.bytes.Bytes;
+import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -137,6 +138,36 @@ class UpgradeProcessTest {
         cluster.restart(0, THIS_BUILD);
       });
     }
+  }
+
+  @Test
+  void the_status_of_both_builds_is_true_while_both_run() throws Exception {
+    try (UpgradedCluster cluster = new UpgradedCluster(folder, EngineName.RAFT, previous)) {
+      cluster.servers().start();
+      cluster.underWrites(() -> cluster.restart(0, THIS_BUILD));
+      ServerProcess upgraded = cluster.member(0);
+      ServerProcess earlier = cluster.member(1);
+      List<String> ours = Quorate.command(List.of());
+
+      assertThat(command(ours, upgraded, "status").runChecked()).contains("NOT CHECKED");
+      assertThat(command(ours, earlier, "status").runChecked()).contains("NOT CHECKED");
+      assertThat(command(previous.subList(0, 1), upgraded, "status").run().exitCode()).isZero();
+      Child safeToStop = command(ours, upgraded, "member", "safe-to-stop", earlier.name());
+      assertThat(safeToStop.run().exitCode()).isZero();
+
+      cluster.member(2).kill();
+
+      assertThat(safeToStop.run().exitCode()).isOne();
+      Child.Result status = command(ours, upgraded, "status").run();
+      assertThat(status.exitCode()).isOne();
+      assertThat(status.output()).contains("member " + cluster.member(2).name());
+    }
+  }
+
+  private static Child command(List<String> program, ServerProcess node, String... arguments) {
+    return Quorate.process(program)
+        .arguments(arguments)
+        .arguments("--endpoints=" + node.endpoint());
   }
 
   static Stream<Arguments> olderReleases() {

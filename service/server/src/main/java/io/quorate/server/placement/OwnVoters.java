@@ -50,7 +50,7 @@ final class OwnVoters {
                     Collectors.counting()))
             .values();
     for (int voters = usual == ALL ? started.size() : usual; voters >= 3; voters--) {
-      long perZoneMax = (voters - 1) / 2;
+      int perZoneMax = (voters - 1) / 2;
       if (zoneSizes.stream().mapToLong(size -> Math.min(size, perZoneMax)).sum() >= voters) {
         return voters == started.size() && usual == ALL ? ALL : voters;
       }
