@@ -152,12 +152,12 @@ class UpgradeProcessTest {
       assertThat(command(ours, upgraded, "status").runChecked()).contains("NOT CHECKED");
       assertThat(command(ours, earlier, "status").runChecked()).contains("NOT CHECKED");
       assertThat(command(previous.subList(0, 1), upgraded, "status").run().exitCode()).isZero();
-      Child safeToStop = command(ours, upgraded, "member", "safe-to-stop", earlier.name());
-      assertThat(safeToStop.run().exitCode()).isZero();
+      String[] safeToStop = {"member", "safe-to-stop", earlier.name()};
+      assertThat(command(ours, upgraded, safeToStop).run().exitCode()).isZero();
 
       cluster.member(2).kill();
 
-      assertThat(safeToStop.run().exitCode()).isOne();
+      assertThat(command(ours, upgraded, safeToStop).run().exitCode()).isOne();
       Child.Result status = command(ours, upgraded, "status").run();
       assertThat(status.exitCode()).isOne();
       assertThat(status.output()).contains("member " + cluster.member(2).name());
