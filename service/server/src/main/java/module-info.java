@@ -55,6 +55,8 @@ module io.quorate.server {
       io.quorate.zookeeper;
   exports io.quorate.server.http to
       io.quorate.zookeeper;
+  exports io.quorate.server.join to
+      io.quorate.serversimulator;
   exports io.quorate.server.keyspace to
       io.quorate.app,
       io.quorate.zookeeper;

@@ -10,6 +10,7 @@ import io.quorate.net.HandshakeMessage.Dismissal;
 import io.quorate.net.HandshakeMessage.Foreign;
 import io.quorate.net.HandshakeMessage.Hello;
 import io.quorate.net.HandshakeMessage.Inquiry;
+import io.quorate.net.HandshakeMessage.Join;
 import io.quorate.net.HandshakeMessage.PageRequest;
 import io.quorate.net.HandshakeMessage.Refusal;
 import io.quorate.net.HandshakeMessage.Welcome;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /// The acceptor's side of a handshake: answers a hello with a welcome or a refusal, or answers an
-/// inquiry or a request for a page.
+/// inquiry, a join request or a request for a page.
 final class AcceptorHandshake extends Handshake {
   private final PeerAcceptor acceptor;
 
@@ -40,6 +41,9 @@ final class AcceptorHandshake extends Handshake {
       greet(context, received);
     } else if (message instanceof Inquiry inquiry) {
       tell(context, acceptor.answerTo(inquiry.node()));
+    } else if (message instanceof Join join) {
+      boolean hasCertificate = ConnectionContext.certificate(context.channel()).isPresent();
+      tell(context, acceptor.joins().answer(join.request(), hasCertificate));
     } else if (message instanceof PageRequest request) {
       show(context, acceptor.page(request.path()));
     } else if (message instanceof Foreign foreign) {

@@ -12,6 +12,7 @@ import io.quorate.net.HandshakeMessage.Dismissal;
 import io.quorate.net.HandshakeMessage.Foreign;
 import io.quorate.net.HandshakeMessage.Hello;
 import io.quorate.net.HandshakeMessage.Inquiry;
+import io.quorate.net.HandshakeMessage.Join;
 import io.quorate.net.HandshakeMessage.PageRequest;
 import io.quorate.net.HandshakeMessage.Refusal;
 import io.quorate.net.HandshakeMessage.Welcome;
@@ -48,6 +49,7 @@ final class HandshakeCodec {
   private static final byte INQUIRY = 4;
   private static final byte ANSWER = 5;
   private static final byte DISMISSAL = 6;
+  private static final byte JOIN = 7;
 
   /// The length of the header. Its last two bytes hold the length of the body.
   static final int HEADER = 9;
@@ -55,7 +57,7 @@ final class HandshakeCodec {
   /// The length of the checksum after the body.
   static final int CHECKSUM = 4;
 
-  private static final int BODY_MAX = 512;
+  static final int BODY_MAX = 512;
 
   /// The maximum length of an answer. Only [InquiryClient] reads answers.
   static final int ANSWER_MAX = 65_535;
@@ -151,6 +153,10 @@ final class HandshakeCodec {
       target.putLong(inquiry.node());
       return INQUIRY;
     }
+    if (message instanceof Join join) {
+      join.request().writeTo(target);
+      return JOIN;
+    }
     if (message instanceof Answer answer) {
       answer.content().writeTo(target);
       return ANSWER;
@@ -240,6 +246,9 @@ final class HandshakeCodec {
     }
     if (kind == INQUIRY && body.remaining() == 8) {
       return new Inquiry(body.getLong());
+    }
+    if (kind == JOIN) {
+      return new Join(Bytes.copyOf(body, body.remaining()));
     }
     if (kind == ANSWER) {
       return new Answer(Bytes.copyOf(body, body.remaining()));

@@ -32,7 +32,10 @@ sealed interface HandshakeMessage {
   /// @param node the id of the process, or 0 if it does not know it
   record Inquiry(long node) implements HandshakeMessage {}
 
-  /// The answer to an inquiry. Nothing follows.
+  /// In place of a hello: a server without data asks to found the cluster, or to join it.
+  record Join(Bytes request) implements HandshakeMessage {}
+
+  /// The answer to an inquiry or a join request. Nothing follows.
   record Answer(Bytes content) implements HandshakeMessage {}
 
   /// In place of a hello: a GET request of HTTP, which tools for etcd send to the peers' port.

@@ -58,10 +58,19 @@ public final class InquiryClient {
   /// @return empty if the node has nothing to tell
   /// @throws IOException if there is no answer; the message says why
   public Bytes ask(long self, HostPort address) throws IOException {
+    return exchange(new HandshakeMessage.Inquiry(self), address);
+  }
+
+  /// As [#ask], for a [JoinHandler]. A node of a release before 0.6 closes the connection.
+  public Bytes requestJoin(Bytes request, HostPort address) throws IOException {
+    return exchange(new HandshakeMessage.Join(request), address);
+  }
+
+  private Bytes exchange(HandshakeMessage question, HostPort address) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     CompletableFuture<Bytes> answer = new CompletableFuture<>();
     InetSocketAddress resolved = new InetSocketAddress(resolve(address), address.port());
-    ChannelFuture connecting = connect(self, address, resolved, answer);
+    ChannelFuture connecting = connect(question, address, resolved, answer);
     if (connecting.isDone() && !connecting.isSuccess()) {
       // There may be no channel that could be closed: see PeerLink.
       throw new IOException(ConnectionContext.rootMessage(connecting.cause()), connecting.cause());
@@ -118,7 +127,10 @@ public final class InquiryClient {
   }
 
   private ChannelFuture connect(
-      long self, HostPort address, InetSocketAddress resolved, CompletableFuture<Bytes> answer) {
+      HandshakeMessage question,
+      HostPort address,
+      InetSocketAddress resolved,
+      CompletableFuture<Bytes> answer) {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop.eventLoopGroup())
@@ -134,7 +146,7 @@ public final class InquiryClient {
                           channel,
                           tls.dialer().newHandler(channel.alloc(), address.host(), address.port()));
                     }
-                    channel.pipeline().addLast("inquiry", new Asking(self, answer));
+                    channel.pipeline().addLast("inquiry", new Asking(question, answer));
                   }
                 });
     return bootstrap
@@ -147,19 +159,17 @@ public final class InquiryClient {
   }
 
   private static final class Asking extends ByteToMessageDecoder {
-    private final long self;
+    private final HandshakeMessage question;
     private final CompletableFuture<Bytes> answer;
 
-    Asking(long self, CompletableFuture<Bytes> answer) {
-      this.self = self;
+    Asking(HandshakeMessage question, CompletableFuture<Bytes> answer) {
+      this.question = question;
       this.answer = answer;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
-      var unused =
-          context.writeAndFlush(
-              HandshakeCodec.encode(context.alloc(), new HandshakeMessage.Inquiry(self)));
+      var unused = context.writeAndFlush(HandshakeCodec.encode(context.alloc(), question));
       super.channelActive(context);
     }
 

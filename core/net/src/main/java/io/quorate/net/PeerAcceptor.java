@@ -31,6 +31,7 @@ final class PeerAcceptor {
   private final Map<Long, Channel> admitted = new HashMap<>();
   private final List<Channel> listening = new ArrayList<>();
   private LongFunction<Bytes> answers = node -> Bytes.EMPTY;
+  private JoinHandler joins = (request, hasCertificate) -> Bytes.EMPTY;
   private Function<String, Bytes> pages = path -> Bytes.EMPTY;
 
   /// @param present called with the id of each admitted node
@@ -48,6 +49,14 @@ final class PeerAcceptor {
 
   Bytes answerTo(long node) {
     return answers.apply(node);
+  }
+
+  void answerJoinRequests(JoinHandler by) {
+    joins = by;
+  }
+
+  JoinHandler joins() {
+    return joins;
   }
 
   void answerPageRequests(Function<String, Bytes> by) {

@@ -94,6 +94,12 @@ public final class PeerNetwork implements AutoCloseable {
     acceptor.answerInquiries(answers);
   }
 
+  /// Sets the answers to join requests; before, they are empty.
+  public void answerJoinRequests(JoinHandler joins) {
+    requireOpen();
+    acceptor.answerJoinRequests(joins);
+  }
+
   /// Sets the answers to GET requests of HTTP, which tools for etcd send to the peers' port;
   /// before, such connections are closed.
   ///

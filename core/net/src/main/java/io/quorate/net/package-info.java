@@ -31,7 +31,7 @@
 /// ```
 /// magic    u32  0x5152504e, "QRPN"
 /// version  u16  2 if the body begins with an introduction, else 1
-/// kind     u8   1 hello, 2 welcome, 3 refusal, 4 inquiry, 5 answer, 6 dismissal
+/// kind     u8   1 hello, 2 welcome, 3 refusal, 4 inquiry, 5 answer, 6 dismissal, 7 join
 /// length   u16  of the body, at most 512, but of an answer
 /// body     bytes
 /// checksum u32  CRC-32C over all of the above
@@ -43,6 +43,7 @@
 ///          256 bytes of UTF-8
 /// dismissal  cluster i64, node i64, incarnation i64 of the acceptor; then as a refusal
 /// inquiry  node i64 of the asker, or 0
+/// join     bytes
 /// answer   bytes
 /// ```
 ///

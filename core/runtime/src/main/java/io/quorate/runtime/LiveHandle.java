@@ -2,10 +2,12 @@ package io.quorate.runtime;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
+import io.quorate.net.JoinHandler;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.port.Delays;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,16 @@ record LiveHandle(NodeDriver driver, GroupHost groups) implements NodeHandle {
   @Override
   public void answerInquiries(LongFunction<Bytes> answers) {
     driver.onLoop(() -> driver.peers.network().answerInquiries(answers));
+  }
+
+  @Override
+  public void answerJoinRequests(JoinHandler joins) {
+    driver.onLoop(() -> driver.peers.network().answerJoinRequests(joins));
+  }
+
+  @Override
+  public void markFoundedAt(ClusterVersion version) {
+    var _ = driver.loop.call(() -> driver.node.followClusterVersion(version));
   }
 
   @Override

@@ -4,10 +4,12 @@ import static org.apiguardian.api.API.Status.INTERNAL;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.net.HostPort;
+import io.quorate.net.JoinHandler;
 import io.quorate.net.NodeLoop;
 import io.quorate.net.Traffic;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.port.Delays;
+import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.wal.WriteStatistics;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,13 @@ public interface NodeHandle {
   /// From now on answers inquiries of processes that do not know the cluster yet; see
   /// [io.quorate.net.PeerNetwork#answerInquiries].
   void answerInquiries(LongFunction<Bytes> answers);
+
+  /// From now on answers the join requests of servers without data.
+  void answerJoinRequests(JoinHandler joins);
+
+  /// Says that all founders are known to allow this cluster version, so that it holds without a
+  /// negotiation. To be called before the node starts.
+  void markFoundedAt(ClusterVersion version);
 
   /// From now on answers HTTP requests at the peer port; see
   /// [io.quorate.net.PeerNetwork#answerPageRequests].

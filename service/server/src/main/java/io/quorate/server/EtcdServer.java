@@ -24,7 +24,6 @@ import io.quorate.server.cluster.MemberInquiry;
 import io.quorate.server.cluster.RestoredFrom;
 import io.quorate.server.cluster.RestoredPeers;
 import io.quorate.server.extension.ProtocolPort;
-import io.quorate.server.flags.ClusterIds;
 import io.quorate.server.flags.EtcdVersion;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
@@ -38,6 +37,9 @@ import io.quorate.server.http.HealthSource;
 import io.quorate.server.http.JsonGateway;
 import io.quorate.server.http.MetricsPage;
 import io.quorate.server.http.Page;
+import io.quorate.server.join.AutoStart;
+import io.quorate.server.join.JoinService;
+import io.quorate.server.join.JoinTransport;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.request.KeyspaceRequests;
 import io.quorate.server.metrics.CallCounts;
@@ -169,6 +171,8 @@ public final class EtcdServer implements AutoCloseable {
       handle.checkNewPeers(new RestoredPeers(restored.get(), founders, inquiry));
       handle.markRestored();
     }
+    JoinService joins = core.joinService(new JoinTransport(handle.loop(), tls.peers()));
+    handle.answerJoinRequests(JoinTransport.handler(joins::answer));
     handle.answerPageRequests(new PeerPages(clusterId, core.membership()::knownMembers)::response);
     var _ = live.failure().thenAccept(failure::complete);
     var _ = live.removal().thenRun(() -> removal.complete(null));
@@ -333,7 +337,8 @@ public final class EtcdServer implements AutoCloseable {
     return port;
   }
 
-  /// Starts a server. [#ready()] completes when it serves clients.
+  /// Starts a server. [#ready()] completes when it serves clients. With
+  /// `--initial-cluster-state=auto`, a server without data blocks until its peers have answered.
   ///
   /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk or an address cannot be used; the message contains the
@@ -360,12 +365,13 @@ public final class EtcdServer implements AutoCloseable {
     }
     ServerNode.prepare(options);
     MemoryAccounts accounts = new MemoryAccounts(bounds.memory());
-    ServerNode node = ServerNode.open(options, bounds, accounts, tls.peers(), synced);
+    AutoStart auto = ServerNode.autoStart(options, bounds, tls, () -> newId(new SecureRandom()));
+    ServerNode node = ServerNode.open(auto, bounds, accounts, tls.peers(), synced);
     try {
       ForcedNewCluster.useUp(options);
       KeyspaceBackup.deleteLeftovers(options.dataFolder());
-      EtcdServer server = new EtcdServer(options, bounds, accounts, tls, tokens, node);
-      server.core.publish(founders(options, node.localMember()), server::completeReady);
+      EtcdServer server = new EtcdServer(auto.options(), bounds, accounts, tls, tokens, node);
+      server.core.publish(founders(auto.options(), node.localMember()), server::completeReady);
       return server;
     } catch (IOException e) {
       node.live().close();
@@ -389,14 +395,7 @@ public final class EtcdServer implements AutoCloseable {
   private static Map<Long, List<String>> founders(ServerOptions options, LocalMember localMember) {
     Map<Long, List<String>> founders = new TreeMap<>(Long::compareUnsigned);
     if (localMember.founder()) {
-      ClusterIds ids = options.ids();
-      options
-          .cluster()
-          .members()
-          .forEach((name, urls) ->
-              founders.put(
-                  Optional.ofNullable(ids.memberIds().get(name)).orElseThrow(),
-                  HttpUrl.texts(urls)));
+      options.cluster().founders().forEach((id, urls) -> founders.put(id, HttpUrl.texts(urls)));
     }
     return founders;
   }

@@ -159,7 +159,7 @@ public final class ServerCommandLine {
                       flags,
                       options,
                       EtcdImport.hasSource(options) || ServerNode.hasData(options)));
-      EtcdServer server = EtcdServer.start(complete);
+      EtcdServer server = start(complete);
       var _ = server.ready().thenRun(serviceManager::ready);
       CompletableFuture<Integer> failed = server.failure().thenApply(ServerCommandLine::exitCode);
       CompletableFuture<Integer> end =
@@ -182,6 +182,26 @@ public final class ServerCommandLine {
         LOG.error("cannot start the server: {}", Reason.of(e));
       }
       return exitCode(e);
+    }
+  }
+
+  /// A server may wait for its peers for any time, so a signal is a normal end then, too.
+  private static EtcdServer start(ServerOptions options) {
+    if (options.initialClusterState() != ServerOptions.InitialClusterState.AUTO) {
+      return EtcdServer.start(options);
+    }
+    Thread hook =
+        Thread.ofPlatform()
+            .unstarted(() -> {
+              LOG.info("received a signal before the server has started");
+              LogQueue.flushAll();
+              Runtime.getRuntime().halt(OK);
+            });
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return EtcdServer.start(options);
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(hook);
     }
   }
 

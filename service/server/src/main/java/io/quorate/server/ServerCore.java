@@ -56,6 +56,7 @@ import io.quorate.server.health.FindingService;
 import io.quorate.server.health.HealthChecks;
 import io.quorate.server.health.LocalHealth;
 import io.quorate.server.health.Machine;
+import io.quorate.server.join.JoinService;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.KeyspaceMemory;
 import io.quorate.server.keyspace.KeyspaceSet;
@@ -301,10 +302,24 @@ public final class ServerCore {
             founders,
             options.name(),
             HttpUrl.texts(options.addresses().advertiseClients()),
+            options.initialContent().enablesAuth(),
             () -> {
               keyspaces.registered();
               done.run();
             });
+  }
+
+  /// Creates the service that answers servers without data.
+  public JoinService joinService(JoinService.Dialer dialer) {
+    return new JoinService(
+        options,
+        keyspace.header().getClusterId(),
+        state,
+        cluster,
+        node::clusterVersion,
+        membership,
+        audit,
+        dialer);
   }
 
   /// Follows changes of keyspaces and members, and activates alarms. Must be called several times a

@@ -14,6 +14,7 @@ import io.quorate.runtime.LiveNode;
 import io.quorate.runtime.NodeHandle;
 import io.quorate.runtime.NodeOptions;
 import io.quorate.runtime.SnapshotOptions;
+import io.quorate.runtime.recovery.NewNode;
 import io.quorate.runtime.recovery.RebuildGuide;
 import io.quorate.runtime.version.ClusterVersion;
 import io.quorate.server.cluster.LocalMember;
@@ -22,8 +23,12 @@ import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.server.flags.ZooKeeperOptions;
+import io.quorate.server.join.Applicant;
+import io.quorate.server.join.AutoStart;
+import io.quorate.server.port.ServerTls;
 import io.quorate.server.process.ServerLimits;
 import io.quorate.store.KvStateMachine;
+import io.quorate.wal.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,14 +65,11 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   /// @throws FlagException if the options do not match the existing data
   /// @throws RuntimeException if the disk cannot be used; the message contains the reason
   static ServerNode open(
-      ServerOptions options,
-      ServerLimits bounds,
-      MemoryAccounts accounts,
-      Tls tls,
-      boolean synced) {
+      AutoStart auto, ServerLimits bounds, MemoryAccounts accounts, Tls tls, boolean synced) {
+    ServerOptions options = auto.options();
     Optional<ClusterVersion> pin = pin(options);
     Path log = options.logFolder();
-    LocalMember localMember = localMember(options, tls, log);
+    LocalMember localMember = auto.member().orElseGet(() -> localMember(options, tls, log));
     LOG.info(
         "starting node {} ({}) of cluster {}, compatible with etcd {}",
         localMember.self(),
@@ -99,6 +102,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
                 settings, Map::of, _ -> Optional.empty(), RebuildGuide.NONE, accounts, false);
     try {
       pin.ifPresent(version -> pin(live, version));
+      auto.bindTo(live.handle());
       if (!localMember.founder()) {
         locateOthers(live, localMember, options, tls);
       }
@@ -107,6 +111,24 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
       throw e;
     }
     return new ServerNode(localMember, live, nodeOptions, log);
+  }
+
+  /// Reads a drawn identity, or draws one and waits for the peers if the flags say so.
+  static AutoStart autoStart(
+      ServerOptions options, ServerLimits bounds, ServerTls tls, LongSupplier newIds) {
+    Optional<Identity> stored = identity(options);
+    if (stored.isPresent()) {
+      return AutoStart.resume(options, stored.get());
+    }
+    if (options.initialClusterState() != ServerOptions.InitialClusterState.AUTO) {
+      return new AutoStart(options, Optional.empty());
+    }
+    if (pin(options).filter(version -> version.isBefore(Applicant.FIRST_VERSION)).isPresent()) {
+      throw new FlagException(
+          "a server without data needs cluster version %s for --initial-cluster-state=auto: remove --cluster-version, or use new or existing"
+              .formatted(Applicant.FIRST_VERSION));
+    }
+    return AutoStart.await(options, bounds, tls, newIds);
   }
 
   private static Optional<ClusterVersion> pin(ServerOptions options) {
@@ -141,7 +163,15 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
 
   /// Whether the server was started before with this data directory.
   static boolean hasData(ServerOptions options) {
-    return LiveNode.identity(options.logFolder()).isPresent();
+    return identity(options).isPresent();
+  }
+
+  /// An interrupted restore of `--initial-backup` begins again.
+  private static Optional<Identity> identity(ServerOptions options) {
+    return options.initialContent().backup().isPresent()
+            && NewNode.isUnfinished(options.logFolder())
+        ? Optional.empty()
+        : LiveNode.identity(options.logFolder());
   }
 
   /// Beside the data of ZooKeeper, a server would begin an empty cluster.
@@ -165,6 +195,7 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
         switch (options.initialClusterState()) {
           case NEW -> LocalMember.founding(options).requireNew(options, tls);
           case EXISTING -> LocalMember.joining(options, tls);
+          case AUTO -> throw new IllegalStateException(log + " was emptied during the start");
         });
   }
 
@@ -172,7 +203,8 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
   /// member answers.
   private static Map<NodeId, List<HostPort>> others(
       LocalMember localMember, ServerOptions options, Tls tls) {
-    if (!localMember.members().isEmpty()) {
+    // Founders with drawn ids may have been replaced without a change of the flags.
+    if (!localMember.members().isEmpty() && options.cluster().drawnIds().isEmpty()) {
       return Map.of();
     }
     try {

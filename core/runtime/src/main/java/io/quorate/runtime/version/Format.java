@@ -33,6 +33,8 @@ public enum Format {
       since("0.5", 14),
       since("0.6", 15)),
   MEMBER_CALLS(since("0.5", 1)),
+  JOIN_MESSAGES(since("0.6", 1)),
+  DRAWN_IDENTITY(since("0.6", 1)),
   SESSION_COMMANDS(since("0.4", 2)),
   KV_COMMANDS(since("0.4", 4), since("0.5", 5), since("0.6", 6)),
   KV_RESULTS(since("0.4", 1)),

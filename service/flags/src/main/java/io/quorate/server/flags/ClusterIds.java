@@ -13,13 +13,16 @@ import java.util.TreeMap;
 ///
 /// The id of a member is the first eight bytes of the SHA-1 hash of its sorted peer addresses and
 /// the token. The cluster id is computed likewise from the member ids in ascending order. Ids are
-/// unsigned.
+/// unsigned. Founders may have [drawn their ids][InitialCluster#drawnIds] instead.
 public record ClusterIds(long clusterId, SortedMap<String, Long> memberIds) {
   public ClusterIds {
     memberIds = Collections.unmodifiableSortedMap(new TreeMap<>(memberIds));
   }
 
   public static ClusterIds of(InitialCluster cluster) {
+    if (!cluster.drawnIds().isEmpty()) {
+      return of(cluster.drawnIds());
+    }
     var memberIds = new TreeMap<String, Long>();
     cluster
         .members()
@@ -29,6 +32,11 @@ public record ClusterIds(long clusterId, SortedMap<String, Long> memberIds) {
           text.append(cluster.token());
           memberIds.put(name, id(text.toString().getBytes(StandardCharsets.UTF_8)));
         });
+    return of(memberIds);
+  }
+
+  /// The cluster of founders that have these ids.
+  public static ClusterIds of(SortedMap<String, Long> memberIds) {
     ByteBuffer ascending = ByteBuffer.allocate(Long.BYTES * memberIds.size());
     memberIds.values().stream().sorted(Long::compareUnsigned).forEach(ascending::putLong);
     return new ClusterIds(id(ascending.array()), memberIds);

@@ -161,10 +161,10 @@ public enum EtcdFlag {
           + " current members."),
   INITIAL_CLUSTER_STATE(
       CLUSTERING,
-      choice("new", "existing"),
+      choice("new", "existing", "auto"),
       "new",
-      "Either new, for the first members of a cluster, or existing, for a server that was added to"
-          + " one."),
+      "What a server without data does: new founds a cluster, existing joins one that has added it,"
+          + " and auto asks its peers whether to found, to join or to replace its former self."),
   INITIAL_CLUSTER_TOKEN(
       CLUSTERING, text(), "etcd-cluster", "Distinguishes clusters with the same addresses."),
   ADVERTISE_CLIENT_URLS(
@@ -528,6 +528,18 @@ public enum EtcdFlag {
       "",
       "More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace"
           + " instead of default."),
+  INITIAL_AUTH(
+      OWN,
+      bool(),
+      "false",
+      "A new cluster enables authentication before it is ready. The user root has no password, and"
+          + " logs in with a client certificate."),
+  INITIAL_BACKUP(
+      OWN,
+      text(),
+      "",
+      "A backup with which a new cluster begins. Needs --initial-cluster-state=auto, and the same"
+          + " file on all founders."),
   CLUSTER_VERSION(
       OWN,
       text(),

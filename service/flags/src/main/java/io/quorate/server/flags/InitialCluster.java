@@ -3,8 +3,10 @@ package io.quorate.server.flags;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,7 +17,10 @@ import java.util.TreeSet;
 /// @param token distinguishes clusters with the same addresses
 /// @param members the peer addresses of each member by its name: sorted, unique in the cluster, and
 ///   at least one for each member
-public record InitialCluster(String token, SortedMap<String, List<HttpUrl>> members) {
+/// @param drawnIds the ids of the founders by name, if they have drawn them at random. Then the
+///   other members have joined later
+public record InitialCluster(
+    String token, SortedMap<String, List<HttpUrl>> members, SortedMap<String, Long> drawnIds) {
   private static final String SOURCE = "--initial-cluster";
 
   public InitialCluster {
@@ -33,6 +38,25 @@ public record InitialCluster(String token, SortedMap<String, List<HttpUrl>> memb
       copy.put(name, urls.stream().sorted().toList());
     });
     members = Collections.unmodifiableSortedMap(copy);
+    drawnIds = Collections.unmodifiableSortedMap(new TreeMap<>(drawnIds));
+  }
+
+  /// Founders whose ids follow from their addresses.
+  public InitialCluster(String token, SortedMap<String, List<HttpUrl>> members) {
+    this(token, members, new TreeMap<>());
+  }
+
+  public InitialCluster withDrawnIds(SortedMap<String, Long> ids) {
+    return new InitialCluster(token, members, ids);
+  }
+
+  /// The peer addresses of the founders by id, in the order of their names.
+  public Map<Long, List<HttpUrl>> founders() {
+    Map<Long, List<HttpUrl>> founders = new LinkedHashMap<>();
+    ClusterIds.of(this)
+        .memberIds()
+        .forEach((name, id) -> founders.put(id, Objects.requireNonNull(members.get(name))));
+    return founders;
   }
 
   /// Parses a comma-separated list of `name=url`. A member with several addresses is listed once

@@ -4,6 +4,7 @@ import io.quorate.protocol.EngineName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,6 +41,7 @@ public record ServerOptions(
     InitialCluster cluster,
     Optional<Discovery> discovery,
     InitialClusterState initialClusterState,
+    InitialContent initialContent,
     boolean forcesNewCluster,
     RevisionBump bump,
     MemberRules memberRules,
@@ -65,10 +67,30 @@ public record ServerOptions(
   private static final Duration WATCH_PROGRESS_MIN = Duration.ofMillis(100);
 
   /// The value of `--initial-cluster-state`. [#EXISTING] means that the server was added to a
-  /// running cluster. It then asks the members in `--initial-cluster` for its id.
+  /// running cluster. It then asks the members in `--initial-cluster` for its id. With [#AUTO],
+  /// their answers decide.
   public enum InitialClusterState {
     NEW,
-    EXISTING
+    EXISTING,
+    AUTO
+  }
+
+  /// What a new cluster begins with.
+  public record InitialContent(boolean enablesAuth, Optional<Path> backup) {
+    private static InitialContent from(ServerFlags flags) {
+      var content =
+          new InitialContent(
+              flags.bool(EtcdFlag.INITIAL_AUTH), flags.file(EtcdFlag.INITIAL_BACKUP));
+      if (content.enablesAuth && !flags.bool(EtcdFlag.CLIENT_CERT_AUTH)) {
+        throw new FlagException(
+            "--initial-auth needs --client-cert-auth, because root logs in with a certificate");
+      }
+      if (content.backup.isPresent() && clusterState(flags) != InitialClusterState.AUTO) {
+        throw new FlagException(
+            "--initial-backup needs --initial-cluster-state=auto; otherwise run 'quorate restore' before the start");
+      }
+      return content;
+    }
   }
 
   /// How many revisions the keyspaces skip when the server continues although acknowledged writes
@@ -178,9 +200,8 @@ public record ServerOptions(
         addresses,
         cluster,
         discovery,
-        flags.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("new")
-            ? InitialClusterState.NEW
-            : InitialClusterState.EXISTING,
+        clusterState(flags),
+        InitialContent.from(flags),
         flags.bool(EtcdFlag.FORCE_NEW_CLUSTER),
         new RevisionBump(
             flags.number(EtcdFlag.BUMP_REVISION), flags.isGiven(EtcdFlag.BUMP_REVISION)),
@@ -233,7 +254,8 @@ public record ServerOptions(
         addresses,
         other,
         Optional.empty(),
-        InitialClusterState.NEW,
+        initialClusterState,
+        initialContent,
         forcesNewCluster,
         bump,
         memberRules,
@@ -268,6 +290,11 @@ public record ServerOptions(
   /// The ids of a new cluster and its founders. A server with data uses the stored ids instead.
   public ClusterIds ids() {
     return ClusterIds.of(cluster);
+  }
+
+  private static InitialClusterState clusterState(ServerFlags flags) {
+    return InitialClusterState.valueOf(
+        flags.text(EtcdFlag.INITIAL_CLUSTER_STATE).toUpperCase(Locale.ROOT));
   }
 
   /// As in etcd, shorter intervals are extended.

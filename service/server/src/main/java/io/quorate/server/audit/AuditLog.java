@@ -2,11 +2,13 @@ package io.quorate.server.audit;
 
 import io.quorate.server.audit.AuditLine.Result;
 import io.quorate.server.cluster.AlarmList;
+import io.quorate.server.cluster.Member;
 import io.quorate.server.flags.AuditOptions.Topic;
 import io.quorate.server.flags.LogOptions;
 import io.quorate.server.metrics.MetricSource;
 import io.quorate.server.metrics.MetricsText;
 import io.quorate.transaction.Scheduler;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -78,6 +80,19 @@ public final class AuditLog implements MetricSource {
             .with("action", isActive ? "ACTIVATE" : "DEACTIVATE")
             .with("alarm", alarm.type())
             .withId("member", alarm.member())
+            .with(Result.SUCCESS));
+  }
+
+  /// Notes that this server has added a member at that member's own request.
+  public void noteJoin(Member member, OptionalLong predecessor) {
+    AuditLine line =
+        new AuditLine()
+            .with("operation", "Cluster.Join")
+            .withId("member", member.id())
+            .withText("name", member.name())
+            .withText("peer_urls", String.join(",", member.peerUrls()));
+    note(
+        (predecessor.isPresent() ? line.withId("replaces", predecessor.getAsLong()) : line)
             .with(Result.SUCCESS));
   }
 

@@ -459,13 +459,8 @@ public final class Restore {
     List<Member> members = new ArrayList<>();
     options
         .cluster()
-        .members()
-        .forEach((name, urls) ->
-            members.add(
-                Member.added(
-                    Optional.ofNullable(options.ids().memberIds().get(name)).orElseThrow(),
-                    HttpUrl.texts(urls),
-                    false)));
+        .founders()
+        .forEach((id, urls) -> members.add(Member.added(id, HttpUrl.texts(urls), false)));
     return members;
   }
 }

@@ -41,7 +41,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
-  /// The format of snapshots that also have a timeline, the used revisions and rejoins.
+  /// The format of snapshots that also have a timeline, the used revisions and former members.
   private static final int VERSION_WITH_TIMELINE = 7;
 
   /// Where the log of a restored cluster begins.
@@ -54,7 +54,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile AlarmList alarms = AlarmList.EMPTY;
   private volatile AuthState auth = AuthState.INITIAL;
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
-  private volatile Rejoins rejoins = Rejoins.NONE;
+  private volatile FormerMembers rejoins = FormerMembers.NONE;
+  private volatile FormerMembers tombstones = FormerMembers.NONE;
   private volatile long timeline;
   private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
@@ -133,9 +134,38 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return memberList.members();
   }
 
+  /// The members that `quorate rejoin` has begun to replace, until a member starts under the name
+  /// or at the address of each. They let the command go on after the removal.
+  ///
   /// None unless the state [#tracksRevisions], since earlier formats lack them. Thread-safe.
-  public Rejoins rejoins() {
+  public FormerMembers rejoins() {
     return rejoins;
+  }
+
+  /// The members that an operator has removed. No server joins by itself under the name or at the
+  /// address of one. They are kept like the [#rejoins]. Thread-safe.
+  public FormerMembers tombstones() {
+    return tombstones;
+  }
+
+  /// Whether a member with this id was removed or replaced. Thread-safe.
+  public boolean hasRemoved(long id) {
+    return memberList.removed().contains(id);
+  }
+
+  /// Whether a member gives up its replicas, to be removed then. Thread-safe.
+  public boolean isDraining(long id) {
+    return placementSettings.draining().contains(new NodeId(id));
+  }
+
+  /// Whether no founder has registered yet. Thread-safe.
+  public boolean isNew() {
+    return members().stream().noneMatch(Member::hasStarted);
+  }
+
+  /// The index of the last change of the members. Thread-safe.
+  public long membersVersion() {
+    return memberList.version();
   }
 
   /// Returns the same instance until the members change.
@@ -257,13 +287,34 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     if (refusal.isPresent()) {
       return refusal.get();
     }
+    if (command instanceof MemberCommand.Replace replace && isDraining(replace.id())) {
+      return MemberAnswer.Refusal.CHANGED; // the successor would undo the removal
+    }
+    MemberList before = memberList;
     memberList = memberList.after(command, index);
-    if (command instanceof MemberCommand.Remove remove) {
-      placementSettings = placementSettings.withoutMember(new NodeId(remove.id()));
-    } else if (command instanceof MemberCommand.Publish publish) {
-      rejoins = rejoins.without(memberList.member(publish.id()));
-    } else if (command instanceof MemberCommand.BeginRejoin begin && tracksRevisions()) {
-      rejoins = rejoins.with(memberList.member(begin.id()));
+    switch (command) {
+      case MemberCommand.Remove(_, var id, _) -> {
+        placementSettings = placementSettings.withoutMember(new NodeId(id));
+        if (tracksRevisions() && before.member(id).hasStarted()) {
+          tombstones = tombstones.with(before.member(id));
+        }
+      }
+      case MemberCommand.Replace replace ->
+          placementSettings = placementSettings.withoutMember(new NodeId(replace.id()));
+      case MemberCommand.Publish publish -> {
+        rejoins = rejoins.without(memberList.member(publish.id()));
+        tombstones = tombstones.without(memberList.member(publish.id()));
+      }
+      case MemberCommand.BeginRejoin(var id) -> {
+        if (tracksRevisions()) {
+          rejoins = rejoins.with(memberList.member(id));
+        }
+      }
+      case MemberCommand.Readmit(var names) -> tombstones = tombstones.withoutNames(names);
+      case MemberCommand.FoundCluster _,
+          MemberCommand.Add _,
+          MemberCommand.Move _,
+          MemberCommand.Promote _ -> {}
     }
     return new MemberAnswer.Members(memberList.members());
   }
@@ -403,7 +454,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     PlacementSettings settings = placementSettings;
     long presentTimeline = timeline;
     UsedRevisions used = usedRevisions;
-    Rejoins former = rejoins;
+    FormerMembers former = rejoins;
+    FormerMembers barred = tombstones;
     int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
@@ -435,6 +487,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
       if (format >= VERSION_WITH_TIMELINE) {
         used.writeTo(out.u64(presentTimeline));
         MemberFormat.writeMembers(former.members(), out);
+        MemberFormat.writeMembers(barred.members(), out);
       }
       out.writeTo(stream);
     };
@@ -468,9 +521,13 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     boolean hasTimeline = format >= VERSION_WITH_TIMELINE;
     long loadedTimeline = hasTimeline ? in.u64() : 0;
     UsedRevisions loadedRevisions = hasTimeline ? UsedRevisions.read(in) : UsedRevisions.NONE;
-    Rejoins former = hasTimeline ? new Rejoins(MemberFormat.readMembers(in)) : Rejoins.NONE;
+    FormerMembers former =
+        hasTimeline ? new FormerMembers(MemberFormat.readMembers(in)) : FormerMembers.NONE;
+    FormerMembers barred =
+        hasTimeline ? new FormerMembers(MemberFormat.readMembers(in)) : FormerMembers.NONE;
     return () -> {
       rejoins = former;
+      tombstones = barred;
       timeline = loadedTimeline;
       usedRevisions = loadedRevisions;
       memberList = loadedMembers;

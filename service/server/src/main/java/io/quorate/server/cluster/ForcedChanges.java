@@ -48,7 +48,7 @@ public final class ForcedChanges {
 
   /// Whether the member has left the list of members. Some groups may still have it.
   public boolean isRemoved(NodeId member) {
-    return state.memberList().removed().contains(member.value());
+    return state.hasRemoved(member.value());
   }
 
   void reconcile() {

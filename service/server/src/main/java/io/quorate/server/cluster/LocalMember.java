@@ -59,12 +59,11 @@ public record LocalMember(
 
   /// The addresses of all founders according to the flags.
   private static Map<NodeId, List<HostPort>> founders(ServerOptions options) {
-    ClusterIds ids = options.ids();
     Map<NodeId, List<HostPort>> founders = new TreeMap<>();
     options
         .cluster()
-        .members()
-        .forEach((name, urls) -> founders.put(new NodeId(id(ids, name)), HttpUrl.hostPorts(urls)));
+        .founders()
+        .forEach((id, urls) -> founders.put(new NodeId(id), HttpUrl.hostPorts(urls)));
     return founders;
   }
 
@@ -165,6 +164,13 @@ public record LocalMember(
     return found.toLocalMember();
   }
 
+  /// The identity of a server that these members have added.
+  public static LocalMember joined(long cluster, long self, List<Member> members) {
+    Map<NodeId, List<HostPort>> addresses = new TreeMap<>();
+    members.forEach(member -> addresses.put(new NodeId(member.id()), member.peerAddresses()));
+    return new LocalMember(cluster, new NodeId(self), false, addresses);
+  }
+
   /// Asks for the addresses of the members, for a server whose data does not contain them yet.
   ///
   /// @throws FlagException if the members belong to another cluster, or know this server by another
@@ -183,11 +189,7 @@ public record LocalMember(
   /// The answer of a member that knows this server.
   private record JoinedCluster(ClusterInfo info, Member self) {
     LocalMember toLocalMember() {
-      Map<NodeId, List<HostPort>> members = new TreeMap<>();
-      for (Member member : info.members()) {
-        members.put(new NodeId(member.id()), member.peerAddresses());
-      }
-      return new LocalMember(info.cluster(), new NodeId(self.id()), false, members);
+      return joined(info.cluster(), self.id(), info.members());
     }
   }
 

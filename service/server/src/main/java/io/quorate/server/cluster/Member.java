@@ -3,6 +3,7 @@ package io.quorate.server.cluster;
 import io.quorate.net.HostPort;
 import io.quorate.server.flags.FlagException;
 import io.quorate.server.flags.HttpUrl;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -49,6 +50,10 @@ public record Member(
 
   public boolean hasStarted() {
     return !name.isEmpty();
+  }
+
+  public boolean sharesAddressWith(Member other) {
+    return !Collections.disjoint(peerUrls, other.peerUrls);
   }
 
   Member published(String asName, List<String> asClientUrls) {

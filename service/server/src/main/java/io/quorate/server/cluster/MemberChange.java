@@ -36,6 +36,20 @@ record MemberChange(
         now -> !now.isMember(removed));
   }
 
+  /// The groups check only the removal, since a learner costs them no quorum.
+  static MemberChange replace(long id, Member successor, Membership.Rules rules) {
+    MemberChange removal = remove(id, rules);
+    return new MemberChange(
+        basis -> new MemberCommand.Replace(basis, id, successor, rules.strict()),
+        removal.target,
+        removal.reached);
+  }
+
+  /// The same change, which is refused if the members have changed since this version.
+  MemberChange basedOn(long version) {
+    return new MemberChange(_ -> command.apply(version), target, reached);
+  }
+
   /// Changes the peer addresses of a member. They are not part of the groups' configurations.
   static MemberChange move(long id, List<String> peerUrls) {
     return new MemberChange(

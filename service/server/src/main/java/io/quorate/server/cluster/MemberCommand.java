@@ -23,8 +23,17 @@ public sealed interface MemberCommand extends ClusterCommand {
     }
   }
 
-  /// Adds a member to the [Rejoins]. May be submitted only if [ClusterState#supportsTimelines].
+  /// Adds a member to the [ClusterState#rejoins]. May be submitted only if
+  /// [ClusterState#supportsTimelines].
   record BeginRejoin(long id) implements MemberCommand {}
+
+  /// Takes names off the [ClusterState#tombstones]. May be submitted only if
+  /// [ClusterState#supportsTimelines].
+  record Readmit(List<String> names) implements MemberCommand {
+    public Readmit {
+      names = List.copyOf(names);
+    }
+  }
 
   /// A change that a client requests. A strict change is refused if too few voters have started, as
   /// with etcd's `--strict-reconfig-check`.
@@ -38,6 +47,10 @@ public sealed interface MemberCommand extends ClusterCommand {
   record Add(long basis, Member member, int learnersMax, boolean strict) implements Change {}
 
   record Remove(long basis, long id, boolean strict) implements Change {}
+
+  /// Removes a member and adds its successor at once, so that no crash leaves half of that. May be
+  /// submitted only if [ClusterState#supportsTimelines].
+  record Replace(long basis, long id, Member successor, boolean strict) implements Change {}
 
   /// Changes the peer addresses of a member.
   record Move(long basis, long id, List<String> peerUrls) implements Change {
@@ -69,6 +82,11 @@ public sealed interface MemberCommand extends ClusterCommand {
       }
       case Remove(var basis, var id, var strict) ->
           out.u8(Kind.REMOVE).u64(basis).u64(id).flag(strict);
+      case Readmit(var names) -> MemberFormat.writeTexts(names, out.u8(Kind.READMIT));
+      case Replace(var basis, var id, var successor, var strict) -> {
+        MemberFormat.write(successor, out.u8(Kind.REPLACE).u64(basis).u64(id));
+        out.flag(strict);
+      }
       case Move(var basis, var id, var urls) -> {
         out.u8(Kind.MOVE).u64(basis).u64(id);
         MemberFormat.writeTexts(urls, out);
@@ -89,6 +107,8 @@ public sealed interface MemberCommand extends ClusterCommand {
       case Kind.MOVE -> new Move(in.u64(), in.u64(), MemberFormat.readTexts(in));
       case Kind.PROMOTE -> new Promote(in.u64(), in.u64(), in.u8() != 0);
       case Kind.BEGIN_REJOIN -> new BeginRejoin(in.u64());
+      case Kind.READMIT -> new Readmit(MemberFormat.readTexts(in));
+      case Kind.REPLACE -> new Replace(in.u64(), in.u64(), MemberFormat.readMember(in), in.flag());
       default -> throw new IOException("kind %d of command is unknown".formatted(kind));
     };
   }
@@ -102,6 +122,8 @@ public sealed interface MemberCommand extends ClusterCommand {
     private static final int MOVE = 5;
     private static final int PROMOTE = 6;
     private static final int BEGIN_REJOIN = 7;
+    private static final int READMIT = 8;
+    private static final int REPLACE = 9;
 
     private Kind() {}
   }

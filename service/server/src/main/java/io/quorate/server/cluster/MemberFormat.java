@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Binary format of members in the log, in snapshots and in [ClusterInfo].
-final class MemberFormat {
+/// Binary format of members in the log, in snapshots and in answers at the peer port.
+public final class MemberFormat {
   static final int VERSION = 4;
 
   private static final int TEXTS_MAX = 0xFFFF;
@@ -25,14 +25,14 @@ final class MemberFormat {
     }
   }
 
-  static void writeMembers(List<Member> members, Encoder out) {
+  public static void writeMembers(List<Member> members, Encoder out) {
     out.u32(members.size());
     for (Member member : members) {
       write(member, out);
     }
   }
 
-  static List<Member> readMembers(Decoder<IOException> in) throws IOException {
+  public static List<Member> readMembers(Decoder<IOException> in) throws IOException {
     List<Member> members = new ArrayList<>();
     for (int count = in.u32(); count > 0; count--) {
       members.add(readMember(in));
@@ -40,14 +40,14 @@ final class MemberFormat {
     return members;
   }
 
-  static void write(Member member, Encoder out) {
+  public static void write(Member member, Encoder out) {
     out.u64(member.id()).text(member.name());
     writeTexts(member.peerUrls(), out);
     writeTexts(member.clientUrls(), out);
     out.flag(member.learner());
   }
 
-  static Member readMember(Decoder<IOException> in) throws IOException {
+  public static Member readMember(Decoder<IOException> in) throws IOException {
     return new Member(in.u64(), in.text(), readTexts(in), readTexts(in), in.u8() != 0);
   }
 

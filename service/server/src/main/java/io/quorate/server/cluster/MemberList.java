@@ -38,13 +38,16 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
   /// The reason to refuse this command, or empty if it is allowed.
   Optional<Refusal> refusal(MemberCommand command) {
     return switch (command) {
-      case MemberCommand.FoundCluster _ -> Optional.empty();
+      case MemberCommand.FoundCluster _, MemberCommand.Readmit _ -> Optional.empty();
       case MemberCommand.Publish(var id, _, _) -> unless(byId.containsKey(id), Refusal.NOT_FOUND);
       case MemberCommand.BeginRejoin(var id) -> unless(byId.containsKey(id), Refusal.NOT_FOUND);
       case MemberCommand.Change change when change.basis() < version ->
           Optional.of(Refusal.CHANGED);
       case MemberCommand.Add add -> refusal(add);
       case MemberCommand.Remove remove -> refusal(remove);
+      case MemberCommand.Replace(var basis, var id, var successor, var strict) ->
+          refusal(new MemberCommand.Remove(basis, id, strict))
+              .or(() -> without(id, basis).conflict(successor));
       case MemberCommand.Move(_, var id, var urls) ->
           byId.containsKey(id)
               ? unless(!isTaken(id, urls), Refusal.ADDRESS_TAKEN)
@@ -62,9 +65,11 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
           byId.isEmpty() ? foundedBy(founders, index) : this;
       case MemberCommand.Publish(var id, var name, var urls) ->
           with(id, member -> member.published(name, urls), version);
-      case MemberCommand.BeginRejoin _ -> this;
+      case MemberCommand.BeginRejoin _, MemberCommand.Readmit _ -> this;
       case MemberCommand.Add add -> with(add.member(), index);
       case MemberCommand.Remove(_, var id, _) -> without(id, index);
+      case MemberCommand.Replace(_, var id, var successor, _) ->
+          without(id, index).with(successor, index);
       case MemberCommand.Move(_, var id, var urls) ->
           with(id, member -> member.reachedAt(urls), index);
       case MemberCommand.Promote(_, var id, _) -> with(id, Member::promoted, index);
@@ -76,14 +81,17 @@ record MemberList(SortedMap<Long, Member> byId, SortedSet<Long> removed, long ve
     if (add.strict() && !member.learner() && !mayGetVoter(false)) {
       return Optional.of(Refusal.NOT_ENOUGH_STARTED);
     }
-    if (byId.containsKey(member.id()) || removed.contains(member.id())) {
+    long learners = byId.values().stream().filter(Member::learner).count();
+    return conflict(member)
+        .or(() ->
+            unless(!member.learner() || learners < add.learnersMax(), Refusal.TOO_MANY_LEARNERS));
+  }
+
+  private Optional<Refusal> conflict(Member added) {
+    if (byId.containsKey(added.id()) || removed.contains(added.id())) {
       return Optional.of(Refusal.ID_TAKEN);
     }
-    if (isTaken(member.id(), member.peerUrls())) {
-      return Optional.of(Refusal.ADDRESS_TAKEN);
-    }
-    long learners = byId.values().stream().filter(Member::learner).count();
-    return unless(!member.learner() || learners < add.learnersMax(), Refusal.TOO_MANY_LEARNERS);
+    return unless(!isTaken(added.id(), added.peerUrls()), Refusal.ADDRESS_TAKEN);
   }
 
   private Optional<Refusal> refusal(MemberCommand.Remove remove) {

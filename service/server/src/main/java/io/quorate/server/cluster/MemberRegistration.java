@@ -5,11 +5,13 @@ import io.quorate.bytes.system.Retry;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.auth.AuthCommand;
+import io.quorate.server.auth.AuthState;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Registers a started server in [ClusterState]: submits the list of founders if the server is one
 /// of them, then its name and client addresses. The first server of a restored cluster also creates
@@ -34,19 +36,37 @@ public final class MemberRegistration {
   /// @param founders peer URLs of the founders by id; empty if this server joins an existing
   ///   cluster
   /// @param name name of this server
+  /// @param enablesAuth whether a founder of a new cluster first enables authentication
   public void begin(
-      Map<Long, List<String>> founders, String name, List<String> clientUrls, Runnable done) {
+      Map<Long, List<String>> founders,
+      String name,
+      List<String> clientUrls,
+      boolean enablesAuth,
+      Runnable done) {
     long self = cluster.status().engine().self().value();
     MemberCommand publish = new MemberCommand.Publish(self, name, clientUrls);
-    Runnable published = () -> createSecret(done);
+    Runnable register = () -> submitUntilDone(publish, () -> createSecret(done));
     if (founders.isEmpty()) {
-      submitUntilDone(publish, published);
+      register.run();
     } else {
       List<Member> members = new ArrayList<>();
       founders.forEach((id, urls) -> members.add(Member.added(id, urls, false)));
       submitUntilDone(
-          new MemberCommand.FoundCluster(members), () -> submitUntilDone(publish, published));
+          new MemberCommand.FoundCluster(members),
+          enablesAuth ? () -> enableAuth(register) : register);
     }
+  }
+
+  /// Only until a founder has registered, so that a restart does not undo `auth disable`.
+  private void enableAuth(Runnable done) {
+    if (!state.isNew() || state.auth().enabled()) {
+      done.run();
+      return;
+    }
+    Runnable enable = () -> submitUntilDone(AuthCommand.Enable.create(), done);
+    submitUntilDone(
+        new AuthCommand.AddUser(AuthState.ROOT, Optional.empty()),
+        () -> submitUntilDone(new AuthCommand.GrantRole(AuthState.ROOT, AuthState.ROOT), enable));
   }
 
   private void createSecret(Runnable done) {

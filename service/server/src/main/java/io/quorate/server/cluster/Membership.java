@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -284,12 +285,33 @@ public final class Membership {
     change(MemberChange.add(member, rules), reply);
   }
 
-  /// Adds a member to the [Rejoins], if the cluster version has them.
+  /// Adds a member that has drawn its own id. A predecessor is not drained, since it has no data:
+  /// the planner replaces it in its keyspaces afterwards.
+  ///
+  /// @param basis the [ClusterState#membersVersion] on which the decision is based
+  public void admit(
+      long basis, Member member, OptionalLong predecessor, Consumer<Outcome<MemberAnswer>> reply) {
+    MemberChange change =
+        predecessor.isPresent()
+            ? MemberChange.replace(predecessor.getAsLong(), member, rules)
+            : MemberChange.add(member, rules);
+    change(change.basedOn(basis), reply);
+  }
+
+  /// Adds a member to the [ClusterState#rejoins], if the cluster version has them.
   public void beginRejoin(long id, Consumer<Outcome<MemberAnswer>> reply) {
+    changeFormerMembers(new MemberCommand.BeginRejoin(id), reply);
+  }
+
+  /// Lets servers join by themselves under the names of removed members.
+  public void readmit(List<String> names, Consumer<Outcome<MemberAnswer>> reply) {
+    changeFormerMembers(new MemberCommand.Readmit(names), reply);
+  }
+
+  private void changeFormerMembers(MemberCommand command, Consumer<Outcome<MemberAnswer>> reply) {
     if (ClusterState.supportsTimelines(node.clusterVersion())) {
       cluster.submit(
-          new MemberCommand.BeginRejoin(id).encode(),
-          outcome -> reply.accept(outcome.map(MemberAnswer.class::cast)));
+          command.encode(), outcome -> reply.accept(outcome.map(MemberAnswer.class::cast)));
     } else {
       reply.accept(currentMembers());
     }
@@ -364,6 +386,8 @@ public final class Membership {
     Predicate<Group<?, ?>> reached =
         group ->
             (command instanceof MemberCommand.Promote && state.limitsVotersOf(group.number()))
+                // A waiting server may replace the added member before the next check.
+                || (command instanceof MemberCommand.Add add && state.hasRemoved(add.member().id()))
                 || hasReached(group, change.reached());
     cluster.submit(
         command.encode(),
@@ -406,7 +430,7 @@ public final class Membership {
   // ---- draining
 
   private boolean isDraining(NodeId member) {
-    return state.placementSettings().draining().contains(member);
+    return state.isDraining(member.value());
   }
 
   private Outcome<MemberAnswer> currentMembers() {
@@ -429,7 +453,7 @@ public final class Membership {
   /// Waits for half of the remaining time, so that etcdctl gets the answer before its own timeout.
   private void answerWhenRemoved(
       NodeId member, MemberChange removal, long deadline, Consumer<Outcome<MemberAnswer>> reply) {
-    BooleanSupplier isRemoved = () -> state.memberList().removed().contains(member.value());
+    BooleanSupplier isRemoved = () -> state.hasRemoved(member.value());
     Predicate<Group<?, ?>> reached =
         group -> isRemoved.getAsBoolean() && hasReached(group, removal.reached());
     await(

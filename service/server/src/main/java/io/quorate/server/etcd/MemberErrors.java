@@ -21,7 +21,7 @@ public final class MemberErrors {
   private MemberErrors() {}
 
   /// The leader of a group refused to change the members. Nothing has changed.
-  static Status of(ChangeRefused.Reason reason) {
+  public static Status of(ChangeRefused.Reason reason) {
     return switch (reason) {
       case NOT_LEADER, TRANSFER_UNDER_WAY, NO_COMMIT_IN_TERM ->
           Errors.etcd(Code.UNAVAILABLE, "etcdserver: leader changed");
@@ -59,7 +59,7 @@ public final class MemberErrors {
     };
   }
 
-  static Status of(MemberAnswer.LastCopy answer) {
+  public static Status of(MemberAnswer.LastCopy answer) {
     return Status.FAILED_PRECONDITION.withDescription(
         "quorate: the members were not changed: %s; %s, or accept the loss of values with 'quorate member remove --force'"
             .formatted(

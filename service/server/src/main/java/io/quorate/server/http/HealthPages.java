@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,21 @@ public final class HealthPages implements MetricSource {
     return pages;
   }
 
+  /// The pages of a server that has no node yet. It is live, because a restart would not help.
+  public static List<Page> whileWaiting(Supplier<String> reason) {
+    HttpResponseStatus unavailable = HttpResponseStatus.SERVICE_UNAVAILABLE;
+    return List.of(
+        Page.get(
+            "/livez", (_, reply) -> reply.accept(Response.text(HttpResponseStatus.OK, "ok\n"))),
+        Page.get(
+            "/readyz", (_, reply) -> reply.accept(Response.text(unavailable, reason.get() + "\n"))),
+        Page.get(
+            "/health",
+            (_, reply) ->
+                reply.accept(
+                    Response.text(unavailable, healthBody(Optional.of(reason.get())) + "\n"))));
+  }
+
   // ---- /health
 
   private void health(Request request, Consumer<Response> reply) {
@@ -99,11 +115,14 @@ public final class HealthPages implements MetricSource {
     }
   }
 
+  private static JsonText healthBody(Optional<String> failure) {
+    return JsonText.object()
+        .with("health", String.valueOf(failure.isEmpty()))
+        .with("reason", failure.orElse(""));
+  }
+
   private void health(Optional<String> failure, Consumer<Response> reply) {
-    JsonText body =
-        JsonText.object()
-            .with("health", String.valueOf(failure.isEmpty()))
-            .with("reason", failure.orElse(""));
+    JsonText body = healthBody(failure);
     if (failure.isEmpty()) {
       healthy.increment();
       reply.accept(Response.text(HttpResponseStatus.OK, body.toString()));

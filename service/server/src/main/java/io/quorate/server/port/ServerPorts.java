@@ -156,6 +156,24 @@ public final class ServerPorts implements AutoCloseable {
     }
   }
 
+  /// Opens the ports for monitoring or, if there are none, those for clients. They speak only
+  /// HTTP/1.1, so gRPC clients cannot connect, and choose another server.
+  ///
+  /// @throws IOException if a port cannot listen on its address
+  public void openForProbes(List<Page> pages) throws IOException {
+    List<ServerUrl> separate = options.addresses().listenMonitoring();
+    HttpConnections http = connections(new PageRouter(pages));
+    for (ServerUrl url : separate.isEmpty() ? options.addresses().listenAll().toList() : separate) {
+      open(
+          url,
+          monitoring.entrance(MONITORING_CONNECTIONS_MAX),
+          forMonitoring,
+          listener ->
+              new TcpPort(
+                  listener, loops, (channel, memory) -> http.take(channel.pipeline(), memory)));
+    }
+  }
+
   /// Opens a port for clients of another protocol, whose connections need less memory without TLS.
   ///
   /// @param accept adds the handlers of a new connection, and gets its account

@@ -55,6 +55,12 @@ public record ServerTls(Optional<Tls> ofClients, Optional<Tls> ofZooKeeper, Tls 
     return ofZooKeeper.map(tls -> tls::acceptor);
   }
 
+  /// For ports that speak only HTTP/1.1.
+  public ServerTls withoutHttp2(Security.Side clients) {
+    return new ServerTls(
+        ofClients.map(_ -> load("probes", clients, clients.tls())), ofZooKeeper, peers);
+  }
+
   public List<Tls> all() {
     return Stream.of(ofClients, ofZooKeeper, Optional.of(peers)).flatMap(Optional::stream).toList();
   }

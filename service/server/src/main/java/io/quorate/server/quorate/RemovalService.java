@@ -7,8 +7,11 @@ import io.quorate.api.keyspace.ForceRemovalRequest;
 import io.quorate.api.keyspace.ForceRemovalResponse;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ListRejoinsResponse;
+import io.quorate.api.keyspace.ReadmitRequest;
+import io.quorate.api.keyspace.ReadmitResponse;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.audit.AdministrationFields;
+import io.quorate.server.audit.AuditLine;
 import io.quorate.server.auth.Access.General;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
@@ -27,11 +30,13 @@ import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.hosting.HostedKeyspaces;
 import io.quorate.server.rpc.Reply;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The calls of Quorate's `Keyspaces` service behind the option `--force` of removals and moves,
-/// and behind `quorate rejoin`.
+/// and behind `quorate rejoin` and `quorate member apply`.
 public final class RemovalService {
   private static final Status NOTHING_NAMED =
       Status.INVALID_ARGUMENT.withDescription(
@@ -73,6 +78,18 @@ public final class RemovalService {
             List.of(),
             Handler.atMember(this::beginRejoin)),
         new ApiMethod<>(
+            KeyspacesGrpc.getReadmitMethod(),
+            Reach.CLUSTER,
+            (_, _) -> General.ROOT,
+            (_, _) -> Effect.ADMINISTER.work(),
+            _ -> Repeat.NEVER,
+            Audit.administration((readmit, _) ->
+                new AuditLine().withText("names", String.join(",", readmit.getNamesList()))),
+            List.of(),
+            Handler.atMember((request, reply) ->
+                keyspaces.refresh(
+                    outcome -> reply.continueRead(outcome, _ -> readmit(request, reply))))),
+        new ApiMethod<>(
             KeyspacesGrpc.getListRejoinsMethod(),
             Reach.CLUSTER,
             (_, _) -> General.ROOT,
@@ -98,6 +115,18 @@ public final class RemovalService {
                     reply.answer(BeginRejoinResponse.getDefaultInstance());
                   }
                 }));
+  }
+
+  private void readmit(ReadmitRequest request, Reply<ReadmitResponse> reply) {
+    Set<String> requested = new HashSet<>(request.getNamesList());
+    List<String> names =
+        state.tombstones().members().stream()
+            .map(Member::name)
+            .filter(requested::contains)
+            .toList();
+    ReadmitResponse response = ReadmitResponse.newBuilder().addAllNames(names).build();
+    membership.readmit(
+        names, outcome -> reply.continueChange(outcome, _ -> reply.answer(response)));
   }
 
   private ListRejoinsResponse rejoins() {

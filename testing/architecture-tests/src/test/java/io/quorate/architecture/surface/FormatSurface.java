@@ -28,6 +28,9 @@ final class FormatSurface {
           new Entry(
               Format.SNAPSHOT_FILE, "snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
           new Entry(Format.STATE_FILE, "state file", 1, "wal.snapshot.Seal", "VERSION"),
+          new Entry(Format.JOIN_MESSAGES, "join messages", 1, "server.join.JoinRequest", "VERSION"),
+          new Entry(
+              Format.DRAWN_IDENTITY, "drawn identity", 1, "server.join.IdentityFile", "VERSION"),
           new Entry(Format.HANDSHAKE, "handshake of peers", 1, "net.HandshakeCodec", "VERSION"),
           new Entry(
               Format.MEMBER_CALLS, "calls between members", 1, "server.peer.Packet", "VERSION"),

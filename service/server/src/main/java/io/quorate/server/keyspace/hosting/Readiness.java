@@ -2,16 +2,20 @@ package io.quorate.server.keyspace.hosting;
 
 import io.quorate.runtime.Group;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.KeyspaceEntry;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.server.keyspace.status.GroupHealth;
 import io.quorate.store.FileHealth;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +42,11 @@ public final class Readiness {
   /// When the cluster state was first seen with a leader; null while it has none.
   private volatile @Nullable Long ledSince;
 
+  /// How many keyspaces lack a replica, and since when.
+  private record Repairs(int count, long sinceNanos) {}
+
+  private volatile Repairs repairs = new Repairs(0, 0);
+
   Readiness(HostedKeyspaces keyspaces, ClusterState state, Group<?, ?> cluster, LongSupplier now) {
     this.keyspaces = keyspaces;
     this.state = state;
@@ -59,13 +68,52 @@ public final class Readiness {
   /// The groups of which this server has not received everything since it started, with advice for
   /// the operator.
   public Optional<String> missingData() {
-    Optional<String> missing = awaited(this::lacksData);
+    Optional<String> missing = awaited(this::lacksData).or(this::awaitedRepairs);
     if (missing.isEmpty() && !isLearner() && awaited(this::lacksVote).isEmpty()) {
       hasTakenPart = true;
     }
     return missing.map(groups ->
         "this member still receives %s: stop no other member before it is complete"
             .formatted(groups));
+  }
+
+  /// A member that has replaced its former self begins without placed keyspaces, and each of those
+  /// has lost a replica. It waits for their repair as long as that makes progress.
+  private Optional<String> awaitedRepairs() {
+    if (hasTakenPart || isLearner()) {
+      return Optional.empty();
+    }
+    long voting = state.members().stream().filter(member -> !member.learner()).count();
+    List<KeyspaceEntry> lacking =
+        state.catalogue().entries().stream()
+            .filter(entry -> lacksReplica(entry.placement(), voting))
+            .toList();
+    long time = now.getAsLong();
+    if (lacking.size() != repairs.count || lacking.stream().anyMatch(this::isArriving)) {
+      repairs = new Repairs(lacking.size(), time);
+    }
+    return lacking.isEmpty() || time - repairs.sinceNanos > LEADERLESS_NANOS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            "its share of the keyspaces that lack a replica (%d)".formatted(lacking.size()));
+  }
+
+  private boolean lacksReplica(Placement placement, long votingMembers) {
+    return !placement.isEverywhere()
+        && (placement.members().size() < Math.min(placement.replicas(), votingMembers)
+            || Stream.concat(placement.members().stream(), placement.leaving().stream())
+                .anyMatch(member -> state.hasRemoved(member.value())));
+  }
+
+  /// The planner cancels a move that makes no progress, provided that its keyspace has a leader.
+  private boolean isArriving(KeyspaceEntry entry) {
+    return entry.placement().isMoving()
+        && keyspaces
+            .find(entry.name())
+            .map(keyspace -> keyspace.status().engine())
+            .filter(status ->
+                status.leader().isPresent() && !status.configuration().isVoter(status.self()))
+            .isPresent();
   }
 
   private boolean isLearner() {
@@ -79,7 +127,8 @@ public final class Readiness {
 
   private boolean lacksData(GroupHealth group) {
     return !group.hasCaughtUp()
-        || (group.group() == Keyspaces.CLUSTER_GROUP && !keyspaces.followsCatalogue());
+        || (group.group() == Keyspaces.CLUSTER_GROUP
+            && (!keyspaces.followsCatalogue() || state.isNew()));
   }
 
   private Optional<String> awaited(Predicate<GroupHealth> isIncomplete) {
