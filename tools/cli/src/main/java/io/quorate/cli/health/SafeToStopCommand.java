@@ -4,6 +4,7 @@ import io.quorate.api.finding.CheckStopRequest;
 import io.quorate.api.finding.FindingsGrpc;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.DurationText;
+import io.quorate.cli.Waiting;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.ReadLevel;
@@ -34,7 +35,6 @@ import picocli.CommandLine.Parameters;
       "  quorate member safe-to-stop n2 --wait 5m && systemctl stop quorate"
     })
 public final class SafeToStopCommand extends ClusterCommand {
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   @Parameters(paramLabel = "NAME-OR-ID", description = "The member to stop.")
   private String member = "";
@@ -56,7 +56,7 @@ public final class SafeToStopCommand extends ClusterCommand {
   public Integer call() throws InterruptedException {
     Duration patience = parseOption("--wait", wait, DurationText::parse);
     try (EtcdClient client = patience.isZero() ? connect() : connectForLong()) {
-      Verdict verdict = await(client, System.nanoTime(), patience);
+      Verdict verdict = await(client, new Waiting(patience, err()));
       show(verdict, this::print);
       return verdict.ok() ? DONE : FAILED;
     } catch (EtcdException e) {
@@ -67,30 +67,22 @@ public final class SafeToStopCommand extends ClusterCommand {
     }
   }
 
-  private Verdict await(EtcdClient client, long startNanos, Duration patience)
-      throws InterruptedException {
+  private Verdict await(EtcdClient client, Waiting waiting) throws InterruptedException {
     CheckStopRequest request =
         CheckStopRequest.newBuilder().setMember(member).addAllExcludedKeyspaces(excluded).build();
-    for (String reported = ""; ; Thread.sleep(PAUSE)) {
-      boolean isLast = Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0;
-      String obstacle;
+    while (true) {
       try {
         Verdict verdict =
             Verdict.of(
                 client.read(FindingsGrpc.getCheckStopMethod(), request, ReadLevel.LINEARIZABLE));
-        if (verdict.ok() || isLast) {
+        if (verdict.ok()
+            || !waiting.pause("waiting: " + verdict.findings().getFirst().sentence())) {
           return verdict;
         }
-        obstacle = verdict.findings().getFirst().sentence();
       } catch (EtcdException e) {
-        if (!e.isTemporary() || isLast) {
+        if (!e.isTemporary() || !waiting.pause("waiting: " + e.getMessage())) {
           throw e;
         }
-        obstacle = String.valueOf(e.getMessage());
-      }
-      if (!obstacle.equals(reported)) {
-        err().println("waiting: " + obstacle);
-        reported = obstacle;
       }
     }
   }

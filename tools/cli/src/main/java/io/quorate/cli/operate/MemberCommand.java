@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Remove.class,
       MemberCommand.Update.class,
       MemberCommand.Promote.class,
+      MemberApplyCommand.class,
       SafeToStopCommand.class
     },
     footer = {

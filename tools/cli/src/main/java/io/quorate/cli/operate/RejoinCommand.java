@@ -9,6 +9,7 @@ import io.quorate.cli.Access;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.Concurrently;
 import io.quorate.cli.DurationText;
+import io.quorate.cli.Waiting;
 import io.quorate.client.ClusterMember;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -58,8 +59,6 @@ public final class RejoinCommand extends ClusterCommand {
 
   /// What a server answers while keyspaces still have the member.
   private static final String DRAINING = "the member is draining";
-
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   @Parameters(
       paramLabel = "NAME-OR-ID",
@@ -116,7 +115,7 @@ public final class RejoinCommand extends ClusterCommand {
         lost, added.isEmpty() ? add(client, lost, members) : added.getFirst(), members);
   }
 
-  private static List<ClusterMember> currentMembers(EtcdClient client) {
+  static List<ClusterMember> currentMembers(EtcdClient client) {
     MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
     return client
         .read(ClusterGrpc.getMemberListMethod(), request, ReadLevel.LINEARIZABLE)
@@ -232,17 +231,13 @@ public final class RejoinCommand extends ClusterCommand {
 
   private void remove(EtcdClient client, ClusterMember lost, Duration patience)
       throws InterruptedException {
-    long startNanos = System.nanoTime();
-    for (boolean isFirst = true; !tryRemoval(client, lost); isFirst = false) {
-      if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0) {
+    Waiting waiting = new Waiting(patience, err());
+    while (!tryRemoval(client, lost)) {
+      if (!waiting.pause("waiting until all keyspaces have given up " + shown(lost))) {
         throw new CheckFailedException(
             "keyspaces still have %s, and its removal goes on ('quorate status' shows what they wait for); run this command again"
                 .formatted(shown(lost)));
       }
-      if (isFirst) {
-        err().println("waiting until all keyspaces have given up " + shown(lost));
-      }
-      Thread.sleep(PAUSE);
     }
   }
 
@@ -308,7 +303,7 @@ public final class RejoinCommand extends ClusterCommand {
     }
   }
 
-  private static String shown(List<ClusterMember> members) {
+  static String shown(List<ClusterMember> members) {
     return members.stream().map(RejoinCommand::shown).collect(Collectors.joining(", "));
   }
 

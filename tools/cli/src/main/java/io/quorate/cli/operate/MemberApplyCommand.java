@@ -1,0 +1,136 @@
+package io.quorate.cli.operate;
+
+import io.quorate.api.keyspace.KeyspacesGrpc;
+import io.quorate.api.keyspace.ReadmitRequest;
+import io.quorate.cli.ClusterCommand;
+import io.quorate.cli.DurationText;
+import io.quorate.cli.Waiting;
+import io.quorate.client.ClusterMember;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.UnknownOutcomeException;
+import io.quorate.testkit.CheckFailedException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate member apply`.
+@Command(
+    name = "apply",
+    header = "Keeps the named members, and removes all others.",
+    description = {
+      "",
+      "Drains and removes each member that is not named. Named members that were removed earlier may"
+          + " join again, with an empty data directory and --initial-cluster-state=auto.",
+      "",
+      "Nothing is removed unless all names are those of members. If the command is interrupted, the"
+          + " drains go on; run it again, or cancel them with 'quorate member promote'.",
+      ""
+    },
+    footer = {
+      "",
+      "Exit codes: 0 no other member is left; 1 refused, or not finished in time; 64 invalid command line.",
+      "",
+      "Example:",
+      "  quorate member apply n1 n2 n3 --wait 30m"
+    })
+final class MemberApplyCommand extends ClusterCommand {
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "1..*",
+      description = "The members that the cluster should have.")
+  private List<String> names = List.of();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description = "How long to wait for the cluster and its drains (default: ${DEFAULT-VALUE}).")
+  private String wait = "10m";
+
+  /// The members that this run has found in excess, by id.
+  private final Map<Long, String> leaving = new LinkedHashMap<>();
+
+  /// @param missing the names that no member has; servers may join under them
+  public record Report(List<String> members, List<String> removed, List<String> missing) {}
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Waiting waiting = new Waiting(parseOption("--wait", wait, DurationText::parse), err());
+    try (EtcdClient client = connectForLong()) {
+      while (true) {
+        try {
+          show(apply(client), MemberApplyCommand::print);
+          return DONE;
+        } catch (EtcdException e) {
+          if (!mayPass(e) || !waiting.pause("waiting: " + e.getMessage())) {
+            return failed(String.valueOf(e.getMessage()));
+          }
+        }
+      }
+    }
+  }
+
+  /// The cluster removes a drained member by itself, so a removal may not find it any more.
+  private static boolean mayPass(EtcdException e) {
+    return e.isTemporary()
+        || e instanceof UnknownOutcomeException
+        || e.failure().code().equals("NOT_FOUND");
+  }
+
+  private Report apply(EtcdClient client) {
+    List<ClusterMember> members = RejoinCommand.currentMembers(client);
+    List<String> present =
+        members.stream().map(ClusterMember::name).filter(names::contains).sorted().toList();
+    List<String> missing =
+        names.stream().distinct().filter(name -> !present.contains(name)).toList();
+    // A member that has not started yet may get one of the missing names.
+    List<ClusterMember> others =
+        members.stream()
+            .filter(member ->
+                member.name().isEmpty() ? missing.isEmpty() : !names.contains(member.name()))
+            .toList();
+    if (!missing.isEmpty() && !others.isEmpty()) {
+      throw new CheckFailedException(
+          "refused to remove %s while no member is called %s: correct the names, or let those servers join first"
+              .formatted(RejoinCommand.shown(others), String.join(", ", missing)));
+    }
+    if (!missing.isEmpty()) {
+      var _ =
+          client.call(
+              KeyspacesGrpc.getReadmitMethod(),
+              ReadmitRequest.newBuilder().addAllNames(missing).build());
+    }
+    remove(client, others);
+    return new Report(present, List.copyOf(leaving.values()), missing);
+  }
+
+  /// Begins all drains before it waits for one, so that no replica moves to a member that leaves.
+  private void remove(EtcdClient client, List<ClusterMember> others) {
+    List<EtcdException> unfinished = new ArrayList<>();
+    for (ClusterMember member : others) {
+      leaving.put(
+          member.id(), member.name().isEmpty() ? Long.toHexString(member.id()) : member.name());
+      try {
+        client.removeMember(member.id());
+      } catch (EtcdException e) {
+        unfinished.add(e);
+      }
+    }
+    if (!unfinished.isEmpty()) {
+      throw unfinished.getFirst();
+    }
+  }
+
+  private static void print(Report report, PrintWriter out) {
+    report.removed.forEach(name -> out.println("Removed member " + name + "."));
+    out.println("Members: " + String.join(", ", report.members));
+    if (!report.missing.isEmpty()) {
+      out.println("May join: " + String.join(", ", report.missing));
+    }
+  }
+}
