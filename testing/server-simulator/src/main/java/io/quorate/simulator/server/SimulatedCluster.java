@@ -8,6 +8,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateMachine;
+import io.quorate.server.flags.ServerOptions;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.invariant.Invariants;
 import io.quorate.simulator.world.Application;
@@ -92,13 +93,24 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   // ---- Application
 
   @Override
-  public final void start(NodeProcess node) {
+  public void start(NodeProcess node) {
+    Map<Long, List<String>> known = new TreeMap<>();
+    if (founders.isMember(node.id())) {
+      founders
+          .voters()
+          .forEach(each -> known.put(each.value(), List.of(SimulatedServer.url(each.value()))));
+    }
+    startServer(node, SimulatedServer.options(node.id(), node.engine(), flags(node.id())), known);
+  }
+
+  /// @param known the peer URLs of the founders by id; empty if this server joins
+  final void startServer(NodeProcess node, ServerOptions options, Map<Long, List<String>> known) {
     servers.put(
         node.id(),
         new SimulatedServer(
             node,
-            flags(node.id()),
-            founders,
+            options,
+            known,
             Duration.ofMillis(settings.times().heartbeatMillis()),
             Duration.ofMillis(settings.times().requestMillis()),
             this::joining,

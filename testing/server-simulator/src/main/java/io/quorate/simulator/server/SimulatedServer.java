@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -52,10 +51,11 @@ final class SimulatedServer extends SimulatedScheduler {
   private final InProcessServer services;
   private Optional<NodePort> nodePort = Optional.empty();
 
+  /// @param founders their peer URLs by id; empty if this server joins
   SimulatedServer(
       NodeProcess life,
-      List<String> flags,
-      Configuration founders,
+      ServerOptions options,
+      Map<Long, List<String>> founders,
       Duration heartbeat,
       Duration requestTimeout,
       LongSupplier newIds,
@@ -65,9 +65,11 @@ final class SimulatedServer extends SimulatedScheduler {
     this.life = life;
     this.core =
         new ServerCore(
-            options(life.id(), life.engine(), flags),
+            options,
             CLUSTER,
-            founders.isMember(life.id()) ? founders : Configuration.UNKNOWN,
+            founders.isEmpty()
+                ? Configuration.UNKNOWN
+                : Configuration.of(founders.keySet().stream().map(NodeId::new).toList()),
             life,
             this,
             requestTimeout,
@@ -78,11 +80,7 @@ final class SimulatedServer extends SimulatedScheduler {
     this.services = new InProcessServer(core, life::runAsReader);
     execute(() -> {
       core.start();
-      Map<Long, List<String>> known = new TreeMap<>();
-      if (founders.isMember(life.id())) {
-        founders.voters().forEach(each -> known.put(each.value(), List.of(url(each.value()))));
-      }
-      core.publish(known, () -> {});
+      core.publish(founders, () -> {});
       lookAgain(heartbeat);
     });
   }

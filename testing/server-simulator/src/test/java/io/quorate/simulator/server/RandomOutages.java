@@ -19,7 +19,6 @@ import io.quorate.simulator.world.Member;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Settings;
-import io.quorate.simulator.world.Violation;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.List;
@@ -85,16 +84,6 @@ final class RandomOutages implements AutoCloseable {
   static void simulate(long seed, int members, EngineName engine) {
     try (RandomOutages run = new RandomOutages(seed, members, engine)) {
       run.run();
-    }
-  }
-
-  /// Returns the rule that the simulation of a small cluster breaks; empty if there is none.
-  static String brokenRule(long seed, EngineName engine) {
-    try {
-      simulate(seed, 4 + (int) (seed % 2), engine);
-      return "";
-    } catch (Violation violation) {
-      return violation.rule();
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.simulator.Scenario;
 import io.quorate.simulator.Simulation;
 import io.quorate.simulator.server.lease.RandomLeases;
 import io.quorate.simulator.workload.Workload;
+import io.quorate.simulator.world.Violation;
 import io.quorate.testsupport.defect.DefectSimulation;
 import io.quorate.testsupport.defect.PlantedDefect;
 import java.util.List;
@@ -29,6 +30,11 @@ public final class ServerDefectRun implements DefectSimulation {
 
   /// The same for [RandomOutages].
   private static final String OUTAGES = "outages";
+
+  /// The same for [RandomJoins], and for its first phase.
+  private static final String JOINS = "joins";
+
+  private static final String FOUNDING = "founding";
 
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
@@ -64,13 +70,28 @@ public final class ServerDefectRun implements DefectSimulation {
       return seed -> brokenRule(PlacementUnderFaultsTest.shortScenario(engine, seed));
     }
     if (name.equals(OUTAGES)) {
-      return seed -> RandomOutages.brokenRule(seed, engine);
+      return seed -> brokenRule(() -> RandomOutages.simulate(seed, 4 + (int) (seed % 2), engine));
+    }
+    if (name.equals(JOINS)) {
+      return seed -> brokenRule(() -> RandomJoins.simulate(seed, engine));
+    }
+    if (name.equals(FOUNDING)) {
+      return seed -> brokenRule(() -> RandomJoins.simulateFounding(seed, engine));
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);
     }
     Workload.Kind workload = Workload.Kind.valueOf(name.toUpperCase(Locale.ROOT));
     return seed -> brokenRule(ServersUnderFaultsTest.scenario(workload, engine, seed));
+  }
+
+  private static String brokenRule(Runnable simulation) {
+    try {
+      simulation.run();
+      return "";
+    } catch (Violation violation) {
+      return violation.rule();
+    }
   }
 
   private static String brokenRule(Scenario scenario) {

@@ -88,6 +88,11 @@ final class ClusterVersions {
     raised.run();
   }
 
+  /// The founders begin at this version, so it is not raised to that.
+  void onFounded(ClusterVersion version) {
+    highest = highest.max(version);
+  }
+
   private StoredVersion durableOf(NodeId node) {
     return durable.getOrDefault(node, StoredVersion.INITIAL);
   }

@@ -318,6 +318,13 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
     return node.areAtLeast(version, nodes);
   }
 
+  /// See [io.quorate.runtime.NodeHandle#markFoundedAt].
+  @SuppressWarnings("exports") // for the simulator of servers
+  public void markFoundedAt(ClusterVersion version) {
+    versions.onFounded(version);
+    var _ = node.followClusterVersion(version);
+  }
+
   @Override
   public ClusterVersion clusterVersion() {
     return node.clusterVersion();
