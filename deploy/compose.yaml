@@ -13,6 +13,8 @@ x-server: &server
 
 x-cluster: &cluster
   ETCD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
+  # These servers have no certificates, so one that has lost its volume waits for 'quorate rejoin'.
+  ETCD_INITIAL_CLUSTER_STATE: auto
   QUORATE_MEMORY: *memory
 
 services:

@@ -72,7 +72,8 @@
 # members. Default: ${name}=${initial-advertise-peer-urls}.
 #initial-cluster: ''
 
-# Either new, for the first members of a cluster, or existing, for a server that was added to one.
+# What a server without data does: new founds a cluster, existing joins one that has added it, and
+# auto asks its peers whether to found, to join or to replace its former self.
 #initial-cluster-state: new
 
 # Distinguishes clusters with the same addresses.
@@ -190,6 +191,14 @@
 # More addresses for clients, as KEYSPACE=URL. Requests to such an address use that keyspace
 # instead of default.
 #listen-keyspace-urls: ''
+
+# A new cluster enables authentication before it is ready. The user root has no password, and logs
+# in with a client certificate.
+#initial-auth: false
+
+# A backup with which a new cluster begins. Needs --initial-cluster-state=auto, and the same file
+# on all founders.
+#initial-backup: ''
 
 # Pins the cluster version, such as 0.5, so that every member can step back to that release.
 # Without a pin, the version rises when all members run a later release.

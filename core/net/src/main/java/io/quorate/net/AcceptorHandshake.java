@@ -71,7 +71,9 @@ final class AcceptorHandshake extends Handshake {
   private void greet(ChannelHandlerContext context, Hello hello) {
     NodeIdentity self = endpoint.self();
     NodeIdentity from = hello.from();
-    if (from.cluster() != self.cluster()) {
+    if (self.equals(NodeIdentity.NONE)) {
+      refuse(context, from, "the dialed server has no data yet");
+    } else if (from.cluster() != self.cluster()) {
       refuse(
           context,
           Code.CLUSTER,

@@ -13,6 +13,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record NodeIdentity(long cluster, long node, long incarnation, String clusterSettings) {
   static final int SETTINGS_BYTES_MAX = 64;
 
+  /// That of a server that has no data yet, and refuses every hello.
+  public static final NodeIdentity NONE = new NodeIdentity(0, 0, 0);
+
   public NodeIdentity {
     int length = clusterSettings.getBytes(UTF_8).length;
     if (length > SETTINGS_BYTES_MAX) {

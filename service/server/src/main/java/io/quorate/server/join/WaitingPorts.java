@@ -40,7 +40,7 @@ final class WaitingPorts implements Admission, PeerListener, AutoCloseable {
     this.peers =
         new PeerNetwork(
             loop,
-            new NodeIdentity(0, 0, 0),
+            NodeIdentity.NONE,
             PeerOptions.DEFAULTS,
             tls.peers(),
             new SplittableRandom(),
@@ -82,7 +82,7 @@ final class WaitingPorts implements Admission, PeerListener, AutoCloseable {
     return System.nanoTime() - dialedAtNanos > DIAL_INTERVAL_MAX.toNanos();
   }
 
-  /// Called for each hello, also for one that is refused because it is of another cluster.
+  /// Called for each hello, although the network refuses them all.
   @Override
   public Bytes introduction(long peer) {
     dialedAtNanos = System.nanoTime();
