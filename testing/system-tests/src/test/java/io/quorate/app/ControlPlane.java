@@ -2,12 +2,13 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.kubernetes.KubernetesCluster;
+import io.quorate.app.kubernetes.KubernetesPrograms;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.net.tls.SelfSigned;
 import io.quorate.testkit.LocalCluster;
-import io.quorate.testsupport.Checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -34,8 +35,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class ControlPlane implements AutoCloseable {
   static final JsonMapper JSON = JsonMapper.shared();
 
-  static final String VERSION = "1.34.3";
-  private static final Path INSTALLED = Checkout.ROOT.resolve("target/kubernetes-" + VERSION);
   private static final String TOKEN = "token-of-the-test";
 
   private final Path folder;
@@ -43,8 +42,20 @@ final class ControlPlane implements AutoCloseable {
   private final int port = LocalCluster.freePorts(1).getFirst();
   private final List<Process> processes = new ArrayList<>();
   private final HttpClient http;
+  private final List<String> commandPrefix;
 
   ControlPlane(Path folder) throws Exception {
+    this(folder, List.of());
+  }
+
+  /// Runs in the network of `host`, so the store can be one of its services.
+  ControlPlane(Path folder, KubernetesCluster host) throws Exception {
+    this(folder, host.inCluster(List.of()));
+    host.forward(port, "127.0.0.1:" + port);
+  }
+
+  private ControlPlane(Path folder, List<String> commandPrefix) throws Exception {
+    this.commandPrefix = commandPrefix;
     this.folder = Files.createDirectories(folder);
     this.identity = SelfSigned.in(folder, List.of("127.0.0.1"), 1);
     KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -71,26 +82,6 @@ final class ControlPlane implements AutoCloseable {
         contexts: [{name: c, context: {cluster: c, user: c}}]
         """
             .formatted(url(""), identity.certificate(), TOKEN));
-  }
-
-  /// A program of Kubernetes, which is installed from conda-forge on first use.
-  static String program(String name) throws IOException, InterruptedException {
-    Path file = INSTALLED.resolve("bin").resolve(name);
-    if (!Files.isExecutable(file)) {
-      run(
-          List.of(
-              "micromamba",
-              "create",
-              "-y",
-              "-q",
-              "-p",
-              INSTALLED.toString(),
-              "-c",
-              "conda-forge",
-              "kubernetes-server=" + VERSION,
-              "kubernetes-client=" + VERSION));
-    }
-    return file.toString();
   }
 
   /// Runs a command that must succeed, and returns its output.
@@ -141,7 +132,8 @@ final class ControlPlane implements AutoCloseable {
   }
 
   private Process start(String name, List<String> flags) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(program(name)));
+    List<String> command = new ArrayList<>(commandPrefix);
+    command.add(KubernetesPrograms.path(name));
     command.addAll(flags);
     Process process = Child.of(command).appendLog(folder.resolve(name + ".log")).start();
     processes.add(process);
@@ -160,7 +152,7 @@ final class ControlPlane implements AutoCloseable {
     List<String> command =
         new ArrayList<>(
             List.of(
-                program("kubectl"),
+                KubernetesPrograms.path("kubectl"),
                 "--kubeconfig=" + kubeconfig(),
                 "--cache-dir=" + folder.resolve("cache")));
     command.addAll(List.of(arguments));

@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.app.kubernetes.KubernetesPrograms;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class Kubeadm {
               - {name: listen-metrics-urls, value: "http://127.0.0.1:%6$d"}
         """
             .formatted(
-                ControlPlane.VERSION,
+                KubernetesPrograms.VERSION,
                 folder.resolve("pki"),
                 etcd.dataFolder(),
                 etcd.endpoint(),
@@ -89,7 +90,7 @@ final class Kubeadm {
             List.of(
                 "env",
                 "KUBEADM_INIT_DRYRUN_DIR=" + folder,
-                ControlPlane.program("kubeadm"),
+                KubernetesPrograms.path("kubeadm"),
                 "init",
                 "phase"));
     command.addAll(List.of(phase));

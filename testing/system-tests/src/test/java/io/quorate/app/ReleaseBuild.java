@@ -8,6 +8,7 @@ import io.quorate.bytes.system.Child;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.ListedRelease;
+import io.quorate.testsupport.UserCache;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
@@ -45,12 +46,7 @@ public final class ReleaseBuild {
 
   /// @param number such as `0.3`
   public static ReleaseBuild of(String number) throws IOException {
-    String given = System.getenv("XDG_CACHE_HOME");
-    Path caches =
-        given == null || given.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".cache")
-            : Path.of(given).toAbsolutePath();
-    return of(ListedRelease.of(number), Checkout.ROOT, caches.resolve("quorate/releases"));
+    return of(ListedRelease.of(number), Checkout.ROOT, UserCache.FOLDER.resolve("releases"));
   }
 
   /// Synchronized because a file lock does not make the threads of one process wait.
