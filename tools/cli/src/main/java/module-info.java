@@ -11,6 +11,7 @@ module io.quorate.cli {
   requires ch.qos.logback.classic;
   requires com.fasterxml.jackson.annotation;
   requires org.slf4j;
+  requires org.yaml.snakeyaml;
 
   exports io.quorate.cli to
       io.quorate.app,
@@ -25,6 +26,8 @@ module io.quorate.cli {
       io.quorate.app;
   exports io.quorate.cli.keyspace to
       io.quorate.app;
+  exports io.quorate.cli.kubernetes to
+      io.quorate.app;
   exports io.quorate.cli.operate to
       io.quorate.app;
   exports io.quorate.cli.process to
@@ -33,6 +36,8 @@ module io.quorate.cli {
       io.quorate.simulate,
       io.quorate.verify;
   exports io.quorate.cli.status to
+      io.quorate.app;
+  exports io.quorate.cli.tenant to
       io.quorate.app;
   exports io.quorate.cli.txn to
       io.quorate.app;
@@ -51,10 +56,15 @@ module io.quorate.cli {
   opens io.quorate.cli.keyspace to
       info.picocli,
       tools.jackson.databind;
+  opens io.quorate.cli.kubernetes to
+      info.picocli;
   opens io.quorate.cli.operate to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.status to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.tenant to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.txn to

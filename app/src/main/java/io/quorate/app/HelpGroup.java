@@ -21,6 +21,7 @@ enum HelpGroup {
       "member",
       "endpoint",
       "keyspace",
+      "tenant",
       "placement",
       "events",
       "alarm",
@@ -40,7 +41,7 @@ enum HelpGroup {
       "recover-quorum"),
   ACCESS("Authentication and RBAC", "user", "role", "auth"),
   TESTING("Testing and benchmarks", "bench", "verify", "simulate", "check"),
-  OTHER("Other commands", "version", "help", "completion", "gateway", "aot-cache");
+  OTHER("Other commands", "version", "help", "completion", "gateway", "kubernetes", "aot-cache");
 
   private static final int NAME_WIDTH = 18;
 

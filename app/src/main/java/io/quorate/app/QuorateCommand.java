@@ -20,6 +20,7 @@ import io.quorate.cli.keys.GetCommand;
 import io.quorate.cli.keys.PutCommand;
 import io.quorate.cli.keyspace.KeyspaceCommand;
 import io.quorate.cli.keyspace.PlacementCommand;
+import io.quorate.cli.kubernetes.KubernetesCommand;
 import io.quorate.cli.operate.AlarmCommand;
 import io.quorate.cli.operate.AuthCommand;
 import io.quorate.cli.operate.DefragCommand;
@@ -35,6 +36,7 @@ import io.quorate.cli.operate.UserCommand;
 import io.quorate.cli.operate.WatchCommand;
 import io.quorate.cli.status.EventsCommand;
 import io.quorate.cli.status.StatusCommand;
+import io.quorate.cli.tenant.TenantCommand;
 import io.quorate.cli.txn.TxnCommand;
 import io.quorate.cli.usage.DuCommand;
 import io.quorate.client.EtcdException;
@@ -107,6 +109,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RoleCommand.class,
       AuthCommand.class,
       KeyspaceCommand.class,
+      TenantCommand.class,
       PlacementCommand.class,
       MigrateCommand.class,
       BackupCommand.class,
@@ -117,6 +120,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RepairCommand.class,
       RecoverQuorumCommand.class,
       TxnCommand.class,
+      KubernetesCommand.class,
       CompletionCommand.class,
       AotCacheCommand.class,
       VersionCommand.class,
@@ -190,6 +194,7 @@ final class QuorateCommand implements Runnable {
       case "member" -> alone(name, new MemberCommand());
       case "endpoint" -> alone(name, new EndpointCommand());
       case "status" -> alone(name, new StatusCommand());
+      case "kubernetes" -> alone(name, new KubernetesCommand());
       default -> commandLine();
     };
   }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Locale;
 
 /// Numbers of replicas and retentions, in the form that options take and reports show.
-final class SettingText {
+public final class SettingText {
   /// The retention of a keyspace that follows the flags of the servers.
   static final String SERVER = "server";
 
@@ -17,12 +17,12 @@ final class SettingText {
 
   private SettingText() {}
 
-  static String replicas(int count) {
+  public static String replicas(int count) {
     return count == 0 ? ALL : Integer.toString(count);
   }
 
   /// @throws IllegalArgumentException if the text is invalid
-  static int parseReplicas(String text) {
+  public static int parseReplicas(String text) {
     if (text.equals(ALL)) {
       return 0;
     } else if (text.matches("[1-9][0-9]{0,8}")) {
@@ -31,7 +31,7 @@ final class SettingText {
     throw new IllegalArgumentException("use a positive number, or 'all'");
   }
 
-  static String retention(KeyspaceDetails keyspace) {
+  public static String retention(KeyspaceDetails keyspace) {
     if (keyspace.retainedRevisions().isPresent()) {
       long count = keyspace.retainedRevisions().getAsLong();
       return count == 0 ? OFF : count + REVISIONS;
@@ -42,7 +42,7 @@ final class SettingText {
   /// A number needs a unit, because etcd's flag reads a bare one as hours or as revisions.
   ///
   /// @throws IllegalArgumentException if the text is invalid
-  static KeyspaceOptions withRetention(KeyspaceOptions options, String text) {
+  public static KeyspaceOptions withRetention(KeyspaceOptions options, String text) {
     if (text.equals(SERVER)) {
       return options.withServerRetention();
     } else if (text.equals(OFF)) {
@@ -56,6 +56,21 @@ final class SettingText {
       throw new IllegalArgumentException(
           "use a period such as 1h, revisions such as 1000rev, 'off' or 'server'", e);
     }
+  }
+
+  /// The text that [#retention] returns for a keyspace with this retention.
+  ///
+  /// @throws IllegalArgumentException if the text is invalid
+  public static String normalRetention(String text) {
+    var _ = withRetention(KeyspaceOptions.NONE, text);
+    if (text.equals(SERVER) || text.equals(OFF)) {
+      return text;
+    } else if (text.endsWith(REVISIONS)) {
+      long count = Long.parseLong(text.replace(REVISIONS, ""));
+      return count == 0 ? OFF : count + REVISIONS;
+    }
+    Duration period = DurationText.parse(text);
+    return period.isZero() ? OFF : duration(period);
   }
 
   /// Such as `1h30m`.
