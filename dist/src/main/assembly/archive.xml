@@ -81,4 +81,12 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
+  <files>
+    <!-- The rules are kept in the chart, which can read only its own files. -->
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/deploy/helm/quorate/alerts.yml</source>
+      <outputDirectory>monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
 </assembly>

@@ -1,6 +1,6 @@
 # For "promtool test rules".
 rule_files:
-  - ../../main/monitoring/alerts.yml
+  - ../../../../deploy/helm/quorate/alerts.yml
 tests:
   - name: each kind of finding fires its alert
     interval: 1m

@@ -34,6 +34,7 @@ import tools.jackson.databind.ObjectMapper;
 /// the archive.
 class MonitoringTest {
   private static final Path FILES = Checkout.ROOT.resolve("dist/src/main/monitoring");
+  private static final Path ALERTS = Checkout.ROOT.resolve("deploy/helm/quorate/alerts.yml");
 
   @RegisterExtension static final QuorateServer SERVER = QuorateServer.start(2);
 
@@ -140,10 +141,7 @@ class MonitoringTest {
   @Test
   void the_server_has_what_the_alert_rules_read() throws IOException {
     assertServed(
-        Files.readString(FILES.resolve("alerts.yml"))
-            .lines()
-            .filter(line -> line.strip().startsWith("expr:"))
-            .toList());
+        Files.readString(ALERTS).lines().filter(line -> line.strip().startsWith("expr:")).toList());
   }
 
   @Test
@@ -188,7 +186,7 @@ class MonitoringTest {
   /// The first group of each match in the alert rules.
   private static List<String> matches(String pattern) throws IOException {
     return Pattern.compile(pattern)
-        .matcher(Files.readString(FILES.resolve("alerts.yml")))
+        .matcher(Files.readString(ALERTS))
         .results()
         .map(found -> found.group(1))
         .toList();

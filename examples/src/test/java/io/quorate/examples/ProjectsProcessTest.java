@@ -163,7 +163,7 @@ class ProjectsProcessTest {
           "https://example.com/q",
           target.toString());
     }
-    assertThat(run(release, "", "sha256sum", "--check", "SHA256SUMS")).hasSize(2);
+    assertThat(run(release, "", "sha256sum", "--check", "SHA256SUMS")).hasSize(3);
     run(folder, "", "tar", "xzf", release.resolve("quorate-" + version + ".tar.gz").toString());
     Path launcher = folder.resolve("quorate-" + version + "/bin/quorate");
     assertThat(run(folder, "", launcher.toString(), "version"))

@@ -1,0 +1,166 @@
+# NAME below is the name of the release, followed by "-quorate" unless it contains that word. This value replaces it.
+fullnameOverride: ""
+
+image:
+  # Required, such as registry.example.com/quorate.
+  repository: ""
+  # Empty for the version of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# The number of members, at most 50. A smaller number drains and removes the last members, and deletes their volumes.
+# 0 only stops the pods; return to the former number afterwards.
+replicas: 3
+
+# Each tenant gets a keyspace, a bound user, and the secret NAME-tenant-TENANT with its certificate. Taking a tenant off
+# the list keeps its data and its user, and an omitted setting keeps its value (docs/keyspaces.md).
+tenants: []
+#  - name: blue                # at most 63 of a-z, 0-9 and '-'
+#  - name: green
+#    user: green-apiserver     # the common name of the certificate; by default the tenant's name
+#    quotaBytes: 500Mi         # by default 2Gi; -1 for no limit
+#    replicas: 5               # or all; by default 3
+#    retention: 1h             # or 1000rev, "off" in quotes, or server
+#    requestsPerSecond: 500
+#    bytesPerSecond: 10Mi
+#    engine: multi-paxos       # or raft; cannot change
+
+# Of each server. The heap and the caches follow the memory limit: 256Mi or more, in whole Mi or Gi.
+resources:
+  requests:
+    cpu: 500m
+  limits:
+    memory: 2Gi
+
+# The volume of each server. Kubernetes refuses later changes of these values; resize the claims instead.
+storage:
+  # For 3 GiB of data in all keyspaces together.
+  size: 10Gi
+  # Empty for the default class.
+  className: ""
+
+auth:
+  # Enables authentication when the cluster is founded; a later change has no effect. Needs TLS.
+  enabled: true
+
+# mTLS for clients and peers. Choose "enabled" and "source" at the installation, and keep them.
+tls:
+  # Without TLS, the cluster cannot grow by itself, and a lost volume needs "quorate rejoin".
+  enabled: true
+  # chart:        Helm creates the secrets NAME-ca, NAME-peer-ca, NAME-server, NAME-peer, NAME-root and those of tenants.
+  #               Not for "helm template" or Argo CD, which cannot read them, and would create new CAs each time.
+  # cert-manager: cert-manager creates and renews the same secrets.
+  # secrets:      you create the three secrets below, and the certificates of tenants.
+  source: chart
+  # The validity of certificates. CAs are valid for 20 years.
+  days: 730
+  # With the source "chart", each change of this value renews all certificates under the same CAs.
+  renewal: 0
+  # Further names and IP addresses at which clients reach the servers.
+  extraNames: []
+  extraAddresses: []
+  # Issuers, such as {name: vault, kind: ClusterIssuer}, which must write ca.crt. Empty for a new CA.
+  # Everybody who can get a certificate from them can become root or a member.
+  certManager:
+    clientIssuer: {}
+    peerIssuer: {}
+  # Each has ca.crt, tls.crt and tls.key.
+  secrets:
+    # Valid for NAME, NAME.NAMESPACE.svc, *.NAME-members and *.NAME-members.NAMESPACE.svc. Its common name is not a user.
+    server: ""
+    # Valid for *.NAME-members, for server and client authentication, from a CA of its own.
+    peer: ""
+    # A client certificate with the common name root.
+    root: ""
+
+zones:
+  # Gives each server the zone of its node. Creates a ClusterRole that may read nodes.
+  enabled: true
+  label: topology.kubernetes.io/zone
+
+# "preferred" or "required": one server per node, and equally many in each zone.
+spread:
+  nodes: preferred
+  zones: preferred
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+clusterDomain: cluster.local
+
+# Saves the whole cluster as day-1.db (Monday) to day-7.db.
+backup:
+  enabled: false
+  schedule: "17 3 * * *"
+  # A pattern of date(1). A backup replaces the file with the same name.
+  file: day-%u.db
+  # An existing claim. Empty for the new claim NAME-backups, which outlasts the release.
+  claim: ""
+  # Seven backups of 3 GiB, and one that is being written.
+  size: 30Gi
+  className: ""
+
+# Founds the cluster from a backup; servers with data ignore it. All pods mount the claim, so with ReadWriteOnce
+# install one replica, and then grow without these values.
+restore:
+  claim: ""
+  file: ""
+
+# Closes all ports except to the pods of this release and to these lists of NetworkPolicyPeer.
+networkPolicy:
+  enabled: false
+  # By default, the pods of this namespace.
+  clients:
+    - podSelector: {}
+  # The metrics port needs no login, and shows the names of all keyspaces.
+  metrics: []
+
+# A PodMonitor and a PrometheusRule for the Prometheus operator.
+monitoring:
+  enabled: false
+  # The rules cover all releases that a Prometheus scrapes, so one copy is enough.
+  alerts: true
+  # The labels by which Prometheus selects the two objects.
+  labels: {}
+
+# ZooKeeper's port: 2182 with mTLS and the client certificate in NAME-zookeeper, or 2181 if TLS is off.
+zookeeper:
+  enabled: false
+  # A secret whose key "users" has lines of USER:PASSWORD. Clients must then log in with SASL.
+  # Required with tenants, because this port accepts their certificates, too.
+  usersSecret: ""
+
+# Further settings of the servers (docs/etcd-flags.md), and volumes for files that they name.
+env:
+  # Without compaction, old revisions would fill the volume.
+  ETCD_AUTO_COMPACTION_RETENTION: 1h
+extraVolumes: []
+extraVolumeMounts: []
+
+# Of the servers.
+podAnnotations: {}
+podLabels: {}
+
+# Of servers and jobs.
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podSecurityContext:
+  runAsNonRoot: true
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+jobs:
+  # How long the jobs for members and tenants wait. Give Helm as much with --timeout.
+  wait: 30m
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 512Mi

@@ -1,0 +1,3 @@
+image:
+  repository: quorate
+  tag: latest
