@@ -43,8 +43,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - name: Install micromamba, which installs Kubernetes, and Gradle
-        if: endsWith(matrix.command, 'programs')
+      - name: Install micromamba, which installs Helm and Kubernetes, and Gradle
         uses: mamba-org/setup-micromamba@v2
         with:
           environment-name: campaign

@@ -1,8 +1,22 @@
-# Saves the whole cluster every night, and keeps one file for each day of the week.
+# Generated from deploy/helm/quorate. Put your changes into kustomization.yaml, as patches.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: quorate-backups
+  labels:
+    app.kubernetes.io/name: quorate
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 30Gi
+---
 apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: quorate-backup
+  labels:
+    app.kubernetes.io/name: quorate
 spec:
   schedule: "17 3 * * *"
   concurrencyPolicy: Forbid
@@ -11,50 +25,47 @@ spec:
       backoffLimit: 3
       activeDeadlineSeconds: 14400
       template:
+        metadata:
+          labels:
+            app.kubernetes.io/name: quorate-job
         spec:
           restartPolicy: Never
+          # Kubernetes would add variables with the names of services, such as QUORATE_PORT.
           enableServiceLinks: false
           automountServiceAccountToken: false
           securityContext:
-            runAsNonRoot: true
             fsGroup: 10001
             fsGroupChangePolicy: OnRootMismatch
+            runAsNonRoot: true
             seccompProfile:
               type: RuntimeDefault
           containers:
             - name: backup
+              command: [sh, -c, 'exec quorate backup "/backups/`date +day-%u.db`"']
+              env:
+                - name: ETCDCTL_ENDPOINTS
+                  value: http://quorate:2379
               image: quorate
-              command: [sh, -c, 'exec quorate backup "/backups/day-`date +%u`.db" --endpoints quorate:2379']
+              terminationMessagePolicy: FallbackToLogsOnError
               resources:
+                limits:
+                  memory: 512Mi
                 requests:
                   cpu: 100m
                   memory: 256Mi
-                limits:
-                  memory: 512Mi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities:
                   drop: [ALL]
               volumeMounts:
-                - name: backups
-                  mountPath: /backups
                 - name: tmp
                   mountPath: /tmp
+                - name: backups
+                  mountPath: /backups
           volumes:
+            - name: tmp
+              emptyDir: {}
             - name: backups
               persistentVolumeClaim:
                 claimName: quorate-backups
-            - name: tmp
-              emptyDir: {}
----
-# Seven backups of 3 GiB, and one that is being written.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: quorate-backups
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests:
-      storage: 30Gi

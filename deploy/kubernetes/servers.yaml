@@ -1,11 +1,37 @@
+# Generated from deploy/helm/quorate. Put your changes into kustomization.yaml, as patches.
+# Nodes are drained one after the other.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorate
+  labels:
+    app.kubernetes.io/name: quorate
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: quorate
+---
+# Only a starting server reads this list, so a change restarts no pod.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: quorate-members
+  labels:
+    app.kubernetes.io/name: quorate
+data:
+  ETCD_INITIAL_CLUSTER: "quorate-0=http://quorate-0.quorate-members:2380,quorate-1=http://quorate-1.quorate-members:2380,quorate-2=http://quorate-2.quorate-members:2380"
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: quorate
+  labels:
+    app.kubernetes.io/name: quorate
 spec:
   replicas: 3
   serviceName: quorate-members
-  # The first server waits for a majority, so all must start at the same time.
+  # A server waits for the others, so all must start at the same time.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -14,28 +40,42 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: quorate
+      annotations:
+        kubectl.kubernetes.io/default-container: quorate
     spec:
       # Kubernetes would add variables with the names of services, such as QUORATE_PORT.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # Time to transfer the leadership and to finish writing.
-      terminationGracePeriodSeconds: 60
       securityContext:
-        runAsNonRoot: true
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
+      # Time to transfer the leadership and to finish writing.
+      terminationGracePeriodSeconds: 60
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: quorate
+      # A second spread constraint would not apply to nodes without a zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: quorate
       containers:
         - name: quorate
-          image: quorate
+          envFrom:
+            - configMapRef:
+                name: quorate-members
           env:
             - name: ETCD_NAME
               valueFrom:
@@ -45,23 +85,23 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # The heap and the caches follow the container's limit.
+            # The heap and the caches follow the container's limit. Without a limit, this is all memory of the node.
             - name: QUORATE_MEMORY
               valueFrom:
                 resourceFieldRef:
                   resource: limits.memory
-            - name: ETCD_INITIAL_CLUSTER
-              value: quorate-0=http://quorate-0.quorate-members:2380,quorate-1=http://quorate-1.quorate-members:2380,quorate-2=http://quorate-2.quorate-members:2380
-            # After the first start of the cluster: existing
             - name: ETCD_INITIAL_CLUSTER_STATE
-              value: new
+              value: auto
             - name: ETCD_INITIAL_ADVERTISE_PEER_URLS
               value: http://$(ETCD_NAME).quorate-members:2380
             - name: ETCD_ADVERTISE_CLIENT_URLS
               value: http://$(ETCD_NAME).quorate-members.$(NAMESPACE).svc:2379
-            # Without compaction, old versions would fill the volume.
+            - name: ETCD_LISTEN_CLIENT_URLS
+              value: http://0.0.0.0:2379
+            - name: ETCD_LISTEN_PEER_URLS
+              value: http://0.0.0.0:2380
             - name: ETCD_AUTO_COMPACTION_RETENTION
-              value: 1h
+              value: "1h"
           ports:
             - name: client
               containerPort: 2379
@@ -74,8 +114,9 @@ spec:
             httpGet:
               path: /livez
               port: metrics
-            periodSeconds: 5
-            failureThreshold: 720
+            timeoutSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
@@ -88,23 +129,28 @@ spec:
               port: metrics
             timeoutSeconds: 5
             periodSeconds: 5
-          # Keep the memory limit: without it, QUORATE_MEMORY is all memory of the node.
+          # The service drops the pod before the server refuses connections.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "3"]
+          image: quorate
+          terminationMessagePolicy: FallbackToLogsOnError
           resources:
-            requests:
-              cpu: 500m
-              memory: 2Gi
             limits:
               memory: 2Gi
+            requests:
+              cpu: 500m
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
           volumeMounts:
-            - name: data
-              mountPath: /var/lib/quorate
             - name: tmp
               mountPath: /tmp
+            - name: data
+              mountPath: /var/lib/quorate
       volumes:
         - name: tmp
           emptyDir: {}
@@ -115,16 +161,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            # For 3 GiB of data in all keyspaces together.
             storage: 10Gi
----
-# Nodes are drained one after the other.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: quorate
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: quorate

@@ -1,9 +1,13 @@
-# For clients in this cluster: http://quorate:2379
+# Generated from deploy/helm/quorate. Put your changes into kustomization.yaml, as patches.
+# For clients.
 apiVersion: v1
 kind: Service
 metadata:
   name: quorate
+  labels:
+    app.kubernetes.io/name: quorate
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: quorate
   ports:
@@ -16,6 +20,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: quorate-members
+  labels:
+    app.kubernetes.io/name: quorate
 spec:
   clusterIP: None
   # Servers must find each other before they are ready.

@@ -52,28 +52,21 @@ class DeploymentTest {
   @ParameterizedTest
   @ValueSource(strings = {"quorate-0", "quorate-1", "quorate-2"})
   void each_pod_is_a_member_of_its_cluster(String name) {
-    Map<String, String> settings = settings("- name: (ETCD_\\w+)\\s+value: (\\S+)", pods);
-    settings.replaceAll(
-        (_, value) -> value.replace("$(ETCD_NAME)", name).replace("$(NAMESPACE)", "default"));
-    settings.put("ETCD_NAME", name);
-    assertIsMember(name, settings);
+    assertIsMember(name, Manifests.parse(pods).environment(name));
   }
 
   @Test
   void the_overlay_requires_certificates_of_clients_and_peers() {
-    String variable = "- name: (ETCD_\\w+)\\s+value: \"?([^\\s\"]+)";
-    Map<String, String> settings = settings(variable, pods);
-    settings.putAll(settings(variable, read("deploy/kubernetes-tls/servers.yaml")));
-    settings.replaceAll((_, value) ->
-        value.replace("$(ETCD_NAME)", "quorate-0").replace("$(NAMESPACE)", "default"));
-    settings.put("ETCD_NAME", "quorate-0");
+    Manifests overlay = Manifests.parse(read("deploy/kubernetes-tls/servers.yaml"));
+    Map<String, String> settings = overlay.environment("quorate-0");
     assertIsMember("quorate-0", settings);
     Addresses addresses = options(settings).addresses();
     assertThat(addresses.listenClients()).hasToString("[https://0.0.0.0:2379]");
     assertThat(addresses.listenPeers()).hasToString("[https://0.0.0.0:2380]");
     assertThat(settings)
         .containsEntry("ETCD_CLIENT_CERT_AUTH", "true")
-        .containsEntry("ETCD_PEER_CLIENT_CERT_AUTH", "true");
+        .containsEntry("ETCD_PEER_CLIENT_CERT_AUTH", "true")
+        .containsEntry("ETCD_PEER_CERT_ALLOWED_HOSTNAME", "quorate-0.quorate-members");
   }
 
   @Test
@@ -115,8 +108,15 @@ class DeploymentTest {
     assertThat(read("deploy/kubernetes/kustomization.yaml")).contains("- backup.yaml");
     assertThat(job).contains("mountPath: " + first("quorate backup \"(/\\w+)/", job) + "\n");
     assertThat(read("deploy/kubernetes/services.yaml"))
-        .contains("name: " + first("--endpoints (\\w+):", job) + "\n");
+        .contains("name: " + first("value: http://(\\w+):", job) + "\n");
     assertThat(first("fsGroup: (\\d+)", job)).isEqualTo(first("USER \\d+:(\\d+)", image));
+  }
+
+  @Test
+  void the_chart_has_the_version_of_the_build() {
+    String version = first("(?m)^  <version>(.*)</version>", read("pom.xml"));
+    assertThat(read("deploy/helm/quorate/Chart.yaml").lines())
+        .contains("version: " + version, "appVersion: " + version);
   }
 
   @Test
@@ -146,7 +146,7 @@ class DeploymentTest {
     assertThat(first("--add-modules \\\\\\s+(\\S+)", image).split(",")).containsAll(required);
   }
 
-  private void assertIsMember(String name, Map<String, String> settings) {
+  static void assertIsMember(String name, Map<String, String> settings) {
     ServerOptions options = options(settings);
     assertThat(options.name()).isEqualTo(name);
     assertThat(options.cluster().members())
@@ -155,8 +155,9 @@ class DeploymentTest {
   }
 
   /// The options of a server in the image with additional variables, which must all be known.
-  private ServerOptions options(Map<String, String> variables) {
-    Map<String, String> environment = settings("(?m)^(?:ENV)? +(ETCD_\\w+)=(\\S+)", image);
+  private static ServerOptions options(Map<String, String> variables) {
+    Map<String, String> environment =
+        settings("(?m)^(?:ENV)? +(ETCD_\\w+)=(\\S+)", read("Dockerfile"));
     environment.putAll(variables);
     Invocation invocation = FlagParser.parse(List.of(), environment);
     assertThat(invocation).isInstanceOf(Invocation.Serve.class);
