@@ -31,7 +31,7 @@ enum Stage {
     } else if (test.usesSeeds()) {
       return SEEDS;
     } else if (name.matches(
-            "(Kubernetes|KubernetesTenants|Kafka|Dubbo|Patroni|Projects)ProcessTest")
+            "(Kubernetes|KubernetesTenants|Helm|Kafka|Dubbo|Patroni|Projects)ProcessTest")
         || name.equals("OrdersApplicationTest")
         || test.name().startsWith("io.quorate.jta.bank.")) {
       return PROGRAMS;

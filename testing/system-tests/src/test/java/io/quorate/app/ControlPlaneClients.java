@@ -24,6 +24,7 @@ final class ControlPlaneClients implements AutoCloseable {
   static final String PATH = "/api/v1/namespaces/default/configmaps";
 
   private final ControlPlane plane;
+  private final Duration interval;
   private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
   private final Map<String, Long> seen = new ConcurrentHashMap<>();
   private final Queue<String> faults = new ConcurrentLinkedQueue<>();
@@ -32,6 +33,12 @@ final class ControlPlaneClients implements AutoCloseable {
   private final Thread informer;
 
   ControlPlaneClients(ControlPlane plane) {
+    this(plane, Duration.ofMillis(20));
+  }
+
+  /// @param interval between a response and the next write
+  ControlPlaneClients(ControlPlane plane, Duration interval) {
+    this.interval = interval;
     this.plane = plane;
     this.writer = Thread.startVirtualThread(this::write);
     this.informer = Thread.startVirtualThread(this::inform);
@@ -56,7 +63,7 @@ final class ControlPlaneClients implements AutoCloseable {
         longestPauseNanos.accumulateAndGet(System.nanoTime() - last, Math::max);
         last = System.nanoTime();
       }
-      LockSupport.parkNanos(20_000_000);
+      LockSupport.parkNanos(interval.toNanos());
     }
   }
 

@@ -61,11 +61,10 @@ final class RandomJoins implements AutoCloseable {
   /// @return the number of acknowledged writes
   static int simulate(long seed, EngineName engine) {
     try (RandomJoins run = new RandomJoins(seed, engine)) {
-      if (run.found()) {
-        run.serve();
-        run.refuse();
-        run.loseMajority();
-      }
+      run.found((run.hosts.size() - 1) / 2);
+      run.serve();
+      run.refuse();
+      run.loseMajority();
       return run.acknowledged.size();
     }
   }
@@ -73,14 +72,14 @@ final class RandomJoins implements AutoCloseable {
   /// Only the first phase, whose races need many seeds.
   static void simulateFounding(long seed, EngineName engine) {
     try (RandomJoins run = new RandomJoins(seed, engine)) {
-      var _ = run.found();
+      run.found(WIPES_PER_PHASE);
     }
   }
 
-  /// Returns false if most founders have lost their disks.
-  private boolean found() {
+  /// The cluster must form unless most founders lose their disks.
+  private void found(int wipesMax) {
     hosts.stream().filter(_ -> random.nextInt(8) > 0).forEach(Host::start);
-    injectFaults(random.nextInt(1, 10), 300, _ -> true, () -> {});
+    injectFaults(random.nextInt(1, 10), 300, wipesMax, _ -> true, () -> {});
     world.advance(Duration.ofSeconds(1));
     world.await(
         "EmptyServersFoundACluster",
@@ -89,10 +88,9 @@ final class RandomJoins implements AutoCloseable {
         hosts::toString);
     if (2 * ids().stream().filter(cluster.founderIds()::contains).count() <= hosts.size()) {
       world.advance(WATCHED);
-      return false;
+    } else {
+      awaitMembers();
     }
-    awaitMembers();
-    return true;
   }
 
   private void serve() {
@@ -106,7 +104,11 @@ final class RandomJoins implements AutoCloseable {
     awaitMembers();
     hosts.add(cluster.add(hosts.size() + 1, true));
     injectFaults(
-        25, 1500, host -> host.log().map(world::canDecideWithout).orElse(true), this::write);
+        25,
+        1500,
+        WIPES_PER_PHASE,
+        host -> host.log().map(world::canDecideWithout).orElse(true),
+        this::write);
     awaitMembers();
     for (Write write : List.copyOf(acknowledged)) {
       WRITES_SURVIVE.require(ask(client -> isStored(client, write)), "%s is missing", write);
@@ -121,7 +123,8 @@ final class RandomJoins implements AutoCloseable {
     }
   }
 
-  private void injectFaults(int count, int pauseMillisMax, Predicate<Host> mayWipe, Runnable load) {
+  private void injectFaults(
+      int count, int pauseMillisMax, int wipesMax, Predicate<Host> mayWipe, Runnable load) {
     for (int step = 0, wipes = 0; step < count; step++) {
       load.run();
       world.advance(Duration.ofMillis(random.nextInt(pauseMillisMax)));
@@ -131,7 +134,7 @@ final class RandomJoins implements AutoCloseable {
         case 1 -> cluster.partition(hosts.stream().filter(_ -> random.nextInt(3) == 0).toList());
         case 2, 3 -> cluster.partition(List.of());
         case 4, 5, 6 -> {
-          if (mayWipe.test(host) && wipes++ < WIPES_PER_PHASE) {
+          if (mayWipe.test(host) && wipes++ < wipesMax) {
             host.wipe();
             host.start();
           }

@@ -116,6 +116,25 @@ public final class KubernetesCluster implements AutoCloseable {
     awaitOutput(relay, log, "listening on");
   }
 
+  /// Kills the processes of a pod. A deletion would first let them shut down.
+  public void killPod(String name) throws IOException {
+    String uid = kubectl("get", "pod", name, "--output=jsonpath={.metadata.uid}");
+    List<ProcessHandle> processes =
+        ProcessHandle.allProcesses().filter(each -> controlGroups(each).contains(uid)).toList();
+    if (processes.isEmpty()) {
+      throw new IOException("pod %s has no process".formatted(name));
+    }
+    processes.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private static String controlGroups(ProcessHandle process) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid() + "/cgroup"));
+    } catch (IOException _) {
+      return ""; // it has ended
+    }
+  }
+
   /// Cuts the link of the zone's node, then kills all its processes. Peers get no FIN, RST or ICMP
   /// error. Services send connections to its pods until Kubernetes notices, after about 50 seconds.
   public void loseZone(String zone) throws IOException {
