@@ -65,10 +65,10 @@ final class TenantFile {
     options.setMergeOnCompose(true);
     // Each tenant may refer to shared settings.
     options.setMaxAliasesForCollections(10_000);
-    // JSON may be indented with tabs, which YAML forbids.
+    // JSON may be indented with tabs, which YAML forbids. Text from web pages has no-break spaces.
     String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
     try {
-      return new Yaml(options).compose(new StringReader(yaml));
+      return new Yaml(options).compose(new StringReader(yaml.replace('\u00a0', ' ')));
     } catch (MarkedYAMLException e) {
       String context = e.getContext() == null ? "" : e.getContext() + ", ";
       throw new IllegalArgumentException(
