@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,8 +46,10 @@ class ChartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{}", EVERYTHING})
-  void the_server_accepts_its_variables(String values) throws IOException {
+  void the_server_accepts_its_variables(String values, @TempDir Path folder) throws IOException {
     Map<String, String> variables = Helm.render(values).environment("quorate-2");
+    Path users = Files.writeString(folder.resolve("users"), "ann:secret\n");
+    variables.replace("ETCD_ZOOKEEPER_SASL_USERS_FILE", users.toString());
     DeploymentTest.assertIsMember("quorate-2", variables);
     assertThat(variables)
         .containsEntry("ETCD_INITIAL_AUTH", "true")

@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /// Renders the chart with the real `helm`, as the release `quorate` in the namespace `store`.
 final class Helm {
-  private static final Path PROGRAM = Path.of("/opt/helm/bin/helm");
+  private static final Path PROGRAM =
+      Path.of(System.getenv("HOME"), ".cache/quorate/helm/bin/helm");
 
   private static final Map<String, List<String>> KINDS =
       Map.of(

@@ -35,6 +35,7 @@ class PortabilityTest {
           "maven.apache.org",
           "www.apache.org",
           "www.w3.org",
+          "json-schema.org",
           "etcd.io",
           "github.com",
           "raft.github.io",
