@@ -26,17 +26,20 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The tables of `docs/consistency.md` are those of the command. With `-Dquorate.rewrite=true` the
-/// test writes them.
+/// The tables of the pages on consistency are those of the command. With `-Dquorate.rewrite=true`
+/// the test writes them.
 class ConsistencyDocumentTest {
-  private static final Path FILE = Repository.ROOT.resolve("docs/consistency.md");
   private static final Pattern GENERATED =
       Pattern.compile("(<!-- generated: (\\w+) -->\n).*?(<!-- end -->)", Pattern.DOTALL);
 
-  @Test
-  void the_document_has_the_levels_names_and_examples_of_the_command() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"docs/consistency.md", "docs/internals/checker.md"})
+  void the_document_has_the_levels_names_and_examples_of_the_command(String page)
+      throws IOException {
+    Path file = Repository.ROOT.resolve(page);
     Map<String, String> tables =
         Map.of(
             "operations", levels(ObjectKind.KV),
@@ -44,7 +47,7 @@ class ConsistencyDocumentTest {
             "names", names(),
             "figures", figures(),
             "examples", examples());
-    String text = Files.readString(FILE);
+    String text = Files.readString(file);
     String expected =
         GENERATED
             .matcher(text)
@@ -52,9 +55,9 @@ class ConsistencyDocumentTest {
                 Matcher.quoteReplacement(
                     part.group(1) + tables.get(part.group(2)) + part.group(3)));
     if (Boolean.getBoolean("quorate.rewrite")) {
-      Files.writeString(FILE, expected);
+      Files.writeString(file, expected);
     }
-    assertThat(FILE).hasContent(expected);
+    assertThat(file).hasContent(expected);
   }
 
   private static String levels(ObjectKind object) {
