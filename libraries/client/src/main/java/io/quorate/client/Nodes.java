@@ -8,7 +8,9 @@ import io.quorate.client.connection.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -16,11 +18,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// that fails loses that role to the next one. Nodes may be [added][#learn], and keep their
 /// numbers.
 final class Nodes implements AutoCloseable {
+  /// gRPC pings only while calls are open. After this time without calls, a connection may lead to
+  /// a machine that has died silently.
+  private static final long UNUSED_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
   private final Environment environment;
   private final List<Endpoint> endpoints;
   private final List<ManagedChannel> connections;
   private final ReplicaRoutes routes;
   private final AtomicInteger preferred = new AtomicInteger();
+  private final Map<Integer, Long> leftAtNanos = new ConcurrentHashMap<>();
 
   /// @param connections one for each endpoint
   Nodes(List<Endpoint> endpoints, List<ManagedChannel> connections) {
@@ -98,7 +105,15 @@ final class Nodes implements AutoCloseable {
   /// Prefers the next node, unless another request has changed the preferred one meanwhile.
   void leave(int node) {
     routes.forget(node);
-    preferred.compareAndSet(node, (node + 1) % count());
+    int next = (node + 1) % count();
+    if (preferred.compareAndSet(node, next)) {
+      long now = environment.nanoTime();
+      leftAtNanos.put(node, now);
+      if (now - leftAtNanos.getOrDefault(next, now) > UNUSED_NANOS_MAX) {
+        // On a dead connection a write would time out as unknown. Open calls are not affected.
+        connections.get(next).enterIdle();
+      }
+    }
   }
 
   /// How long a request may take at one node until the next one is asked.

@@ -7,6 +7,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -15,12 +16,15 @@ import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +81,43 @@ class FailoverTest {
 
       assertThat(client.put(KEY, VALUE)).isInstanceOf(Outcome.Done.class);
       assertThat(first.puts).hasSize(1);
+    }
+  }
+
+  /// Its machine may have died meanwhile, which only a new connection reveals before a write.
+  @Test
+  void a_node_that_was_not_used_for_long_is_connected_anew() {
+    AtomicLong now = new AtomicLong();
+    List<ManagedChannel> connections = List.of(first.connection(), second.connection());
+    Environment environment =
+        (Environment)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Environment.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "nanoTime" -> now.get();
+                      case "connect" -> connections;
+                      default -> method.invoke(Environment.system(), arguments);
+                    });
+    Nodes nodes = Nodes.of(environment, List.of(FIRST, SECOND), TIMEOUT);
+    try (EtcdClient client = new EtcdClient(nodes, TIMEOUT)) {
+      assertThat(client.put(KEY, VALUE)).isInstanceOf(Outcome.Done.class);
+      CompletableFuture<Void> dropped = new CompletableFuture<>();
+      nodes.awaitConnection(connections.get(0), TIMEOUT);
+      connections
+          .get(0)
+          .notifyWhenStateChanged(ConnectivityState.READY, () -> dropped.complete(null));
+      nodes.leave(0);
+      nodes.leave(1);
+      assertThat(dropped).isNotDone();
+
+      nodes.leave(0);
+      now.addAndGet(Duration.ofMinutes(1).toNanos());
+      nodes.leave(1);
+      assertThat(dropped).succeedsWithin(TIMEOUT);
+      assertThat(client.put(KEY, VALUE)).isInstanceOf(Outcome.Done.class);
+      assertThat(first.puts).hasSize(2);
     }
   }
 
