@@ -80,6 +80,13 @@ class AutoStartTest {
     awaitReady(2, 4);
 
     assertThat(run(1, "member apply n1 n2 n5").err()).contains("refused", "no member is called n5");
+    run(1, "keyspace create wide --replicas 4").result();
+    run(1, "placement pause").result();
+    assertThat(run(1, "member apply n1 n2 n3 --wait 0s").err()).contains("draining");
+    awaitObstacle(4, "this member is draining");
+    run(1, "member apply n1 n2 n3 n4").result();
+    awaitReady(4);
+    run(1, "placement resume").result();
     assertThat(run(1, "member apply n1 n2 n3").result()).contains("Removed member n4.");
     wipe(4);
     awaitObstacle(4, "an operator has removed this member");

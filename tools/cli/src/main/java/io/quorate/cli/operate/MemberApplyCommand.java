@@ -1,11 +1,14 @@
 package io.quorate.cli.operate;
 
+import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.MemberPromoteRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.api.keyspace.ReadmitRequest;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.DurationText;
 import io.quorate.cli.Waiting;
 import io.quorate.client.ClusterMember;
+import io.quorate.client.ClusterPlacement;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.UnknownOutcomeException;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Parameters;
           + " join again, with an empty data directory and --initial-cluster-state=auto.",
       "",
       "Nothing is removed unless all names are those of members. If the command is interrupted, the"
-          + " drains go on; run it again, or cancel them with 'quorate member promote'.",
+          + " drains go on; run it again. Naming a draining member cancels its removal.",
       ""
     },
     footer = {
@@ -105,8 +108,21 @@ final class MemberApplyCommand extends ClusterCommand {
               KeyspacesGrpc.getReadmitMethod(),
               ReadmitRequest.newBuilder().addAllNames(missing).build());
     }
+    cancelDrains(client);
     remove(client, others);
     return new Report(present, List.copyOf(leaving.values()), missing);
+  }
+
+  /// An earlier run may have named fewer members.
+  private void cancelDrains(EtcdClient client) {
+    for (ClusterPlacement.Member member : client.keyspaceAdmin().placement().members()) {
+      if (member.draining() && names.contains(member.name())) {
+        var _ =
+            client.call(
+                ClusterGrpc.getMemberPromoteMethod(),
+                MemberPromoteRequest.newBuilder().setID(member.id()).build());
+      }
+    }
   }
 
   /// Begins all drains before it waits for one, so that no replica moves to a member that leaves.

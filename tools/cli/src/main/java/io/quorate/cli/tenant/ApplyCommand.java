@@ -3,11 +3,13 @@ package io.quorate.cli.tenant;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.DurationText;
 import io.quorate.cli.TextFile;
+import io.quorate.cli.Waiting;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Gatherers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,7 +44,6 @@ import picocli.CommandLine.Parameters;
       "  quorate tenant apply tenants.yaml --wait 5m --user root"
     })
 final class ApplyCommand extends ClusterCommand {
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /// A new tenant mostly waits: for an election, and until all members enforce its binding.
   private static final int CONCURRENT_TENANTS = 32;
@@ -73,41 +74,39 @@ final class ApplyCommand extends ClusterCommand {
     byte[] content = TextFile.read(file);
     List<Tenant> tenants = parseOption("file", file, _ -> TenantFile.parse(content));
     try (EtcdClient client = requireValid(this::connect)) {
-      return apply(client, tenants, patience);
+      return apply(client, tenants, new Waiting(patience, err()));
     }
   }
 
-  private int apply(EtcdClient client, List<Tenant> tenants, Duration patience)
+  private int apply(EtcdClient client, List<Tenant> tenants, Waiting waiting)
       throws InterruptedException {
-    long startNanos = System.nanoTime();
     List<Provisioning> all =
         tenants.stream().map(tenant -> new Provisioning(client, tenant, dryRun)).toList();
-    for (String reported = ""; ; Thread.sleep(PAUSE)) {
-      boolean isLast = Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0;
-      String obstacle;
+    while (true) {
       try {
         Inventory cluster = Inventory.read(client);
         if (!cluster.authEnabled()) {
           return failed(
               "authentication is off, so nothing would keep tenants apart; run 'quorate auth enable' first");
         } else if (cluster.voters() < members) {
-          obstacle = "the cluster has %d of %d voting members".formatted(cluster.voters(), members);
+          String obstacle =
+              "the cluster has %d of %d voting members".formatted(cluster.voters(), members);
+          if (!waiting.pause("waiting: " + obstacle)) {
+            return failed(obstacle);
+          }
         } else {
-          List<ApplyReport.Result> pending = attempt(all, cluster);
-          if (pending.isEmpty() || isLast) {
+          Optional<String> pending =
+              attempt(all, cluster).stream()
+                  .findFirst()
+                  .map(first -> first.name() + ": " + first.error().orElseThrow());
+          if (pending.isEmpty() || !waiting.pause("waiting: " + pending.get())) {
             return report(all, cluster.unlisted(tenants));
           }
-          obstacle = pending.getFirst().name() + ": " + pending.getFirst().error().orElseThrow();
         }
       } catch (EtcdException e) {
-        obstacle = String.valueOf(e.getMessage());
-        isLast |= !e.isTemporary();
-      }
-      if (isLast) {
-        return failed(obstacle);
-      } else if (!obstacle.equals(reported)) {
-        err().println("waiting: " + obstacle);
-        reported = obstacle;
+        if (!e.isTemporary() || !waiting.pause("waiting: " + e.getMessage())) {
+          return failed(String.valueOf(e.getMessage()));
+        }
       }
     }
   }
