@@ -116,7 +116,7 @@ spec:
               path: /readyz
               port: metrics
             timeoutSeconds: 5
-            periodSeconds: 5
+            periodSeconds: 2
           # The service drops the pod before the server refuses connections.
           lifecycle:
             preStop:

@@ -314,6 +314,12 @@ public final class Group<S extends StateMachine<R>, R> {
     replica.onNotice(listener);
   }
 
+  /// As [#onNotice], for the members to or from which a connection is lost.
+  @API(status = INTERNAL)
+  public void onDisconnect(Consumer<NodeId> listener) {
+    replica.onDisconnect(listener);
+  }
+
   /// Sets the listener that gets the present and the next [#status], on the node's thread, before
   /// the next one is published. It must be quick, and must not use the group. To be called before
   /// the node runs, or on its thread.

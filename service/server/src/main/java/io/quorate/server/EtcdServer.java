@@ -111,6 +111,7 @@ public final class EtcdServer implements AutoCloseable {
   private final ServerPorts ports;
   private final FileBudget files;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile boolean closing;
@@ -220,6 +221,7 @@ public final class EtcdServer implements AutoCloseable {
     // Loops that have ended before are noticed, too. A failed start ends them itself.
     stopIfLoopEnds(clientLoops);
     stopIfLoopEnds(handle.loop().eventLoopGroup());
+    var _ = drained.thenRunAsync(this::dismissClients, Thread::startVirtualThread);
     repeat(FILE_COUNT_INTERVAL, () -> divideFiles(loops));
     repeat(options.watchProgressInterval(), services.watches()::reportProgress);
     repeat(RequestActivity.LOG_INTERVAL, () -> core.activity().flushLog(logWriters));
@@ -439,10 +441,10 @@ public final class EtcdServer implements AutoCloseable {
   public void close() {
     if (!closing) {
       closing = true;
+      core.announceStop();
       node.live().handOver();
     }
-    services.stop();
-    ports.drain();
+    dismissClients();
     services.forwarded().awaitDrained();
     node.live().close();
     workers.stopReads();
@@ -450,6 +452,12 @@ public final class EtcdServer implements AutoCloseable {
     ports.close();
     core.activity().flushLog(Runnable::run);
     stopThreads();
+  }
+
+  /// Lets open requests finish, and sends the clients to other members.
+  private void dismissClients() {
+    services.stop();
+    ports.drain();
   }
 
   /// Stops the server as if its process had been killed, for tests of applications. Connections
@@ -525,7 +533,12 @@ public final class EtcdServer implements AutoCloseable {
   private void reconcilePeriodically() {
     repeat(
         Collections.min(List.of(options.timing().heartbeatInterval(), RECONCILE_INTERVAL_MAX)),
-        core::reconcile);
+        () -> {
+          core.reconcile();
+          if (!drained.isDone() && core.isDrainedAndRemoved()) {
+            drained.complete(null);
+          }
+        });
   }
 
   /// Asks other members for changes that this server missed while it was down: it may have been

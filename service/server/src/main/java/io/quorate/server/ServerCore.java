@@ -309,6 +309,18 @@ public final class ServerCore {
             });
   }
 
+  /// Asks the other members to send no further calls and leaderships. Thread-safe.
+  public void announceStop() {
+    if (ClusterState.supportsPlacement(node.clusterVersion())) {
+      memberCalls.announceStop(state.memberIds());
+    }
+  }
+
+  /// Whether this member was drained and removed. Its peers will soon ignore forwarded calls.
+  boolean isDrainedAndRemoved() {
+    return state.hasRemoved(memberCalls.self().value()) && state.usesPlacement();
+  }
+
   /// Creates the service that answers servers without data.
   public JoinService joinService(JoinService.Dialer dialer) {
     return new JoinService(

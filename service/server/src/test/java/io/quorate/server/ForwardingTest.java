@@ -19,8 +19,10 @@ import io.quorate.api.etcd.AuthGrpc;
 import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
+import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
+import io.quorate.api.etcd.MemberRemoveRequest;
 import io.quorate.api.etcd.PutRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.api.etcd.RangeResponse;
@@ -110,6 +112,23 @@ class ForwardingTest {
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
             .getID();
     return LockRequest.newBuilder().setName(bytes("k")).setLease(lease).build();
+  }
+
+  @Test
+  void a_removed_member_sends_its_clients_away_before_its_peers_ignore_it(@TempDir Path folder) {
+    try (PlacedCluster own = new PlacedCluster(3, folder);
+        EtcdClient operator = EtcdClient.of(own.endpoint(1), TIMEOUT)) {
+      own.create("stays", 1, 2);
+      var watch = stream(own.channel(0, "stays"), WatchGrpc.getWatchMethod(), WATCH);
+      assertThat(watch.next().getCreated()).isTrue();
+
+      var _ =
+          operator.callAsync(
+              ClusterGrpc.getMemberRemoveMethod(),
+              MemberRemoveRequest.newBuilder().setID(own.ids(0).first().value()).build());
+      assertThat(failure(watch::next)).hasMessageContaining("server stopped");
+      assertThat(own.server(0).server().removal()).succeedsWithin(TIMEOUT);
+    }
   }
 
   @Test

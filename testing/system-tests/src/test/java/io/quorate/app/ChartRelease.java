@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -72,13 +73,15 @@ final class ChartRelease {
   void awaitRest() throws Exception {
     cluster.kubectl(
         "rollout", "status", "statefulset/" + name, "--timeout=%ds".formatted(TIMEOUT.toSeconds()));
+    AtomicReference<String> last = new AtomicReference<>("");
     await(
-        "a cluster at rest",
+        "a placement at rest",
         () -> {
-          String before = quorate("placement show");
-          quorate("status");
-          return !before.contains("moving") && before.equals(quorate("placement show"));
+          String placement =
+              quorate("placement show").replace('L', 'o'); // leaders may still change
+          return placement.equals(last.getAndSet(placement)) && !placement.contains("moving");
         });
+    await("a healthy cluster", () -> quorate("status").startsWith("No problem"));
   }
 
   /// Polls rarely, because each command takes processors from the servers.

@@ -233,8 +233,12 @@ class HelmProcessTest {
     List<String> command = Quorate.java(LightTenant.class.getName());
     command.add(SERVICE_AND_MEMBERS);
     LIGHT.forEach(name -> command.add(secret(name).toString()));
+    // They measure the pauses, so the cluster must not starve them.
     lightTenants =
-        Child.of(cluster.inCluster(command)).errorsTo(folder.resolve("tenants.log")).start();
+        Child.of(cluster.inCluster(command))
+            .under("nice", "-n", "-10")
+            .errorsTo(folder.resolve("tenants.log"))
+            .start();
     closeLater(lightTenants.outputWriter());
   }
 

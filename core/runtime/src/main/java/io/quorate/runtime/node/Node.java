@@ -539,7 +539,7 @@ public final class Node {
   public void disconnected(NodeId peer) {
     foundings.disconnected(peer);
     peers.upgrade().askAgain(peer);
-    replicas.all().forEach(replica -> replica.input(new Input.Disconnected(peer)));
+    replicas.all().forEach(replica -> replica.disconnected(peer));
   }
 
   /// Whether the leader of a group may still send entries that have been committed.

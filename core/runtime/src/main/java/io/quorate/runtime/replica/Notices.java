@@ -10,6 +10,7 @@ import io.quorate.runtime.peer.PeerVersions;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Notices that the members of a group send each other outside the log. They may be lost, and
 /// members of an older release do not get them.
@@ -22,6 +23,7 @@ final class Notices {
   private final long group;
   private final KnownMembers members;
   private BiConsumer<NodeId, Bytes> listener = (_, _) -> {};
+  private Consumer<NodeId> disconnectListener = _ -> {};
 
   Notices(NodeContext context, Peers peers, GroupState state) {
     this.context = context;
@@ -50,5 +52,13 @@ final class Notices {
 
   void received(NodeId from, Bytes notice) {
     listener.accept(from, notice);
+  }
+
+  void listenForDisconnects(Consumer<NodeId> next) {
+    disconnectListener = next;
+  }
+
+  void disconnected(NodeId peer) {
+    disconnectListener.accept(peer);
   }
 }

@@ -445,6 +445,16 @@ public final class Replica<S extends StateMachine<R>, R> {
     notices.listen(listener);
   }
 
+  public void onDisconnect(Consumer<NodeId> listener) {
+    notices.listenForDisconnects(listener);
+  }
+
+  /// A connection to or from a peer is lost.
+  public void disconnected(NodeId peer) {
+    input(new Input.Disconnected(peer));
+    notices.disconnected(peer);
+  }
+
   public void onStatus(BiConsumer<ReplicaStatus, ReplicaStatus> listener) {
     monitor.listen(listener);
   }

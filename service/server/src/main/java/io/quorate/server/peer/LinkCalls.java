@@ -104,6 +104,10 @@ final class LinkCalls {
     }
   }
 
+  void holdNewCalls() {
+    ticksSinceHeard = Math.max(ticksSinceHeard, FRESH_TICKS);
+  }
+
   void requestProbe() {
     isProbeRequested = true;
   }

@@ -42,6 +42,11 @@ public final class MemberCalls {
   /// Stands in for a shorter election timeout: a pause of a member should not end its calls.
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 
+  private static final String STOP_METHOD = "member.stopping";
+
+  /// Longer than a member takes from its announcement until it closes its connections.
+  private static final Duration STOP_MAX = Duration.ofSeconds(6);
+
   /// Begins a streaming call at the callee.
   public interface StreamHandler {
     MemberStream.Listener begin(NodeId caller, Bytes request, MemberStream stream);
@@ -63,6 +68,7 @@ public final class MemberCalls {
   private final Account memory;
   private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
   private final Set<NodeId> suspected = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
   private final AtomicLong callNumbers = new AtomicLong();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isTurnDue = new AtomicBoolean();
@@ -84,6 +90,13 @@ public final class MemberCalls {
         Collections.max(List.of(electionTimeout, TIMEOUT_MIN))
             .dividedBy(LinkCalls.TICKS_PER_ELECTION_TIMEOUT);
     this.memory = memory;
+    serve(
+        STOP_METHOD,
+        (caller, _, respond) -> {
+          stopping.add(caller);
+          scheduler.schedule(STOP_MAX, () -> stopping.remove(caller));
+          respond.accept(Bytes.EMPTY);
+        });
   }
 
   /// Uses the notices of a group that all members host. Must be called before the node starts.
@@ -95,6 +108,7 @@ public final class MemberCalls {
         new MemberCalls(
             group.status().engine().self(), group::tell, scheduler, electionTimeout, memory);
     group.onNotice(calls::receive);
+    group.onDisconnect(calls::disconnected);
     return calls;
   }
 
@@ -154,9 +168,28 @@ public final class MemberCalls {
     return call;
   }
 
-  /// Whether a member has not responded, and has not been heard since. Callers try it last.
+  /// Lets the other members avoid this one while it can still finish their calls.
+  public void announceStop(List<NodeId> members) {
+    members.stream()
+        .filter(member -> !member.equals(self))
+        .forEach(member -> call(member, STOP_METHOD, Bytes.EMPTY, STOP_MAX, _ -> {}));
+  }
+
+  /// The member has probably died, so further calls wait for a sign of life.
+  void disconnected(NodeId member) {
+    execute(() -> {
+      suspected.add(member);
+      LinkCalls link = links.get(new LinkKey(member, 0));
+      if (link != null) {
+        link.holdNewCalls();
+      }
+    });
+  }
+
+  /// Whether a member is stopping, or has not been heard since it failed to respond or lost a
+  /// connection. Callers try it last.
   public boolean isSuspected(NodeId member) {
-    return suspected.contains(member);
+    return suspected.contains(member) || stopping.contains(member);
   }
 
   /// Probes a suspected member without a call, so that the suspicion ends if it responds.

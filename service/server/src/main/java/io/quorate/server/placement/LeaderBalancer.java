@@ -106,12 +106,28 @@ public final class LeaderBalancer implements KeyspaceDuty {
       survey();
     }
     if (hostsAllKeyspaces || !announcedLeaders.isEmpty()) {
+      Map<NodeId, Integer> busy = countsWithSuspects();
       for (Keyspace keyspace : surplus) {
-        if (keyspace.keys().group().transferToLessBusy(counts)) {
+        if (keyspace.keys().group().transferToLessBusy(busy)) {
           return;
         }
       }
     }
+  }
+
+  /// A member that stops or has just died leads least, and its groups may not know why. A transfer
+  /// to it would block writes for an election timeout, so it counts as the busiest.
+  private Map<NodeId, Integer> countsWithSuspects() {
+    Map<NodeId, Integer> busy = new TreeMap<>(counts);
+    surplus.stream()
+        .flatMap(keyspace -> keyspace.status().engine().configuration().voters().stream())
+        .filter(voter -> canCallMembers && calls.isSuspected(voter))
+        .distinct()
+        .forEach(voter -> {
+          busy.put(voter, Integer.MAX_VALUE);
+          calls.recheck(voter);
+        });
+    return busy;
   }
 
   /// Finds the leaderships that this server should give away.

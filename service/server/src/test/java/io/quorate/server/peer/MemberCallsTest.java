@@ -169,6 +169,31 @@ class MemberCallsTest implements Scheduler {
   }
 
   @Test
+  void a_call_after_a_lost_connection_is_refused_and_not_unknown() {
+    echo(HELLO);
+    runMillis(10);
+    loss = 1;
+    caller.disconnected(CALLEE);
+    echo(HELLO);
+    runMillis(1);
+    assertThat(caller.isSuspected(CALLEE)).isTrue();
+    runMillis(3000);
+    assertThat(outcomes.getLast()).isEqualTo(new Outcome.Refused<>(Reason.NO_LEADER));
+  }
+
+  @Test
+  void a_stopping_member_is_suspected_for_a_while_although_it_responds() {
+    callee.announceStop(List.of(CALLER, CALLEE));
+    runMillis(10);
+    echo(HELLO);
+    runMillis(10);
+    assertThat(executed).hasSize(1);
+    assertThat(caller.isSuspected(CALLEE)).isTrue();
+    runMillis(10_000);
+    assertThat(caller.isSuspected(CALLEE)).isFalse();
+  }
+
+  @Test
   void a_restarted_member_executes_new_calls_and_no_old_packet() {
     echo(HELLO);
     runMillis(1000);

@@ -123,6 +123,16 @@ class ForwardedCallsTest {
   }
 
   @Test
+  void a_write_avoids_a_replica_whose_connection_has_closed() {
+    var _ = put(ClientRoute.DIRECT).orElseThrow();
+    var _ = put(ClientRoute.DIRECT).orElseThrow(); // at the leader
+    cluster.leader(keyspace.entry().group()).life().machine().kill();
+    world.advance(Duration.ofMillis(100));
+
+    assertThat(put(ClientRoute.DIRECT)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
   void a_write_is_refused_if_no_replica_is_reachable() {
     IntStream.of(3, 4, 5).forEach(replica -> world.machine(replica).kill());
     world.advance(Duration.ofSeconds(1));

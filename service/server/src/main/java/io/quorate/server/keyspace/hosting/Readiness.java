@@ -66,8 +66,11 @@ public final class Readiness {
   }
 
   /// The groups of which this server has not received everything since it started, with advice for
-  /// the operator.
+  /// the operator. A draining member gives up its data, so load balancers should drop it.
   public Optional<String> missingData() {
+    if (state.isDraining(cluster.status().engine().self().value())) {
+      return Optional.of("this member is draining, and stops when its replicas have moved");
+    }
     Optional<String> missing = awaited(this::lacksData).or(this::awaitedRepairs);
     if (missing.isEmpty() && !isLearner() && awaited(this::lacksVote).isEmpty()) {
       hasTakenPart = true;
