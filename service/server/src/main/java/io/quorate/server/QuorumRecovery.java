@@ -292,7 +292,7 @@ public final class QuorumRecovery implements AutoCloseable {
     boolean isAlone = voters == own && damage().isPresent();
     return alive > voters / 2 && !othersAreLost && !isAlone
         ? Optional.of(
-            "%d of %d voters are reachable, including this server, which is a majority; start this server instead of recovering"
+            "%d of %d voters are reachable, including this server, which is a majority; start this server instead of recovering, or first stop the servers that have lost their data"
                 .formatted(alive, voters))
         : Optional.empty();
   }

@@ -119,12 +119,12 @@ public final class JoinService {
   private Optional<String> unavailability() {
     if (cluster.status().engine().leader().isEmpty() || state.members().isEmpty()) {
       return Optional.of(
-          "it has data, but no leader; start the other members, or see 'quorate recover-quorum --help' if most have lost their disks");
+          "it has data, but no leader; start the other members, or if most have lost their disks, stop them and see 'quorate recover-quorum --help'");
     }
     return ClusterState.supportsTimelines(version.get())
         ? Optional.empty()
         : Optional.of(
-            "joining needs cluster version 0.6; finish the upgrade, or add this server by hand and start it with --initial-cluster-state=existing");
+            "joining needs cluster version 0.6, and all members must connect to raise it; finish the upgrade, restore this server like the other founders, or remove its former member and add it by hand");
   }
 
   private void dial(JoinRequest request, Iterator<HostPort> addresses, Runnable then) {
