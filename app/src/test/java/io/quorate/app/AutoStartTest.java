@@ -155,6 +155,15 @@ class AutoStartTest {
                 .hasMessageContaining("cannot restore --initial-backup " + backup));
   }
 
+  @Test
+  void a_founder_serves_nothing_before_its_initial_authentication() throws Exception {
+    useCertificates();
+    flags.add("--initial-cluster-state=new");
+    start(2);
+    servers.get(2).get();
+    assertThat(run(2, "get tea --consistency s").err()).contains("has not enabled authentication");
+  }
+
   /// One certificate is the authority, that of all servers, and root's login.
   private void useCertificates() throws Exception {
     Path certificate = folder.resolve("root.pem");
@@ -201,12 +210,12 @@ class AutoStartTest {
             .mapToObj(each -> "n" + each + "=" + peerUrl(each))
             .collect(Collectors.joining(","));
     for (int server : numbers) {
-      List<String> all = new ArrayList<>(flags);
+      List<String> all = new ArrayList<>(List.of("--initial-cluster-state=auto"));
+      all.addAll(flags);
       all.addAll(
           List.of(
               "--name=n" + server,
               "--data-dir=" + data(server),
-              "--initial-cluster-state=auto",
               "--initial-cluster=" + cluster,
               "--listen-client-urls=" + clientUrl(server),
               "--advertise-client-urls=" + clientUrl(server),

@@ -557,6 +557,7 @@ public final class ServerCore {
         new CallSteps.Parts(
             name -> !routes.isLocal(name) || knowsLeader(ofName(name)),
             name -> !hasBeenWithoutLeader(name),
+            () -> options.initialContent().enablesAuth() && !requiresUsers() && state.isNew(),
             audit,
             users,
             this::hasKeyspace,

@@ -441,6 +441,7 @@ public final class Restore {
       Optional<Path> other =
           content
               .filter(each -> !each.endsWith(LOST_AND_FOUND))
+              .filter(each -> !each.endsWith(LocalMember.DRAWN_IDENTITY_FILE))
               .filter(each -> !(isOurs(each, log) && NewNode.isUnfinished(log)))
               .findFirst();
       if (other.isPresent()) {

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// @param members the known addresses of all members
 public record LocalMember(
     long cluster, NodeId self, boolean founder, Map<NodeId, List<HostPort>> members) {
+  /// In the data directory of a server that has drawn its id. Without a log it holds no data.
+  public static final String DRAWN_IDENTITY_FILE = "identity";
+
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

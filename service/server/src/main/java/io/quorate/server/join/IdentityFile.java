@@ -4,6 +4,7 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import io.quorate.bytes.system.DurableFiles;
+import io.quorate.server.cluster.LocalMember;
 import io.quorate.server.flags.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +25,7 @@ final class IdentityFile implements DrawnIdentity.Store {
   private final Path file;
 
   IdentityFile(Path dataFolder) {
-    this.file = dataFolder.toAbsolutePath().resolve("identity");
+    this.file = dataFolder.toAbsolutePath().resolve(LocalMember.DRAWN_IDENTITY_FILE);
   }
 
   /// A damaged file counts as missing. That is safe: a log has its own copy of the id, and a server

@@ -63,6 +63,10 @@ public final class Errors {
       Status.UNAVAILABLE.withDescription(
           "quorate: this cluster was restored and is still starting; try again");
 
+  public static final Status AWAITS_AUTH =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: this member is still starting, and has not enabled authentication yet; try again");
+
   public static final Status INVALID_AUTH_TOKEN =
       etcd(Code.UNAUTHENTICATED, "etcdserver: invalid auth token");
   public static final Status INVALID_AUTH_MANAGEMENT =

@@ -31,9 +31,11 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
   ///
   /// @param knowsLeader whether a keyspace has a leader, or another member has to say so
   /// @param knewLeader whether it had one a short while ago
+  /// @param awaitsAuth whether `--initial-auth` has yet to take effect at this member
   public record Parts(
       Predicate<String> knowsLeader,
       Predicate<String> knewLeader,
+      BooleanSupplier awaitsAuth,
       AuditLog audit,
       AuthStore users,
       Predicate<String> hasKeyspace,
@@ -52,6 +54,7 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
     List<Step> all =
         List.of(
             requireLeader(parts.knowsLeader, parts.knewLeader),
+            refuseWhile(parts.awaitsAuth),
             audit::listen,
             new LocalLoginGuard(parts.users, parts.hasReplica, audit)::check,
             new Boundary(parts.users, parts.hasKeyspace)::check,
@@ -79,6 +82,17 @@ public record CallSteps(List<Step> ofClient, List<Step> internal, List<Step> ofF
           && !knowsLeader.test(call.keyspace())
           && (call instanceof UnaryCall<?, ?> || !knewLeader.test(call.keyspace()))) {
         call.fail(Errors.NO_LEADER);
+      } else {
+        call.proceed();
+      }
+    };
+  }
+
+  /// Otherwise any client could act as root in the first moments of a cluster.
+  private static Step refuseWhile(BooleanSupplier awaitsAuth) {
+    return call -> {
+      if (awaitsAuth.getAsBoolean()) {
+        call.fail(Errors.withoutEffect(Errors.AWAITS_AUTH));
       } else {
         call.proceed();
       }
