@@ -1,11 +1,12 @@
 {{- /*
-Drains and removes members before their pods stop, and then deletes their claims.
+Drains and removes members before their pods stop, and then deletes their claims. It deletes only what it has drained:
+the volume of a member that a recovery has removed may hold the last copy of a keyspace.
 
 The job needs a working cluster, so an upgrade that keeps the number of members skips it, and can repair the pods.
 The exception is an upgrade that takes back an unfinished change, whose job is still there.
 
 A rollback runs the hook that was rendered for its target, which cannot know the later number of members.
-So the job names all claims up to the largest ordinal that the schema allows.
+So its role names all claims up to the largest ordinal that the schema allows.
 */}}
 {{- if .Values.replicas }}
 {{- $name := include "quorate.name" . }}
@@ -69,11 +70,12 @@ spec:
   backoffLimit: 1
   template:
     {{- $apply := printf "quorate member apply %s --wait %s" (join " " $members) .Values.jobs.wait }}
-    {{- $delete := printf "quorate kubernetes delete-claims --namespace %s %s" .Release.Namespace (join " " $claims) }}
+    {{- $drained := `sed -n "s/^Removed member \(.*\)[.]/data-\1/p" /tmp/report` }}
+    {{- $delete := printf "xargs -r quorate kubernetes delete-claims --namespace %s" .Release.Namespace }}
     {{- include "quorate.jobPod" (dict
           "context" .
           "name" "members"
-          "script" (print $apply " && " $delete)
+          "script" (print $apply " >/tmp/report && cat /tmp/report && " $drained " | " $delete)
           "volume" (include "quorate.token" . | fromYaml)
           "mountPath" "/var/run/secrets/kubernetes.io/serviceaccount") | nindent 4 }}
       serviceAccountName: {{ $name }}-members

@@ -26,7 +26,9 @@
 {{- $reserved = append $reserved .name }}
 {{- end }}
 {{- range $variable, $_ := .Values.env }}
-{{- if has $variable $reserved }}
+{{- if eq $variable "ETCD_FORCE_NEW_CLUSTER" }}
+{{- fail "env.ETCD_FORCE_NEW_CLUSTER would make each pod a cluster of its own: see 'Lost majority' in docs/helm.md" }}
+{{- else if has $variable $reserved }}
 {{- printf "env.%s would override a setting of the chart: remove it" $variable | fail }}
 {{- end }}
 {{- end }}
@@ -89,9 +91,12 @@
 {{- /* After an uninstallation, only the claims tell the number of members. The last ones may be lost. */}}
 {{- $members := $former }}
 {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
-{{- if and (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (not .metadata.deletionTimestamp) }}
+{{- if and (not $former) (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (not .metadata.deletionTimestamp) }}
 {{- $members = splitList "-" .metadata.name | last | add1 | max $members }}
 {{- end }}
+{{- end }}
+{{- if and $members (not $former) .Values.restore.file }}
+{{- printf "restore.file would be ignored, because the claims data-%s-* have data: choose another release name, or delete them" $name | fail }}
 {{- end }}
 {{- if or (lt $replicas $members) (and $former (gt $replicas $members)) }}
 {{- printf "replicas is %d, but the stopped cluster has %d members: start it with replicas=%[2]d, and change that afterwards" $replicas $members | fail }}

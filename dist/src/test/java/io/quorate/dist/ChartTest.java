@@ -152,6 +152,7 @@ class ChartTest {
           storage: {size: 10GB}                            | /storage/size
           backup: {schedule: daily}                        | /backup/schedule
           restore: {file: a.db}                            | restore.claim and restore.file
+          env: {ETCD_FORCE_NEW_CLUSTER: true}              | env.ETCD_FORCE_NEW_CLUSTER would make
           env: {ETCD_NAME: a}                              | env.ETCD_NAME would override
           tls: {enabled: false}                            | auth.enabled needs tls.enabled
           tls: {source: secrets}                           | tls.secrets.peer is empty

@@ -41,7 +41,10 @@ class ChartUpgradeTest {
     assertThat(hook(three)).isEqualTo("pre-upgrade,pre-rollback");
     JsonNode job = three.get("Job", "quorate-members");
     assertThat(job.findValue("command").toString())
-        .contains("apply quorate-0 quorate-1 quorate-2 --wait 30m && ", "store data-quorate-3 ");
+        .contains(
+            "apply quorate-0 quorate-1 quorate-2 --wait 30m ", "delete-claims --namespace store")
+        .as("only the claims of drained members are deleted")
+        .doesNotContain("data-quorate-3");
     assertThat(three.get("Role", "quorate-members").findValue("resourceNames"))
         .map(JsonNode::asString)
         .contains("data-quorate-3", "data-quorate-49")
@@ -67,6 +70,8 @@ class ChartUpgradeTest {
         Manifests.parse(
             "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-quorate-4}}");
     assertThat(Helm.over(left, "{}").output()).contains("start it with replicas=5");
+    assertThat(Helm.over(left, "{replicas: 5, restore: {claim: a, file: b}}").output())
+        .contains("restore.file would be ignored");
   }
 
   @Test
