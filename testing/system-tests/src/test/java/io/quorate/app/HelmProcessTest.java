@@ -99,7 +99,8 @@ class HelmProcessTest {
   }
 
   @Test
-  void a_scheduled_backup_founds_a_cluster_that_grows_shrinks_and_stops() throws Exception {
+  void a_scheduled_backup_founds_a_cluster_that_grows_shrinks_stops_and_recovers()
+      throws Exception {
     release.set(
         Map.of(
             "replicas",
@@ -134,6 +135,29 @@ class HelmProcessTest {
     copy.set(Map.of("replicas", 3));
     assertThat(copy.members()).isEqualTo(members);
     assertThat(copy.quorate("get tea --keyspace blue")).endsWith("green");
+
+    recoverFromFirstVolume(copy, "quorate-copy");
+    assertThat(copy.members()).hasSize(3);
+    assertThat(copy.quorate("get tea --keyspace blue")).endsWith("green");
+  }
+
+  /// The manual's steps for a lost majority.
+  private void recoverFromFirstVolume(ChartRelease broken, String name) throws Exception {
+    for (String command :
+        List.of(
+            "debug NAME-0 --copy-to=recovery --container=quorate --profile=restricted -- sleep infinity",
+            "scale statefulset/NAME --replicas=0",
+            "delete pvc/data-NAME-1 pvc/data-NAME-2",
+            "wait --for=delete pod/NAME-0",
+            "wait --for=condition=Ready pod/recovery",
+            "exec recovery -- quorate recover-quorum --data-dir /var/lib/quorate/data --yes",
+            "delete pod/recovery --now",
+            "scale statefulset/NAME --replicas=3")) {
+      cluster.kubectl(command.replace("NAME", name).split(" "));
+    }
+    String apply = "member apply NAME-0 NAME-1 NAME-2".replace("NAME", name);
+    ChartRelease.await("the survivor", () -> broken.quorate(apply).contains("Members"));
+    broken.awaitRest();
   }
 
   @Test
@@ -218,7 +242,7 @@ class HelmProcessTest {
     for (String name : PLANES) {
       ControlPlane plane = closeLater(new ControlPlane(folder.resolve(name), cluster));
       plane.startApiServer(
-          "--etcd-servers=" + SERVICE,
+          "--etcd-servers=" + SERVICE_AND_MEMBERS,
           "--etcd-cafile=" + secret(name).resolve("ca.crt"),
           "--etcd-certfile=" + secret(name).resolve("tls.crt"),
           "--etcd-keyfile=" + secret(name).resolve("tls.key"));
