@@ -7,11 +7,16 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.memory.Account;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -84,6 +89,25 @@ public final class GrpcConnections implements AutoCloseable {
     if (isDraining) {
       connection.shutDown();
     }
+  }
+
+  /// Asks one client after the other to connect elsewhere, and waits until all were asked. Their
+  /// open calls go on.
+  ///
+  /// @param interval between two connections, unless that would take longer than `atMost`
+  public void dismissInTurn(Duration interval, Duration atMost) {
+    List<Channel> channels = List.copyOf(open);
+    long nanos = Math.min(interval.toNanos(), atMost.toNanos() / Math.max(1, channels.size()));
+    List<Future<?>> turns = new ArrayList<>();
+    for (Channel channel : channels) {
+      Runnable turn =
+          () ->
+              Optional.ofNullable(channel.pipeline().get(GrpcConnection.class))
+                  .ifPresent(GrpcConnection::shutDown);
+      turns.add(channel.eventLoop().schedule(turn, turns.size() * nanos, TimeUnit.NANOSECONDS));
+    }
+    long end = System.nanoTime() + atMost.toNanos();
+    turns.forEach(turn -> turn.awaitUninterruptibly(end - System.nanoTime(), TimeUnit.NANOSECONDS));
   }
 
   /// Finishes current calls, and accepts no others.

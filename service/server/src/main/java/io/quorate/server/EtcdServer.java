@@ -440,6 +440,9 @@ public final class EtcdServer implements AutoCloseable {
   @Override
   public void close() {
     if (!closing) {
+      if (!failure.isDone() && core.servesBesideOthers()) {
+        ports.dismissInTurn();
+      }
       closing = true;
       core.announceStop();
       node.live().handOver();

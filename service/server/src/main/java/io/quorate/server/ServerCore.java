@@ -309,6 +309,14 @@ public final class ServerCore {
             });
   }
 
+  /// Whether this member still serves its clients, and others can take them over. Thread-safe.
+  boolean servesBesideOthers() {
+    List<NodeId> members = state.memberIds();
+    return members.size() > 1
+        && members.contains(memberCalls.self())
+        && cluster.status().engine().leader().isPresent();
+  }
+
   /// Asks the other members to send no further calls and leaderships. Thread-safe.
   public void announceStop() {
     if (ClusterState.supportsPlacement(node.clusterVersion())) {

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -20,6 +22,7 @@ import io.quorate.api.etcd.AuthUserAddRequest;
 import io.quorate.api.etcd.AuthUserGrantRoleRequest;
 import io.quorate.api.etcd.AuthenticateRequest;
 import io.quorate.api.etcd.ClusterGrpc;
+import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
 import io.quorate.api.etcd.LeaseGrpc;
 import io.quorate.api.etcd.MemberRemoveRequest;
@@ -32,6 +35,7 @@ import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.client.EtcdClient;
+import io.quorate.client.connection.Channels;
 import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -45,6 +49,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -128,6 +135,32 @@ class ForwardingTest {
               MemberRemoveRequest.newBuilder().setID(own.ids(0).first().value()).build());
       assertThat(failure(watch::next)).hasMessageContaining("server stopped");
       assertThat(own.server(0).server().removal()).succeedsWithin(TIMEOUT);
+    }
+  }
+
+  @Test
+  void a_stopping_member_sends_its_clients_away_in_turn(@TempDir Path folder) throws Exception {
+    List<ManagedChannel> clients = new ArrayList<>();
+    try (PlacedCluster own = new PlacedCluster(3, folder)) {
+      CountDownLatch connected = new CountDownLatch(60);
+      for (int i = 0; i < 60; i++) {
+        ManagedChannel client =
+            Channels.to("127.0.0.1:" + own.endpoint(0).port()).usePlaintext().build();
+        clients.add(client);
+        var _ =
+            KVGrpc.newBlockingStub(client)
+                .range(RangeRequest.newBuilder().setKey(bytes("k")).build());
+        client.notifyWhenStateChanged(ConnectivityState.READY, connected::countDown);
+      }
+      long begun = System.nanoTime();
+      var stopped =
+          CompletableFuture.runAsync(own.server(0).server()::close, Thread::startVirtualThread);
+      assertThat(connected.await(1, TimeUnit.MINUTES)).isTrue();
+      assertThat(Duration.ofNanos(System.nanoTime() - begun))
+          .isGreaterThan(Duration.ofMillis(59 * 25));
+      stopped.join();
+    } finally {
+      clients.forEach(ManagedChannel::shutdownNow);
     }
   }
 

@@ -29,6 +29,12 @@ public final class ClientPort implements ServerPort {
   /// clients may take to receive the errors that end the others.
   private static final Duration GRACE = Duration.ofSeconds(2);
 
+  /// A dismissed client needs a TLS handshake at another member. All at once would delay its
+  /// requests.
+  private static final Duration DISMISSAL_INTERVAL = Duration.ofMillis(25);
+
+  private static final Duration DISMISSALS_MAX = Duration.ofSeconds(5);
+
   /// Used instead of zero, which gRPC does not accept.
   private static final Duration FOREVER = Duration.ofDays(1000);
 
@@ -94,6 +100,12 @@ public final class ClientPort implements ServerPort {
       throw new IOException("cannot listen on " + listener.address(), bound.cause());
     }
     return new ClientPort(bound.channel(), grpc, http);
+  }
+
+  @Override
+  public void dismissInTurn() {
+    listening.close().awaitUninterruptibly();
+    grpc.dismissInTurn(DISMISSAL_INTERVAL, DISMISSALS_MAX);
   }
 
   @Override

@@ -7,6 +7,10 @@ import java.util.Optional;
 
 /// A port on which the server listens.
 interface ServerPort extends AutoCloseable {
+  /// Stops accepting connections, and sends the clients away one after the other, if their protocol
+  /// can do that without failing a request.
+  default void dismissInTurn() {}
+
   /// Stops accepting requests, and waits for open ones for a limited time.
   void drain();
 

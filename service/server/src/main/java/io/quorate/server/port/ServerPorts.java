@@ -246,6 +246,11 @@ public final class ServerPorts implements AutoCloseable {
     return new HttpConnections(limits, new Origins(options.origins()), pages);
   }
 
+  /// See [ServerPort#dismissInTurn].
+  public void dismissInTurn() {
+    atOnce(forClients, ServerPort::dismissInTurn);
+  }
+
   /// Stops accepting calls from clients, and waits for open ones for a limited time.
   public void drain() {
     atOnce(forClients, ServerPort::drain);
