@@ -33,6 +33,8 @@ spec:
   serviceName: quorate-members
   # A server waits for the others, so all must start at the same time.
   podManagementPolicy: Parallel
+  # A restarted server is slow until the JIT has warmed up, and gets no leadership for this time.
+  minReadySeconds: 20
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate

@@ -20,6 +20,8 @@ spec:
   serviceName: {{ $name }}-members
   # A server waits for the others, so all must start at the same time.
   podManagementPolicy: Parallel
+  # A restarted server is slow until the JIT has warmed up, and gets no leadership for this time.
+  minReadySeconds: 20
   selector:
     matchLabels:
       {{- include "quorate.serverLabels" . | nindent 6 }}

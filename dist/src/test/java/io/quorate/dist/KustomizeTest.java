@@ -73,7 +73,7 @@ class KustomizeTest {
         .containsEntry(
             "ETCD_INITIAL_ADVERTISE_PEER_URLS", "https://quorate-1.quorate-members:2380");
     ObjectNode spec = (ObjectNode) servers.get("StatefulSet", "quorate").get("spec");
-    assertThat(spec.remove(List.of("replicas", "template")))
+    assertThat(spec.remove(List.of("replicas", "minReadySeconds", "template")))
         .isEqualTo(Manifests.parse(released).objects().getFirst());
   }
 
