@@ -33,6 +33,11 @@ final class ChartRelease {
   /// Installs or upgrades the release with these values in place of earlier ones.
   void set(Map<String, ?> changes) throws IOException {
     values.putAll(changes);
+    upgrade("--wait");
+  }
+
+  /// Installs or upgrades the release with its present values.
+  void upgrade(String option) throws IOException {
     cluster
         .command(
             "helm",
@@ -41,7 +46,7 @@ final class ChartRelease {
             name,
             "deploy/helm/quorate",
             "--values=-",
-            "--wait",
+            option,
             "--timeout=%ds".formatted(TIMEOUT.toSeconds()))
         .input(ControlPlane.JSON.writeValueAsString(values))
         .runChecked();

@@ -143,21 +143,22 @@ class HelmProcessTest {
 
   /// The manual's steps for a lost majority.
   private void recoverFromFirstVolume(ChartRelease broken, String name) throws Exception {
-    for (String command :
-        List.of(
-            "debug NAME-0 --copy-to=recovery --container=quorate --profile=restricted -- sleep infinity",
-            "scale statefulset/NAME --replicas=0",
-            "delete pvc/data-NAME-1 pvc/data-NAME-2",
-            "wait --for=delete pod/NAME-0",
-            "wait --for=condition=Ready pod/recovery",
-            "exec recovery -- quorate recover-quorum --data-dir /var/lib/quorate/data --yes",
-            "delete pod/recovery --now",
-            "scale statefulset/NAME --replicas=3")) {
-      cluster.kubectl(command.replace("NAME", name).split(" "));
-    }
+    kubectl(
+        name,
+        "debug NAME-0 --copy-to=recovery --container=quorate --profile=restricted -- sleep infinity");
+    broken.upgrade("--set=replicas=0");
+    kubectl(name, "wait --for=delete pod/NAME-0");
+    kubectl(name, "wait --for=condition=Ready pod/recovery");
+    kubectl(name, "exec recovery -- quorate recover-quorum --data-dir /var/lib/quorate/data --yes");
+    kubectl(name, "delete pod/recovery pvc/data-NAME-1 pvc/data-NAME-2 --now");
+    broken.upgrade("--no-hooks");
     String apply = "member apply NAME-0 NAME-1 NAME-2".replace("NAME", name);
     ChartRelease.await("the survivor", () -> broken.quorate(apply).contains("Members"));
     broken.awaitRest();
+  }
+
+  private void kubectl(String release, String command) throws IOException {
+    cluster.kubectl(command.replace("NAME", release).split(" "));
   }
 
   @Test
