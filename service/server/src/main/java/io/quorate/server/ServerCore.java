@@ -338,6 +338,8 @@ public final class ServerCore {
         cluster,
         node::clusterVersion,
         membership,
+        health,
+        keyspaces.scheduler(),
         audit,
         dialer);
   }

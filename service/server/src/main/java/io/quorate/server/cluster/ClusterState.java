@@ -295,7 +295,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     switch (command) {
       case MemberCommand.Remove(_, var id, _) -> {
         placementSettings = placementSettings.withoutMember(new NodeId(id));
-        if (tracksRevisions() && before.member(id).hasStarted()) {
+        if (tracksRevisions()) {
           tombstones = tombstones.with(before.member(id));
         }
       }

@@ -31,12 +31,15 @@ public record FormerMembers(List<Member> members) {
     return new FormerMembers(members.stream().filter(each -> !matches(each, member)).toList());
   }
 
+  /// Also without those that have never started, since they may have had one of the names.
   FormerMembers withoutNames(List<String> names) {
     return new FormerMembers(
-        members.stream().filter(each -> !names.contains(each.name())).toList());
+        members.stream()
+            .filter(each -> each.hasStarted() && !names.contains(each.name()))
+            .toList());
   }
 
   private static boolean matches(Member one, Member other) {
-    return one.name().equals(other.name()) || one.sharesAddressWith(other);
+    return (one.hasStarted() && one.name().equals(other.name())) || one.sharesAddressWith(other);
   }
 }

@@ -321,7 +321,7 @@ public final class Membership {
     MemberChange removal = MemberChange.remove(id, rules);
     check(
         removal,
-        reply,
+        refused -> refuseRemoval(id, removal, refused, reply),
         (command, deadline) -> {
           if (state.usesPlacement()) {
             NodeId member = new NodeId(id);
@@ -331,6 +331,27 @@ public final class Membership {
             decide(removal, command, deadline, reply);
           }
         });
+  }
+
+  /// A client that repeats a removal takes "not found" for its end, and may then stop the server.
+  /// So that answer waits until all groups have followed.
+  private void refuseRemoval(
+      long id,
+      MemberChange removal,
+      Outcome<MemberAnswer> refused,
+      Consumer<Outcome<MemberAnswer>> reply) {
+    if (refused instanceof Outcome.Done(var answer, _)
+        && answer.equals(MemberAnswer.Refusal.NOT_FOUND)
+        && state.hasRemoved(id)
+        && isInSomeGroup(new NodeId(id))) {
+      Predicate<Group<?, ?>> reached = group -> hasReached(group, removal.reached());
+      await(
+          new PendingAnswer(reached, () -> reply.accept(refused)),
+          scheduler.nanoTime() + rules.timeout.toNanos() / 2,
+          () -> reply.accept(new Outcome.Done<>(delays(reached), 0)));
+    } else {
+      reply.accept(refused);
+    }
   }
 
   public void move(long id, List<HttpUrl> peerUrls, Consumer<Outcome<MemberAnswer>> reply) {

@@ -31,6 +31,15 @@ public record ClusterView(
     return clusterState().leader().isEmpty() && !clusterState().hasMajority();
   }
 
+  /// A keyspace that is placed on this member, and of whose voters no majority has answered.
+  public Optional<String> keyspaceWithoutMajorityOn(NodeId member) {
+    return groups.stream()
+        .filter(group -> !group.placement().isEverywhere() && group.placement().isHeldBy(member))
+        .filter(group -> !group.hasMajority())
+        .flatMap(group -> group.keyspace().stream())
+        .findFirst();
+  }
+
   Optional<MemberView> member(NodeId id) {
     return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }

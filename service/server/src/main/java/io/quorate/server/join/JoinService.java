@@ -3,6 +3,7 @@ package io.quorate.server.join;
 import io.grpc.Status;
 import io.quorate.bytes.ControlCharacters;
 import io.quorate.net.HostPort;
+import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.runtime.version.ClusterVersion;
@@ -13,11 +14,14 @@ import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.cluster.Membership;
 import io.quorate.server.etcd.MemberErrors;
 import io.quorate.server.flags.ServerOptions;
+import io.quorate.server.health.HealthChecks;
 import io.quorate.server.join.JoinAnswer.Admitted;
 import io.quorate.server.join.JoinAnswer.Empty;
 import io.quorate.server.join.JoinAnswer.Founded;
 import io.quorate.server.join.JoinAnswer.IdUsed;
 import io.quorate.server.join.JoinAnswer.Wait;
+import io.quorate.transaction.Scheduler;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,12 +40,18 @@ import org.slf4j.LoggerFactory;
 /// 1. Check the [JoinRules], and note the version of the members.
 /// 2. Dial the applicant's addresses. If it answers there, then its predecessor does not run there,
 ///    and the request is not a late one of a disk that is lost by now.
-/// 3. Change the members, unless they have changed since step 1. So a stale state decides nothing.
+/// 3. Poll the members. Each keyspace of a predecessor needs a majority without it, because its
+///    disk may only be unmounted, and a replaced member cannot return.
+/// 4. Change the members, unless they have changed since step 1. So a stale state decides nothing.
 ///
 /// Used on the node's thread.
 public final class JoinService {
   private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
   private static final int APPLICANTS_MAX = 16;
+
+  /// A poll covers all keyspaces, and an applicant may wait for hours.
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+
   private static final String UNDER_WAY = "it is changing the members";
 
   /// Sends a request to a peer port.
@@ -56,6 +66,8 @@ public final class JoinService {
   private final Group<?, ?> cluster;
   private final Supplier<ClusterVersion> version;
   private final Membership membership;
+  private final HealthChecks health;
+  private final Scheduler scheduler;
   private final AuditLog audit;
   private final Dialer dialer;
   private final JoinRules rules;
@@ -74,6 +86,8 @@ public final class JoinService {
       Group<?, ?> cluster,
       Supplier<ClusterVersion> version,
       Membership membership,
+      HealthChecks health,
+      Scheduler scheduler,
       AuditLog audit,
       Dialer dialer) {
     this.options = options;
@@ -82,6 +96,8 @@ public final class JoinService {
     this.cluster = cluster;
     this.version = version;
     this.membership = membership;
+    this.health = health;
+    this.scheduler = scheduler;
     this.audit = audit;
     this.dialer = dialer;
     this.rules = new JoinRules(options, state);
@@ -108,10 +124,13 @@ public final class JoinService {
     if (refusal.isEmpty() && attempts.size() < APPLICANTS_MAX && attempts.add(id)) {
       long basis = state.membersVersion();
       Optional<Member> predecessor = rules.predecessorOf(request.member());
+      Runnable admit = () -> admit(basis, request.member(), predecessor);
       dial(
           request,
           request.member().peerAddresses().iterator(),
-          () -> admit(basis, request.member(), predecessor));
+          () ->
+              predecessor.ifPresentOrElse(
+                  former -> checkKeyspaces(request.member(), former, admit), admit));
     }
     return new Wait(refusal.orElse(obstacles.getOrDefault(id, UNDER_WAY)));
   }
@@ -146,6 +165,22 @@ public final class JoinService {
                     .formatted(address));
           }
         });
+  }
+
+  /// The groups on all members check the removal themselves.
+  private void checkKeyspaces(Member applicant, Member predecessor, Runnable then) {
+    health.check(view -> {
+      Optional<String> stranded = view.keyspaceWithoutMajorityOn(new NodeId(predecessor.id()));
+      if (stranded.isEmpty()) {
+        then.run();
+        return;
+      }
+      note(
+          applicant,
+          "keyspace %s has no majority without this member's former disk; start its other members, bring back a disk, or run 'quorate keyspace restore --replace' or 'quorate keyspace drop --force'"
+              .formatted(stranded.get()));
+      scheduler.schedule(POLL_INTERVAL, () -> attempts.remove(applicant.id()));
+    });
   }
 
   private void admit(long basis, Member applicant, Optional<Member> predecessor) {
@@ -190,6 +225,10 @@ public final class JoinService {
 
   private void end(Member applicant, String obstacle) {
     attempts.remove(applicant.id());
+    note(applicant, obstacle);
+  }
+
+  private void note(Member applicant, String obstacle) {
     obstacles.putLast(applicant.id(), obstacle);
     if (obstacles.size() > APPLICANTS_MAX) {
       obstacles.pollFirstEntry();

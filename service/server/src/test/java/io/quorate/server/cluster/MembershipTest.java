@@ -154,6 +154,26 @@ class MembershipTest {
         .containsExactly(FOUNDER);
   }
 
+  @Test
+  void a_repeated_removal_is_not_over_while_a_keyspace_has_the_member() throws Exception {
+    registerFounders();
+    Configuration both = Configuration.of(List.of(SELF, new NodeId(2)));
+    var _ = addLearner();
+    var _ =
+        cluster
+            .submit(new MemberCommand.Remove(Long.MAX_VALUE, 2, false).encode())
+            .get(20, TimeUnit.SECONDS);
+    assertThat(remove(2)).isEqualTo(MemberAnswer.Refusal.NOT_FOUND);
+    keyspaces = List.of(node.host(ORDERS, both, new DecisionLogMachine()));
+    assertThat(errorOf(remove(2))).contains("were changed", "keyspace orders");
+  }
+
+  private MemberAnswer remove(long id) throws Exception {
+    CompletableFuture<Outcome<MemberAnswer>> answer = new CompletableFuture<>();
+    waitingBriefly.remove(id, answer::complete);
+    return answer.get(20, TimeUnit.SECONDS).orElseThrow();
+  }
+
   private MemberAnswer addLearner() throws Exception {
     CompletableFuture<Outcome<MemberAnswer>> answer = new CompletableFuture<>();
     waitingBriefly.add(List.of(HttpUrl.parse("http://b:1", "url")), true, answer::complete);

@@ -2,20 +2,14 @@ package io.quorate.server.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.protocol.Configuration;
-import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterCommand;
 import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.cluster.KeyspaceCommand;
-import io.quorate.server.cluster.KeyspaceLimits;
 import io.quorate.server.cluster.Member;
 import io.quorate.server.cluster.MemberAnswer;
 import io.quorate.server.cluster.MemberCommand;
-import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.PlacementCommand;
-import io.quorate.server.cluster.Quota;
 import io.quorate.server.cluster.TimelineCommand;
 import io.quorate.server.flags.ServerOptions;
 import java.io.ByteArrayInputStream;
@@ -23,7 +17,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,40 +85,14 @@ class JoinRulesTest {
     assertThat(verdict("n9", "https://n9:1", true, flag)).contains(expected);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "2, keyspace k has no majority",
-    "1 2, keyspace k has no majority",
-    "1 2 3, admitted",
-    "1, admitted"
-  })
-  void a_keyspace_without_a_majority_waits_for_the_operator(String holders, String expected) {
-    create(holders);
-    assertThat(verdict("n2", "https://n2:1", true, "--name=n1")).contains(expected);
-  }
-
+  /// It may have been admitted, and have failed before it could register.
   @Test
-  void a_replaced_holder_does_not_count_for_the_majority() {
-    create("1 2 3");
-    apply(
-        new MemberCommand.Replace(
-            index, 3, Member.added(33, List.of("https://n3:1"), false), true));
-    assertThat(verdict("n2", "https://n2:1", true, "--name=n1"))
-        .contains("keyspace k has no majority");
-  }
-
-  private void create(String holders) {
-    List<NodeId> ids = Stream.of(holders.split(" ")).map(Long::parseLong).map(NodeId::new).toList();
-    apply(
-        new KeyspaceCommand.Create(
-            "k",
-            Configuration.of(ids),
-            EngineName.RAFT,
-            Quota.DEFAULT,
-            10,
-            true,
-            KeyspaceLimits.NONE,
-            Placement.of(ids.size(), ids)));
+  void a_member_that_was_removed_before_its_start_stays_out() {
+    apply(new MemberCommand.Remove(index, 6, true));
+    assertThat(verdict("n6", "https://n6:1", true, "--name=n1"))
+        .contains("has removed this member");
+    apply(new MemberCommand.Readmit(List.of("n6")));
+    assertThat(verdict("n6", "https://n6:1", true, "--name=n1")).isEqualTo("admitted");
   }
 
   @Test

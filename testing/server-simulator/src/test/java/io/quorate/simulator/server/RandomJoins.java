@@ -8,18 +8,26 @@ import io.quorate.client.Outcome;
 import io.quorate.client.PlacementOptions;
 import io.quorate.client.ReadLevel;
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.Member;
+import io.quorate.server.cluster.Placement;
 import io.quorate.server.join.DrawnIdentity;
 import io.quorate.simulator.server.AutoCluster.Host;
+import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.ReplicatedGroup;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -46,6 +54,7 @@ final class RandomJoins implements AutoCloseable {
   private final RandomGenerator random;
   private final List<Host> hosts = new ArrayList<>();
   private final List<Write> acknowledged = new ArrayList<>();
+  private final Map<ReplicatedGroup, Engine.Status> newest = new LinkedHashMap<>();
   private int writes;
 
   private RandomJoins(long seed, EngineName engine) {
@@ -64,6 +73,7 @@ final class RandomJoins implements AutoCloseable {
       run.found((run.hosts.size() - 1) / 2);
       run.serve();
       run.refuse();
+      run.strandKeyspace();
       run.loseMajority();
       return run.acknowledged.size();
     }
@@ -94,6 +104,7 @@ final class RandomJoins implements AutoCloseable {
   }
 
   private void serve() {
+    newest.clear(); // the hosts may have founded several clusters
     if (random.nextBoolean()) {
       ask(client ->
           client.keyspaceAdmin().configurePlacement(PlacementOptions.NONE.withDefaultReplicas(3)));
@@ -103,15 +114,37 @@ final class RandomJoins implements AutoCloseable {
     }
     awaitMembers();
     hosts.add(cluster.add(hosts.size() + 1, true));
-    injectFaults(
-        25,
-        1500,
-        WIPES_PER_PHASE,
-        host -> host.log().map(world::canDecideWithout).orElse(true),
-        this::write);
+    injectFaults(25, 1500, WIPES_PER_PHASE, this::othersAreMajority, this::write);
     awaitMembers();
     for (Write write : List.copyOf(acknowledged)) {
       WRITES_SURVIVE.require(ask(client -> isStored(client, write)), "%s is missing", write);
+    }
+  }
+
+  /// The world sees only the configurations of running replicas, and a newer one may be on a disk.
+  private boolean othersAreMajority(Host host) {
+    Set<NodeId> others =
+        hosts.stream()
+            .filter(other -> other != host)
+            .flatMap(other -> other.log().stream())
+            .map(Machine::id)
+            .collect(Collectors.toSet());
+    return host.log().map(world::canDecideWithout).orElse(true)
+        && newest.values().stream()
+            .allMatch(status -> status.configuration().isQuorum(others::contains));
+  }
+
+  private void noteConfigurations() {
+    for (ReplicatedGroup group : cluster.groups()) {
+      group.members().stream()
+          .flatMap(member -> member.status().stream())
+          .filter(status -> status.configurationIndex() > 0)
+          .forEach(status ->
+              newest.merge(
+                  group,
+                  status,
+                  BinaryOperator.maxBy(
+                      Comparator.comparingLong(Engine.Status::configurationIndex))));
     }
   }
 
@@ -128,6 +161,7 @@ final class RandomJoins implements AutoCloseable {
     for (int step = 0, wipes = 0; step < count; step++) {
       load.run();
       world.advance(Duration.ofMillis(random.nextInt(pauseMillisMax)));
+      noteConfigurations();
       Host host = hosts.get(random.nextInt(hosts.size()));
       switch (random.nextInt(10)) {
         case 0 -> host.kill();
@@ -183,6 +217,34 @@ final class RandomJoins implements AutoCloseable {
       return true;
     } catch (EtcdException e) {
       return e.failure().code().equals("NOT_FOUND");
+    }
+  }
+
+  /// One of three replicas is down, and another one starts without its disk. The cluster's own
+  /// groups keep their majority.
+  private void strandKeyspace() {
+    Placement placement =
+        hosts
+            .getFirst()
+            .server()
+            .orElseThrow()
+            .core()
+            .clusterState()
+            .catalogue()
+            .byName()
+            .get("blue")
+            .placement();
+    List<Host> holders =
+        hosts.stream().filter(host -> placement.isHeldBy(host.log().orElseThrow().id())).toList();
+    if (hosts.size() == 5 && holders.size() == 3) {
+      Host empty = holders.getLast();
+      holders.get(1).kill();
+      empty.wipe();
+      empty.start();
+      world.advance(WATCHED);
+      OPERATOR_DECIDES.require(empty.log().isEmpty(), "%s has replaced itself", empty);
+      holders.get(1).start();
+      awaitMembers();
     }
   }
 

@@ -78,11 +78,8 @@ final class MemberApplyCommand extends ClusterCommand {
     }
   }
 
-  /// The cluster removes a drained member by itself, so a removal may not find it any more.
   private static boolean mayPass(EtcdException e) {
-    return e.isTemporary()
-        || e instanceof UnknownOutcomeException
-        || e.failure().code().equals("NOT_FOUND");
+    return e.isTemporary() || e instanceof UnknownOutcomeException;
   }
 
   private Report apply(EtcdClient client) {
@@ -127,14 +124,18 @@ final class MemberApplyCommand extends ClusterCommand {
 
   /// Begins all drains before it waits for one, so that no replica moves to a member that leaves.
   private void remove(EtcdClient client, List<ClusterMember> others) {
+    others.forEach(member ->
+        leaving.put(
+            member.id(), member.name().isEmpty() ? Long.toHexString(member.id()) : member.name()));
     List<EtcdException> unfinished = new ArrayList<>();
-    for (ClusterMember member : others) {
-      leaving.put(
-          member.id(), member.name().isEmpty() ? Long.toHexString(member.id()) : member.name());
+    // Also those that have left the list since an earlier round: groups may still need their votes.
+    for (long id : leaving.keySet()) {
       try {
-        client.removeMember(member.id());
+        client.removeMember(id);
       } catch (EtcdException e) {
-        unfinished.add(e);
+        if (!e.failure().code().equals("NOT_FOUND")) {
+          unfinished.add(e);
+        }
       }
     }
     if (!unfinished.isEmpty()) {
