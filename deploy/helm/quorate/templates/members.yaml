@@ -70,7 +70,7 @@ spec:
   backoffLimit: 1
   template:
     {{- $apply := printf "quorate member apply %s --wait %s" (join " " $members) .Values.jobs.wait }}
-    {{- $drained := `sed -n "s/^Removed member \(.*\)[.]/data-\1/p" /tmp/report` }}
+    {{- $drained := printf `sed -n "s/^Removed member \(%s-[0-9]*\)[.]/data-\1/p" /tmp/report` $name }}
     {{- $delete := printf "xargs -r quorate kubernetes delete-claims --namespace %s" .Release.Namespace }}
     {{- include "quorate.jobPod" (dict
           "context" .

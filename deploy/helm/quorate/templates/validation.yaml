@@ -87,18 +87,29 @@
 {{- if and $former (ne $tls.enabled (include "quorate.formerCluster" . | contains "https:")) }}
 {{- fail "tls.enabled cannot change, because the members' peer URLs would: restore a backup into a new release" }}
 {{- end }}
+{{- $claimed := list }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- if and (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (not .metadata.deletionTimestamp) }}
+{{- $claimed = splitList "-" .metadata.name | last | atoi | append $claimed }}
+{{- end }}
+{{- end }}
 {{- if and $replicas (lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | not) }}
 {{- /* After an uninstallation, only the claims tell the number of members. The last ones may be lost. */}}
 {{- $members := $former }}
-{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
-{{- if and (not $former) (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) (not .metadata.deletionTimestamp) }}
-{{- $members = splitList "-" .metadata.name | last | add1 | max $members }}
+{{- if not $former }}
+{{- range $claimed }}
+{{- $members = add1 . | max $members }}
 {{- end }}
 {{- end }}
 {{- if and $members (not $former) .Values.restore.file }}
 {{- printf "restore.file would be ignored, because the claims data-%s-* have data: choose another release name, or delete them" $name | fail }}
 {{- end }}
 {{- if or (lt $replicas $members) (and $former (gt $replicas $members)) }}
-{{- printf "replicas is %d, but the stopped cluster has %d members: start it with replicas=%[2]d, and change that afterwards" $replicas $members | fail }}
+{{- printf "replicas is %d, but the stopped cluster has %d members: start it with replicas=%[2]d and change that afterwards, or discard it by uninstalling and deleting the claims data-%s-*" $replicas $members $name | fail }}
+{{- end }}
+{{- end }}
+{{- range $claimed }}
+{{- if and $former (ge . $former) (lt . $replicas) }}
+{{- printf "replicas is %d, but the claim data-%s-%d belongs to a removed member: delete it first" $replicas $name . | fail }}
 {{- end }}
 {{- end }}

@@ -75,6 +75,20 @@ class ChartUpgradeTest {
   }
 
   @Test
+  void a_new_member_does_not_get_the_volume_of_a_removed_one() throws IOException {
+    Manifests left =
+        Helm.render("{}")
+            .with(
+                Manifests.parse(
+                        "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-quorate-4}}")
+                    .objects()
+                    .getFirst());
+    assertThat(Helm.over(left, "replicas: 4").exitCode()).isZero();
+    assertThat(Helm.over(left, "replicas: 5").output())
+        .contains("data-quorate-4 belongs to a removed member");
+  }
+
+  @Test
   void tls_cannot_be_turned_off() throws IOException {
     assertThat(
             Helm.over(Helm.render("{}"), "{tls: {enabled: false}, auth: {enabled: false}}")
