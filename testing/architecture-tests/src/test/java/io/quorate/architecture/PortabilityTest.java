@@ -42,9 +42,10 @@ class PortabilityTest {
           "www.beikejiedeliulangmao.top",
           "example.com");
 
-  /// Names that are reserved for examples, and the servers of a cluster in Kubernetes.
+  /// Names that are reserved for examples, and the servers and the service of a cluster in
+  /// Kubernetes.
   private static final Pattern ANY_HOST =
-      Pattern.compile("[\\w-]+\\.example(\\.com)?|quorate-\\d\\.quorate");
+      Pattern.compile("[\\w-]+\\.example(\\.com)?|quorate-\\d\\.quorate|quorate\\.default\\.svc");
 
   @Test
   void no_file_names_a_folder_or_host_of_one_machine() throws Exception {
