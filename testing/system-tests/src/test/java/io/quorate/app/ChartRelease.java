@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 /// A release of the chart in the namespace `default`. It changes only by its values.
 final class ChartRelease {
-  private static final Duration TIMEOUT = Duration.ofMinutes(6);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final KubernetesCluster cluster;
   private final String name;

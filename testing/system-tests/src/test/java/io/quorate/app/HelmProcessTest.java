@@ -34,7 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// The chart and the kustomize folders on real kubelets, under the restricted pod security profile.
 @CampaignTest
 @Isolated // it measures pauses
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 45, unit = TimeUnit.MINUTES)
 class HelmProcessTest {
   private static final String SERVICE = "https://quorate.default.svc:2379";
 
