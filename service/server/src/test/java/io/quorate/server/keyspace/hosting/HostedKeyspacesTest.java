@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostedKeyspacesTest {
@@ -196,6 +197,7 @@ class HostedKeyspacesTest {
   }
 
   @Test
+  @Timeout(60)
   void a_new_keyspace_does_not_make_its_founders_unready() throws Exception {
     try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
@@ -204,12 +206,15 @@ class HostedKeyspacesTest {
           .get()
           .asString()
           .contains("stop no other member");
+      Member self = Member.added(SELF.value(), List.of("http://a:1"), false);
+      state.apply(1, new MemberCommand.FoundCluster(List.of(self)).encode());
+      state.apply(2, new MemberCommand.Publish(self.id(), "a", List.of()).encode());
       node.start();
       while (keyspaces.readiness().missingData().isPresent()) {
         Thread.sleep(1);
       }
       state.apply(
-          1,
+          3,
           new KeyspaceCommand.Create(
                   "orders", Configuration.of(List.of(SELF)), EngineName.RAFT, Quota.of(0), 1, false)
               .encode());
