@@ -52,6 +52,8 @@
     <module>service/grpc</module>
     <module>service/backup</module>
     <module>service/zookeeper-import</module>
+    <module>service/archive</module>
+    <module>service/archive-libraries</module>
     <module>service/server</module>
     <module>service/zookeeper</module>
     <module>testing/testkit</module>
@@ -148,6 +150,9 @@
     <gson.version>2.14.0</gson.version>
     <!-- JSON web tokens of etcd's users. -->
     <nimbus.version>10.10</nimbus.version>
+    <!-- Archives in S3, and their encryption. -->
+    <aws.version>2.59.7</aws.version>
+    <tink.version>1.24.0</tink.version>
     <!-- The command line. -->
     <picocli.version>4.7.7</picocli.version>
     <!-- The page of the console: Preact with its templates. -->
@@ -290,6 +295,55 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
+      </dependency>
+      <!-- The JDK's HTTP client replaces those of the SDK. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -72,6 +72,13 @@
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Likewise, for the commands that use an archive. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-archive-libraries</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- etcd's Java client: what users of the API have. -->
     <dependency>
       <groupId>io.etcd</groupId>
@@ -151,6 +158,28 @@
             <configuration>
               <includeArtifactIds>quorate-zookeeper-import,zookeeper,zookeeper-jute,metrics-core,snappy-java</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib/zookeeper-import</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>copy-archive-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>quorate-archive-libraries,tink,reactive-streams</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib/archive</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>copy-aws-sdk</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>software.amazon</includeGroupIds>
+              <outputDirectory>${project.build.directory}/lib/archive</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -29,6 +29,11 @@
       <artifactId>quorate-zookeeper-import</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-archive-libraries</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- The tests find free ports with it. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -23,6 +23,11 @@
       <artifactId>quorate-client</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-archive</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- The console has pages for the same functions. -->
     <dependency>
       <groupId>io.quorate</groupId>

@@ -163,6 +163,15 @@ groups:
           summary: "{{ $value }} groups need more than a tenth of the election timeout to reach a quorum."
           description: "'quorate status' has the details and the next step."
           runbook_url: docs/health.md#status
+      - alert: QuorateArchiveBehind
+        expr: max by (job) (quorate_findings{kind="archive_behind"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An archive gets no restore points, or they lack keyspaces."
+          description: "'quorate status' has the details and the next step."
+          runbook_url: docs/archive.md#monitoring
       - alert: QuorateNotChecked
         expr: min by (job) (quorate_findings{kind="unchecked"}) > 0
         for: 1h

@@ -103,11 +103,44 @@ backup:
   size: 30Gi
   className: ""
 
-# Founds the cluster from a backup; servers with data ignore it. All pods mount the claim, so with ReadWriteOnce
-# install one replica, and then grow without these values.
+# Continuous backup (docs/archive.md).
+archive:
+  # s3://BUCKET/PREFIX, or a folder below /archive. Empty for no archiver.
+  to: ""
+  # A secret whose key "archive.key" is a file of "quorate archive key". Keep a copy outside of Kubernetes.
+  keySecret: ""
+  encrypted: true
+  # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  credentialsSecret: ""
+  # Or an existing service account with a role. Only the archiver gets it, and "restore" does not.
+  serviceAccountName: ""
+  # For a store other than Amazon's.
+  s3Endpoint: ""
+  # An existing claim, which is mounted at /archive.
+  claim: ""
+  interval: 10s
+  retention: 7d
+  # With room for a restore in the same pod.
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 1Gi
+
+# Founds the cluster from a backup or an archive; servers with data ignore it. Remove these values afterwards.
+# All pods mount the claim, so with ReadWriteOnce install one replica, and then grow.
 restore:
   claim: ""
   file: ""
+  # A location like archive.to. The key, credentials and claim are those under "archive".
+  archive: ""
+  # Such as "2026-12-30T10:04:00Z", in quotes. Use "latest" only if no archiver writes there, or the founders may differ.
+  at: latest
+  # Needed if several clusters were archived at that time.
+  timeline: ""
+  # Accepts a point that lacks keyspaces.
+  allowPartial: false
 
 # Closes all ports except to the pods of this release and to these lists of NetworkPolicyPeer.
 networkPolicy:

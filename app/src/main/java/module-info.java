@@ -3,6 +3,7 @@
 module io.quorate.app {
   requires static transitive org.jspecify;
   requires transitive io.quorate.cli;
+  requires io.quorate.archive;
   requires io.quorate.bench;
   requires io.quorate.check;
   requires io.quorate.migrate;
@@ -17,6 +18,9 @@ module io.quorate.app {
   requires org.slf4j;
 
   opens io.quorate.app to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.app.archive to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.app.backup to

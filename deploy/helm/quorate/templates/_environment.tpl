@@ -33,6 +33,10 @@
 - name: ETCD_INITIAL_BACKUP
   value: {{ print "/restore/" . | quote }}
 {{- end }}
+{{- if .Values.restore.archive }}
+- name: ETCD_INITIAL_BACKUP
+  value: /tmp/archive.db
+{{- end }}
 {{- if .Values.tls.enabled }}
 {{- range $prefix, $folder := dict "ETCD" "server" "ETCD_PEER" "peer" }}
 - name: {{ $prefix }}_CERT_FILE

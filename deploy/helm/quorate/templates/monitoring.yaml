@@ -22,4 +22,24 @@ kind: PrometheusRule
 spec:
   {{- .Files.Get "alerts.yml" | nindent 2 }}
 {{- end }}
+{{- if .Values.archive.to }}
+---
+# The cluster knows of an archive only from its first point on.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+{{ mergeOverwrite (deepCopy $header) (dict "metadata" (dict "name" (print (include "quorate.name" .) "-archiver"))) | toYaml }}
+spec:
+  groups:
+    - name: quorate-archiver
+      rules:
+        - alert: QuorateArchiveNotStarted
+          expr: absent(quorate_archive_age_seconds{job="{{ .Release.Namespace }}/{{ include "quorate.name" . }}"})
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The archiver has stored no restore point.
+            description: See the log of the deployment {{ include "quorate.name" . }}-archiver.
+            runbook_url: docs/archive.md#monitoring
+{{- end }}
 {{- end }}

@@ -62,7 +62,35 @@ spec:
                     {{- include "quorate.serverLabels" . | nindent 20 }}
       {{- if .Values.zones.enabled }}
       serviceAccountName: {{ $name }}
+      {{- end }}
+      {{- if or .Values.zones.enabled .Values.restore.archive }}
       initContainers:
+      {{- end }}
+      {{- if .Values.restore.archive }}
+        - name: extract
+          # A server with complete data needs no backup.
+          command:
+            - sh
+            - -c
+            - wal=/var/lib/quorate/data/wal; { [ -d $wal ] && [ ! -e $wal/unfinished ]; } || exec quorate archive extract "$@"
+            - extract
+            - {{ quote .Values.restore.archive }}
+            - /tmp/archive.db
+            - --at={{ .Values.restore.at }}
+            {{- with .Values.restore.timeline }}
+            - --timeline={{ . }}
+            {{- end }}
+            {{- if .Values.restore.allowPartial }}
+            - --allow-partial
+            {{- end }}
+            {{- include "quorate.archiveOptions" . | nindent 12 }}
+          {{- include "quorate.archiveCredentials" . | nindent 10 }}
+          {{- include "quorate.container" (list . .Values.resources) | nindent 10 }}
+            - name: data
+              mountPath: /var/lib/quorate
+            {{- include "quorate.archiveMounts" . | nindent 12 }}
+      {{- end }}
+      {{- if .Values.zones.enabled }}
         - name: zone
           command: [sh, -c, 'exec quorate kubernetes zone "$NODE" --label {{ .Values.zones.label }} >/tmp/zone']
           env:
@@ -157,6 +185,9 @@ spec:
           persistentVolumeClaim:
             claimName: {{ quote . }}
             readOnly: true
+        {{- end }}
+        {{- if .Values.restore.archive }}
+        {{- include "quorate.archiveVolumes" . | nindent 8 }}
         {{- end }}
         {{- with $zookeeperUsers }}
         - name: zookeeper

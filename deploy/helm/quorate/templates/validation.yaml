@@ -17,6 +17,16 @@
 {{- if ne (empty .Values.restore.claim) (empty .Values.restore.file) }}
 {{- fail "restore.claim and restore.file belong together: set both or neither" }}
 {{- end }}
+{{- if and .Values.restore.file .Values.restore.archive }}
+{{- fail "restore.file cannot be combined with restore.archive: choose one" }}
+{{- end }}
+{{- range $value, $location := dict "archive.to" .Values.archive.to "restore.archive" .Values.restore.archive }}
+{{- if and $location (eq $.Values.archive.encrypted (empty $.Values.archive.keySecret)) }}
+{{- printf "%s needs either archive.keySecret, with a key of 'quorate archive key', or archive.encrypted=false" $value | fail }}
+{{- else if and (hasPrefix "/" $location) (not $.Values.archive.claim) }}
+{{- printf "%s is a folder, but archive.claim is empty: name the claim that has it" $value | fail }}
+{{- end }}
+{{- end }}
 {{- if and .Values.monitoring.enabled .Values.networkPolicy.enabled (not .Values.networkPolicy.metrics) }}
 {{- fail "networkPolicy.metrics is empty, so Prometheus could not scrape the servers: select its pods there" }}
 {{- end }}
@@ -101,8 +111,8 @@
 {{- $members = add1 . | max $members }}
 {{- end }}
 {{- end }}
-{{- if and $members (not $former) .Values.restore.file }}
-{{- printf "restore.file would be ignored, because the claims data-%s-* have data: choose another release name, or delete them" $name | fail }}
+{{- if and $members (not $former) (or .Values.restore.file .Values.restore.archive) }}
+{{- printf "restore.%s would be ignored, because the claims data-%s-* have data: choose another release name, or delete them" (empty .Values.restore.file | ternary "archive" "file") $name | fail }}
 {{- end }}
 {{- if or (lt $replicas $members) (and $former (gt $replicas $members)) }}
 {{- printf "replicas is %d, but the stopped cluster has %d members: start it with replicas=%[2]d and change that afterwards, or discard it by uninstalling and deleting the claims data-%s-*" $replicas $members $name | fail }}

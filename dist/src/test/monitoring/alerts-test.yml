@@ -22,6 +22,7 @@ tests:
       - {series: 'quorate_findings{job="etcd",instance="a",kind="under_replicated"}', values: '3x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="lagging"}', values: '3x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="slow"}', values: '3x70'}
+      - {series: 'quorate_findings{job="etcd",instance="a",kind="archive_behind"}', values: '3x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="unchecked"}', values: '3x70'}
       - {series: 'quorate_finding{job="etcd",instance="a",kind="certificate_expiring",member="n1"}', values: '1x70'}
       - {series: 'quorate_finding{job="etcd",instance="a",kind="near_quota",keyspace="shop"}', values: '1x70'}
@@ -47,6 +48,7 @@ tests:
           - {labels: '{alertname="QuorateUnderReplicated"}', value: 1}
           - {labels: '{alertname="QuorateLagging"}', value: 1}
           - {labels: '{alertname="QuorateSlowQuorum"}', value: 1}
+          - {labels: '{alertname="QuorateArchiveBehind"}', value: 1}
           - {labels: '{alertname="QuorateNotChecked"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpiring"}', value: 1}
           - {labels: '{alertname="QuorateKeyspaceAlmostFull"}', value: 1}
@@ -59,6 +61,7 @@ tests:
       - {series: 'quorate_findings{job="etcd",instance="a",kind="under_replicated"}', values: '0x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="lagging"}', values: '0x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="slow"}', values: '0x70'}
+      - {series: 'quorate_findings{job="etcd",instance="a",kind="archive_behind"}', values: '0x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="unchecked"}', values: '0x70'}
       - {series: 'quorate_findings{job="etcd",instance="a",kind="zone_risk"}', values: '0x70'}
     promql_expr_test:

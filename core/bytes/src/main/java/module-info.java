@@ -8,6 +8,7 @@ module io.quorate.bytes {
   exports io.quorate.bytes;
   exports io.quorate.bytes.system to
       io.quorate.app,
+      io.quorate.archive,
       io.quorate.bench,
       io.quorate.cli,
       io.quorate.client,

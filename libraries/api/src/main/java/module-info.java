@@ -15,6 +15,7 @@ module io.quorate.api {
   requires io.grpc.protobuf;
 
   exports io.quorate.api.activity;
+  exports io.quorate.api.archive;
   exports io.quorate.api.usage;
   exports io.quorate.api.auth;
   exports io.quorate.api.election;

@@ -8,6 +8,7 @@ module io.quorate.backup {
 
   exports io.quorate.backup to
       io.quorate.app,
+      io.quorate.archive,
       io.quorate.cli,
       io.quorate.server,
       io.quorate.serversimulator,

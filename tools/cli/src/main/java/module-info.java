@@ -6,6 +6,7 @@ module io.quorate.cli {
   requires transitive io.quorate.client;
   requires transitive io.quorate.console;
   requires transitive io.quorate.testkit;
+  requires io.quorate.archive;
   requires io.quorate.server;
   requires transitive tools.jackson.databind;
   requires ch.qos.logback.classic;
@@ -21,6 +22,8 @@ module io.quorate.cli {
       io.quorate.simulate,
       io.quorate.verify;
   exports io.quorate.cli.activity to
+      io.quorate.app;
+  exports io.quorate.cli.archive to
       io.quorate.app;
   exports io.quorate.cli.keys to
       io.quorate.app;
@@ -48,6 +51,9 @@ module io.quorate.cli {
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.activity to
+      info.picocli,
+      tools.jackson.databind;
+  opens io.quorate.cli.archive to
       info.picocli,
       tools.jackson.databind;
   opens io.quorate.cli.keys to

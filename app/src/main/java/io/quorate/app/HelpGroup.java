@@ -32,6 +32,7 @@ enum HelpGroup {
   BACKUP(
       "Backup, migration and disaster recovery",
       "backup",
+      "archive",
       "restore",
       "snapshot",
       "migrate",

@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.app.archive.ArchiveCommand;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.app.backup.BackupCommand;
@@ -113,6 +114,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PlacementCommand.class,
       MigrateCommand.class,
       BackupCommand.class,
+      ArchiveCommand.class,
       SnapshotCommand.class,
       RestoreCommand.class,
       ExportCommand.class,
@@ -194,6 +196,7 @@ final class QuorateCommand implements Runnable {
       case "member" -> alone(name, new MemberCommand());
       case "endpoint" -> alone(name, new EndpointCommand());
       case "status" -> alone(name, new StatusCommand());
+      case ArchiveCommand.NAME -> alone(name, new ArchiveCommand());
       case "kubernetes" -> alone(name, new KubernetesCommand());
       default -> commandLine();
     };

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param versions of keys, deletions included
 /// @param mayBeBehind whether a member without a leader has written it
 /// @param keyspaces besides that of etcd's clients, which the other figures describe
-record BackupReport(
+public record BackupReport(
     String file,
     @Nullable OriginReport origin,
     long bytes,
@@ -30,7 +30,7 @@ record BackupReport(
     int users,
     boolean mayBeBehind,
     List<Further> keyspaces) {
-  record Further(String name, long revision, long keys, long versions, int leases) {}
+  public record Further(String name, long revision, long keys, long versions, int leases) {}
 
   static BackupReport of(Path file, EtcdBackup backup) throws IOException {
     List<Further> keyspaces = new ArrayList<>();
@@ -62,7 +62,7 @@ record BackupReport(
     return versions[0];
   }
 
-  void print(PrintWriter out) {
+  public void print(PrintWriter out) {
     Table table =
         new Table(
             "FILE",

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /// Where a command saves a backup: a file, a pipe, a device, or `-` for standard output.
-record BackupTarget(Path file) {
+public record BackupTarget(Path file) {
   /// Writes a backup, either to the path or to the stream of the same empty file.
-  interface Content {
+  public interface Content {
     void writeTo(Path temporary, OutputStream out) throws IOException;
   }
 
@@ -23,7 +23,7 @@ record BackupTarget(Path file) {
     int send(OutputStream out) throws IOException;
   }
 
-  boolean isStream() {
+  public boolean isStream() {
     return isStandardOutput() || (Files.exists(file) && !Files.isRegularFile(file));
   }
 
@@ -47,7 +47,7 @@ record BackupTarget(Path file) {
 
   /// Replaces the file only with a backup that opens. Only the owner may read it, because it has
   /// all values and the hashes of passwords.
-  BackupReport replace(Content content) throws IOException {
+  public BackupReport replace(Content content) throws IOException {
     Path target = replaced();
     Path temporary = DurableFiles.temporaryOf(target);
     AtomicReference<BackupReport> report = new AtomicReference<>();

@@ -1,5 +1,6 @@
 package io.quorate.app.console;
 
+import io.quorate.cli.archive.ArchiveRoutes;
 import io.quorate.cli.activity.ActivityRoutes;
 import io.quorate.cli.activity.ClusterActivity;
 import io.quorate.cli.keys.KeyRoutes;
@@ -37,6 +38,7 @@ final class ClusterRoutes implements AutoCloseable {
     all.add(ActivityRoutes.report(activity));
     all.add(UsageRoutes.report(cluster));
     all.add(KeyspaceRoutes.list(cluster));
+    all.add(ArchiveRoutes.list(cluster));
     all.add(LeaseRoutes.list(cluster));
     all.addAll(KeyRoutes.of(cluster, allowsWrites));
     all.addAll(TransactionRoutes.of(cluster, transactions, allowsWrites));

@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -20,7 +23,9 @@ final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
   private final ClientCall<Q, R> call;
 
   /// Holds at most one response, because the next one is requested after it was taken.
-  private final BlockingQueue<Event<R>> events = new LinkedBlockingQueue<>();
+  private final Queue<Event<R>> events = new ConcurrentLinkedQueue<>();
+
+  private volatile CompletableFuture<Void> arrival = new CompletableFuture<>();
 
   private @Nullable R lastResponse;
 
@@ -62,7 +67,7 @@ final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
       call.halfClose();
       while (true) {
         call.request(1);
-        Event<R> event = events.poll(calls.timeout().toNanos(), TimeUnit.NANOSECONDS);
+        Event<R> event = nextEvent();
         if (event == null) {
           return Status.DEADLINE_EXCEEDED.withDescription(
               "no answer within " + Failure.seconds(calls.timeout()));
@@ -82,13 +87,34 @@ final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
     }
   }
 
+  /// Null after the timeout.
+  private @Nullable Event<R> nextEvent() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    long end = calls.environment().nanoTime() + calls.timeout().toNanos();
+    while (true) {
+      CompletableFuture<Void> signal = new CompletableFuture<>();
+      arrival = signal;
+      Event<R> event = events.poll();
+      if (event != null || !calls.environment().await(signal, end - calls.environment().nanoTime())) {
+        return event;
+      }
+    }
+  }
+
+  private void add(Event<R> event) {
+    events.add(event);
+    arrival.complete(null);
+  }
+
   @Override
   public void onMessage(R response) {
-    events.add(new Event<>(response, Status.OK));
+    add(new Event<>(response, Status.OK));
   }
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    events.add(new Event<>(null, status));
+    add(new Event<>(null, status));
   }
 }

@@ -78,24 +78,6 @@ public final class ZooKeeperDirectory {
   }
 
   private static <T> T load(Class<T> service) throws IOException {
-    // The classes are needed until the content is restored, so the loader stays open.
-    ClassLoader loader = new URLClassLoader(libraries(), ZooKeeperDirectory.class.getClassLoader());
-    return ServiceLoader.load(service, loader)
-        .findFirst()
-        .orElseThrow(() -> new IOException("this installation lacks the folder lib/" + LIBRARIES));
-  }
-
-  private static URL[] libraries() throws IOException {
-    URL jar = ZooKeeperDirectory.class.getProtectionDomain().getCodeSource().getLocation();
-    Path folder = Path.of(URI.create(jar.toString())).resolveSibling(LIBRARIES);
-    List<URL> jars = new ArrayList<>();
-    if (Files.isDirectory(folder)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.jar")) {
-        for (Path file : files) {
-          jars.add(file.toUri().toURL());
-        }
-      }
-    }
-    return jars.toArray(URL[]::new);
+    return OptionalLibraries.load(LIBRARIES, loader -> ServiceLoader.load(service, loader));
   }
 }

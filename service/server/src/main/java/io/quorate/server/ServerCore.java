@@ -1,5 +1,9 @@
 package io.quorate.server;
 
+import io.quorate.server.archive.ArchiveMetrics;
+import io.quorate.server.archive.ReplicaReads;
+import io.quorate.server.archive.ArchiveService;
+import java.time.Instant;
 import io.grpc.Attributes;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.kv.state.KvStore;
@@ -257,7 +261,7 @@ public final class ServerCore {
                 leaders,
                 scheduler.random(Long.MAX_VALUE)),
             localHealth::encode);
-    this.health = new HealthChecks(state, cluster, node, memberCalls, poll, names);
+    this.health = new HealthChecks(state, cluster, node, memberCalls, poll, names, wallClock());
     List.of(removedReplicas, new MoveDriver(node, state, cluster), leaders, admission, leaderless)
         .forEach(visits::add);
     this.planning =
@@ -514,6 +518,11 @@ public final class ServerCore {
         new KeyspaceService(keyspaces, participants, state, poll, options.engine()).methods());
     methods.addAll(new PlacementService(keyspaces, state, health).methods());
     methods.addAll(new FindingService(health, workers.monitoring()).methods());
+    methods.addAll(
+        new ArchiveService(
+                keyspace.header().getClusterId(), state, cluster, wallClock(), workers.monitoring())
+            .methods());
+    methods.addAll(new ReplicaReads(selector, state, scheduler, workers.longReads()).methods());
     methods.addAll(new RemovalService(keyspaces, state, membership).methods());
     methods.addAll(
         ReplicaService.methods(selector, settings, this::summary, diskBytes, workers.monitoring()));
@@ -544,6 +553,10 @@ public final class ServerCore {
         observations,
         etcd.watches(),
         workers);
+  }
+
+  private InstantSource wallClock() {
+    return () -> Instant.ofEpochMilli(scheduler.wallMillis());
   }
 
   private ForwardingParts forwardingParts(
@@ -689,6 +702,7 @@ public final class ServerCore {
                     Kind.GAUGE,
                     "The release whose formats the members use.")
                 .sample(1, "version", node.clusterVersion().toString()),
+        new ArchiveMetrics(state, wallClock()),
         audit,
         keyspaces.metrics(),
         admission,

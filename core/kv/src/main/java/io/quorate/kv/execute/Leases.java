@@ -67,6 +67,11 @@ public final class Leases {
     return granted;
   }
 
+  /// The number of grants and ends.
+  public long version() {
+    return 2 * granted - byId.size();
+  }
+
   public long takeovers() {
     return takeovers;
   }

@@ -493,6 +493,11 @@ public final class KvStore {
     return leases.after(number);
   }
 
+  /// Grows whenever a lease is granted or ends. It is equal on all replicas.
+  public long leaseVersion() {
+    return leases.version();
+  }
+
   /// Whether a lease with this number was granted and has ended.
   public boolean hasEnded(long number) {
     return number <= leases.granted() && leases.numbered(number) == null;

@@ -247,6 +247,31 @@ public final class KvView {
     return newest != null && newest.revision() == compactRevision && newest.sub() == change.sub();
   }
 
+  /// Returns the versions in the log, in the order in which they were written. Some may be obsolete.
+  public Iterator<HistoryEntry> loggedVersions() {
+    Iterator<LoggedChange> logged = log.from(0);
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return logged.hasNext();
+      }
+
+      @Override
+      public HistoryEntry next() {
+        LoggedChange change = logged.next();
+        return new HistoryEntry(change.kv(), change.sub());
+      }
+    };
+  }
+
+  /// Whether this is the present version of a key that exists.
+  public boolean isLiving(HistoryEntry version) {
+    Version living = keys.living(version.kv().key());
+    return living != null
+        && living.revision() == version.kv().modRevision()
+        && living.sub() == version.sub();
+  }
+
   /// See [KvSnapshot#history].
   Iterator<HistoryEntry> history() {
     Iterator<LoggedChange> logged = log.from(0);

@@ -43,6 +43,7 @@ public enum Format {
   TRANSACTION_METADATA(since("0.4", 2)),
   DATABASE_DECISION(since("0.4", 1)),
   FINISHED_TRANSACTIONS(since("0.4", 1)),
+  ARCHIVE(since("0.6", 1)),
   GROUP_BACKUP(since("0.4", 1)),
   MEMBERS_AND_KEYSPACES(since("0.4", 4), since("0.5", 6), since("0.6", 7));
 

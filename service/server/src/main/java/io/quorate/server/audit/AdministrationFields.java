@@ -22,6 +22,10 @@ public final class AdministrationFields {
     return new AuditLine().withText("keyspace", name);
   }
 
+  public static AuditLine archive(String location) {
+    return new AuditLine().withText("archive", location);
+  }
+
   public static AuditLine member(long id) {
     return new AuditLine().withId("member", id);
   }

@@ -1,5 +1,9 @@
 package io.quorate.server.backup;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.quorate.api.auth.UserAddOptions;
@@ -39,6 +43,22 @@ final class BackupUsers {
         state.roles().entrySet().stream()
             .map(role -> message(role.getKey(), role.getValue(), keyspace))
             .toList());
+  }
+
+  /// The roles that have permissions in each keyspace.
+  static Map<String, List<io.quorate.api.auth.Role>> rolesByKeyspace(AuthState state) {
+    Map<String, List<io.quorate.api.auth.Role>> byKeyspace = new HashMap<>();
+    state
+        .roles()
+        .forEach((name, role) ->
+            role.permissions().keySet().stream()
+                .map(KeyRange::keyspace)
+                .distinct()
+                .forEach(keyspace ->
+                    byKeyspace
+                        .computeIfAbsent(keyspace, _ -> new ArrayList<>())
+                        .add(message(name, role, keyspace))));
+    return byKeyspace;
   }
 
   private static io.quorate.api.auth.User message(String name, User user) {

@@ -1,5 +1,6 @@
 package io.quorate.server.backup;
 
+import java.util.function.LongConsumer;
 import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.BeginRestoreResponse;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
@@ -48,6 +49,7 @@ public final class KeyspaceUpload {
   private final ContinueRestoreRequest.Builder part;
   private final Map<Bytes, KeyVersion> lastVersions = new HashMap<>();
   private final SortedMap<Long, Long> leaseSeconds = new TreeMap<>();
+  private LongConsumer progress = _ -> {};
   private long partBytes;
   private boolean reusesRevisions;
   private boolean mayRepeatRevisions;
@@ -62,6 +64,11 @@ public final class KeyspaceUpload {
   /// Whether the cluster has replaced the keyspace by one that waits for its keys.
   public boolean hasBegun() {
     return part.getGroup() != 0;
+  }
+
+  /// @param listener gets the size of each part that the cluster has taken
+  public void reportProgress(LongConsumer listener) {
+    progress = listener;
   }
 
   /// Ignores the revisions that earlier keyspaces with the name have used.
@@ -154,6 +161,7 @@ public final class KeyspaceUpload {
   private void sendPart() {
     cluster.continueRestore(part.build());
     part.setAfterRevision(part.getRevision()).clearLeases().clearKeys();
+    progress.accept(partBytes);
     partBytes = 0;
   }
 }

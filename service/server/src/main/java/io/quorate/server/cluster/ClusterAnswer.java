@@ -9,4 +9,5 @@ public sealed interface ClusterAnswer
         AuthAnswer,
         AlarmAnswer,
         PlacementAnswer,
-        TimelineAnswer {}
+        TimelineAnswer,
+        ArchiveAnswer {}

@@ -13,7 +13,8 @@ public sealed interface ClusterCommand
         AuthCommand,
         AlarmCommand,
         PlacementCommand,
-        TimelineCommand {
+        TimelineCommand,
+        ArchiveCommand {
   /// The command as stored in the log.
   Bytes encode();
 
@@ -39,7 +40,9 @@ public sealed interface ClusterCommand
       return AlarmCommand.decode(kind, in);
     } else if (kind < TimelineCommand.FIRST_KIND) {
       return PlacementCommand.decode(kind, in);
+    } else if (kind < ArchiveCommand.FIRST_KIND) {
+      return TimelineCommand.decode(kind, in);
     }
-    return TimelineCommand.decode(kind, in);
+    return ArchiveCommand.decode(kind, in);
   }
 }

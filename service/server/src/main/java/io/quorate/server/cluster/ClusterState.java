@@ -41,7 +41,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
-  /// The format of snapshots that also have a timeline, the used revisions and former members.
+  /// The format of snapshots that also have a timeline, used revisions, former members and archives.
   private static final int VERSION_WITH_TIMELINE = 7;
 
   /// Where the log of a restored cluster begins.
@@ -56,6 +56,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   private volatile PlacementSettings placementSettings = PlacementSettings.DEFAULT;
   private volatile FormerMembers rejoins = FormerMembers.NONE;
   private volatile FormerMembers tombstones = FormerMembers.NONE;
+  private volatile ArchiveList archives = ArchiveList.EMPTY;
   private volatile long timeline;
   private volatile UsedRevisions usedRevisions = UsedRevisions.NONE;
 
@@ -208,6 +209,11 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return group <= Catalogue.EMPTY.lastGroup() || (trees != null && trees.group() == group);
   }
 
+  /// What archivers have reported. Thread-safe.
+  public ArchiveList archives() {
+    return archives;
+  }
+
   /// The active alarms. Thread-safe.
   public AlarmList alarms() {
     return alarms;
@@ -250,6 +256,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         case AlarmCommand about -> apply(about);
         case PlacementCommand about -> apply(about);
         case TimelineCommand about -> apply(about);
+        case ArchiveCommand about -> apply(about);
       };
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the command at index " + index, e);
@@ -389,6 +396,14 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     return new TimelineAnswer(timeline);
   }
 
+  private ArchiveAnswer apply(ArchiveCommand command) {
+    ArchiveList before = archives;
+    if (tracksRevisions()) { // earlier formats lack archives
+      archives = before.after(command);
+    }
+    return new ArchiveAnswer(before, archives);
+  }
+
   private Optional<String> nameOf(long group) {
     return group == KeyspaceEntry.DEFAULT_GROUP
         ? Optional.of(KeyspaceEntry.DEFAULT)
@@ -456,6 +471,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
     UsedRevisions used = usedRevisions;
     FormerMembers former = rejoins;
     FormerMembers barred = tombstones;
+    ArchiveList reported = archives;
     int format = snapshotFormat();
     return stream -> {
       Encoder out = new Encoder();
@@ -488,6 +504,7 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         used.writeTo(out.u64(presentTimeline));
         MemberFormat.writeMembers(former.members(), out);
         MemberFormat.writeMembers(barred.members(), out);
+        reported.writeTo(out);
       }
       out.writeTo(stream);
     };
@@ -525,7 +542,9 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
         hasTimeline ? new FormerMembers(MemberFormat.readMembers(in)) : FormerMembers.NONE;
     FormerMembers barred =
         hasTimeline ? new FormerMembers(MemberFormat.readMembers(in)) : FormerMembers.NONE;
+    ArchiveList reported = hasTimeline ? ArchiveList.read(in) : ArchiveList.EMPTY;
     return () -> {
+      archives = reported;
       rejoins = former;
       tombstones = barred;
       timeline = loadedTimeline;

@@ -1,5 +1,6 @@
 package io.quorate.server.health;
 
+import io.quorate.server.cluster.ArchiveList;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
 import java.time.Instant;
@@ -19,6 +20,7 @@ public record ClusterView(
     List<MemberView> members,
     List<GroupView> groups,
     AlarmList alarms,
+    ArchiveList archives,
     boolean areMovesPaused) {
 
   GroupView clusterState() {

@@ -33,6 +33,7 @@ public final class Diagnosis {
   public static List<Finding> of(ClusterView view) {
     List<Finding> findings = new ArrayList<>(new MemberRules(view).findings());
     view.groups().forEach(group -> findings.addAll(new GroupRules(view, group).findings()));
+    findings.addAll(new ArchiveRules(view).findings());
     return sorted(findings);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.health;
 
+import java.time.InstantSource;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
@@ -28,6 +29,7 @@ public final class HealthChecks {
   private final MemberCalls calls;
   private final MemberPoll poll;
   private final EventNames names;
+  private final InstantSource clock;
 
   // Owned by the node's thread.
   private List<Consumer<ClusterView>> waiting = new ArrayList<>();
@@ -39,13 +41,15 @@ public final class HealthChecks {
       GroupHost node,
       MemberCalls calls,
       MemberPoll poll,
-      EventNames names) {
+      EventNames names,
+      InstantSource clock) {
     this.state = state;
     this.cluster = cluster;
     this.node = node;
     this.calls = calls;
     this.poll = poll;
     this.names = names;
+    this.clock = clock;
   }
 
   /// @param reply runs on the node's thread, so it should leave the diagnosis to another one
@@ -71,7 +75,7 @@ public final class HealthChecks {
           isPolling = false;
           ClusterView view =
               new ViewBuilder(state, members, report)
-                  .build(calls.self(), Instant.now(), names, node.memberVersions());
+                  .build(calls.self(), clock.instant(), names, node.memberVersions());
           replies.forEach(reply -> reply.accept(view));
           pollIfDue();
         });

@@ -68,7 +68,7 @@ final class ViewBuilder {
           group(entry.group(), Optional.of(entry.name()), entry.placement(), entry.isRestoring()));
     }
     return new ClusterView(
-        observer, now, members, groups, state.alarms(), state.placementSettings().paused());
+        observer, now, members, groups, state.alarms(), state.archives(), state.placementSettings().paused());
   }
 
   private void add(Member member, EventNames names, List<MemberVersion> versions) {

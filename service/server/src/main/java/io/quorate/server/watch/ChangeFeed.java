@@ -1,5 +1,8 @@
 package io.quorate.server.watch;
 
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import io.quorate.kv.Changes;
 import io.quorate.kv.state.KvStore;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +67,7 @@ public final class ChangeFeed {
     listener.run();
   }
 
-  boolean isEnded() {
+  public boolean isEnded() {
     return endReason != null;
   }
 
@@ -86,21 +89,37 @@ public final class ChangeFeed {
     return current.latest.revision();
   }
 
-  Reader reader() {
+  public Reader reader() {
     return new Reader(current);
   }
 
   /// Reads all changes in spite of compactions, as long as it is used regularly. It keeps what it
   /// has not read in memory.
-  static final class Reader {
+  public static final class Reader {
     private Period period;
 
     private Reader(Period period) {
       this.period = period;
     }
 
+    /// The last state of each period that this reader has not left, the oldest first.
+    public List<Changes> states() {
+      List<Changes> states = new ArrayList<>();
+      for (Period each = period; each != null; each = each.next) {
+        states.add(each.latest);
+      }
+      return states;
+    }
+
+    /// Leaves all periods but the last ones, although they were not read.
+    public void keepLast(int periods) {
+      for (int left = states().size(); left > periods; left--) {
+        period = Objects.requireNonNull(period.next);
+      }
+    }
+
     /// Returns the state to deliver next to someone who has everything up to `revision`.
-    Changes after(long revision) {
+    public Changes after(long revision) {
       while (true) {
         Period next = period.next; // read first: if there is one, `latest` does not change any more
         Changes latest = period.latest;

@@ -1,5 +1,6 @@
 package io.quorate.server.health;
 
+import io.quorate.server.cluster.ArchiveList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.Configuration;
@@ -47,6 +48,7 @@ class DiagnosisTest {
   private final List<Certificate> certificatesOfN2 = new ArrayList<>();
   private final SortedSet<AlarmList.Alarm> alarms = new TreeSet<>();
   private Replica shopAtN2 = replica(SHOP, true, Duration.ZERO, Duration.ZERO, List.of(), 0);
+  private ArchiveList archives = ArchiveList.EMPTY;
   private boolean isShopHeld;
   private NodeId draining;
   private Optional<NodeId> leaderOfShop = Optional.of(N1);
@@ -127,7 +129,7 @@ class DiagnosisTest {
             group(3, Optional.empty()),
             group(SHOP, Optional.of("shop")),
             group(OTHER, Optional.of("other")));
-    return new ClusterView(N1, NOW, members, groups, new AlarmList(alarms), false);
+    return new ClusterView(N1, NOW, members, groups, new AlarmList(alarms), archives, false);
   }
 
   private static List<String> lines(List<Finding> findings) {

@@ -28,6 +28,7 @@ final class FormatSurface {
           new Entry(
               Format.SNAPSHOT_FILE, "snapshot file", 1, "wal.snapshot.SnapshotHeader", "VERSION"),
           new Entry(Format.STATE_FILE, "state file", 1, "wal.snapshot.Seal", "VERSION"),
+          new Entry(Format.ARCHIVE, "archive", 1, "archive.format.Archive", "VERSION"),
           new Entry(Format.JOIN_MESSAGES, "join messages", 1, "server.join.JoinRequest", "VERSION"),
           new Entry(
               Format.DRAWN_IDENTITY, "drawn identity", 1, "server.join.IdentityFile", "VERSION"),

@@ -1,5 +1,19 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.archive.ArchiveFlags;
+import io.quorate.cli.archive.ByteProgress;
+import io.quorate.cli.archive.ChosenPoint;
+import io.quorate.archive.store.Cipher;
+import io.quorate.archive.read.Extraction;
+import java.nio.file.Files;
+import io.quorate.archive.store.Locations;
+import org.jspecify.annotations.Nullable;
+import io.quorate.archive.store.ObjectStore;
+import io.quorate.cli.archive.PointFlags;
+import io.quorate.archive.read.Selection;
+import io.quorate.cli.archive.TimelineFlag;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import picocli.CommandLine.Mixin;
 import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -14,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /// `quorate keyspace restore`.
 @Command(
     name = "restore",
-    header = "Loads a keyspace from a backup into the running cluster.",
+    header = "Loads a keyspace from a backup or an archive into the running cluster.",
     description = {
       "",
       "Keys keep their revisions, versions and leases; their history is compacted. Users are not"
@@ -24,6 +38,10 @@ import picocli.CommandLine.Parameters;
       "The file must hold the keyspace of the same name, unless --from names another one. Files of"
           + " etcd and of releases before 0.6 do not record their keyspace, so they cannot be checked.",
       "",
+      "From an archive, --at or --revision chooses the state. The keyspace may have been dropped"
+          + " since. It is read into a temporary file, and checked, before anything changes. The other"
+          + " keyspaces keep their parts of later transactions.",
+      "",
       "For a keyspace that has lost its majority, first save it from a surviving replica."
           + " 'quorate snapshot save --data-dir' reads a member that is stopped."
     },
@@ -32,7 +50,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  quorate snapshot save orders.db --keyspace orders --endpoints 10.0.0.3:2379",
       "  quorate keyspace restore orders orders.db --replace",
-      "  quorate keyspace restore orders-copy cluster.db --from orders"
+      "  quorate keyspace restore orders-copy cluster.db --from orders",
+      "  quorate keyspace restore look s3://bucket/prod --from orders --at \"15m ago\" --key-file archive.key"
     })
 final class RestoreCommand extends ClusterCommand {
   @Parameters(
@@ -44,8 +63,8 @@ final class RestoreCommand extends ClusterCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "The backup of a cluster, of a keyspace, or of etcd.")
-  private Path file = Path.of("");
+      description = "The backup of a cluster, of a keyspace, or of etcd; or an archive.")
+  private String location = "";
 
   @Option(
       names = "--from",
@@ -70,14 +89,21 @@ final class RestoreCommand extends ClusterCommand {
       description = "Ignore the revisions that NAME has had: only if no client remembers them.")
   private boolean reusesRevisions;
 
+  @Mixin private PointFlags point = new PointFlags();
+  @Mixin private ArchiveFlags archive = new ArchiveFlags();
+  @Mixin private TimelineFlag timeline = new TimelineFlag();
+
   /// What was restored, for output.
+  ///
+  /// @param chosen null unless the source is an archive
   record Report(
       String restored,
       int keys,
       int leases,
       long savedRevision,
       long revision,
-      RestoreSource source) {
+      RestoreSource source,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ChosenPoint chosen) {
     void print(PrintWriter out) {
       source.print(out);
       out.printf(
@@ -89,13 +115,51 @@ final class RestoreCommand extends ClusterCommand {
   @Override
   public Integer call() throws IOException {
     requireAtLeast(0, "--bump-revision", addedRevisions);
+    if (Locations.isArchive(location)) {
+      return restoreFromArchive();
+    }
+    if (point.isGiven() || archive.hasKey()) {
+      throw usageError(
+          "--at, --revision and --key-file need an archive, and %s is neither a directory nor s3://BUCKET/PREFIX"
+              .formatted(location));
+    }
+    return restore(Path.of(location), null);
+  }
+
+  private String sourceName() {
+    return source.isEmpty() ? keyspace : source;
+  }
+
+  private int restoreFromArchive() throws IOException {
+    var _ = point.time();
+    var _ = parsedEndpoints();
+    if (!point.isGiven()) {
+      throw usageError("an archive needs --at TIME, --at latest or --revision NUMBER");
+    }
+    Cipher cipher = archive.cipher();
+    Path file = Files.createTempFile("quorate-restore-", ".db");
+    file.toFile().deleteOnExit();
+    try (ObjectStore store = archive.store(location)) {
+      Selection selection = point.keyspace(timeline.catalog(store, cipher), sourceName());
+      ChosenPoint chosen = ChosenPoint.of(selection, false);
+      chosen.print(err());
+      try (ByteProgress progress = new ByteProgress(progress(), "read from the archive")) {
+        new Extraction(selection, progress).writeKeys(file);
+      }
+      return restore(file, chosen);
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private int restore(Path file, @Nullable ChosenPoint chosen) throws IOException {
     try (EtcdClient client = connectForLong()) {
       KeyspaceUpload upload = new KeyspaceUpload(client.keyspaceAdmin(), keyspace);
       if (reusesRevisions) {
         upload.reuseRevisions();
       }
       try {
-        report(upload.run(file, source.isEmpty() ? keyspace : source, replaces, addedRevisions));
+        report(send(upload, file), chosen);
         if (upload.mayRepeatRevisions() && !reusesRevisions) {
           err()
               .println(
@@ -112,7 +176,14 @@ final class RestoreCommand extends ClusterCommand {
     }
   }
 
-  private void report(KeyspaceUpload.Result result) {
+  private KeyspaceUpload.Result send(KeyspaceUpload upload, Path file) throws IOException {
+    try (ByteProgress progress = new ByteProgress(progress(), "sent to the cluster")) {
+      upload.reportProgress(progress);
+      return upload.run(file, sourceName(), replaces, addedRevisions);
+    }
+  }
+
+  private void report(KeyspaceUpload.Result result, @Nullable ChosenPoint chosen) {
     show(
         new Report(
             keyspace,
@@ -120,14 +191,19 @@ final class RestoreCommand extends ClusterCommand {
             result.leases(),
             result.savedRevision(),
             result.revision(),
-            RestoreSource.of(
-                file, result.origin(), result.savedRevision(), result.keys(), keyspace)),
+            new RestoreSource(
+                location,
+                result.origin().map(OriginReport::of).orElse(null),
+                result.savedRevision(),
+                result.keys(),
+                keyspace),
+            chosen),
         Report::print);
     if (result.origin().isEmpty()) {
       err()
           .printf(
               "warning: the file does not record its keyspace, so it was not checked to be '%s'%n",
-              source.isEmpty() ? keyspace : source);
+              sourceName());
     }
     if (result.mayBeBehind()) {
       err()

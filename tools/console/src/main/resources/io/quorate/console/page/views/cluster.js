@@ -1,6 +1,7 @@
 // A live cluster: what is wrong first, then members, transactions, keyspaces and events. Each value has its age.
 
 import { html, useState } from "preact";
+import { ArchiveLegend, archiveColumns } from "quorate/cluster/archives";
 import { PlacementLegend, placementColumns } from "quorate/cluster/placement";
 import { bytes } from "quorate/cluster/units";
 import "quorate/cluster/words";
@@ -194,6 +195,7 @@ function Resolve({ name, onClose, onDone }) {
 
 function Keyspaces({ placement }) {
   const { value, error } = useServer("/api/keyspaces", { every: 5 * SECOND });
+  const archives = useServer("/api/archives", { every: 10 * SECOND }).value ?? [];
   const [text, setText] = useState("");
   // The placement is known without a leader, and has the keyspaces that need attention first.
   const listed = new Map(value?.map((each) => [each.name, each]));
@@ -205,6 +207,7 @@ function Keyspaces({ placement }) {
     { name: "engine", title: t("keyspace.engine"), cell: ({ engine }) => engine },
     { name: "size", title: t("keyspace.size"), end: true, cell: ({ name, bytesInUse }) => (bytesInUse >= 0 ? html`<a href=${address("space", name)}>${bytes(bytesInUse)}</a>` : "–") },
     { name: "quota", title: t("keyspace.quota"), end: true, cell: Quota },
+    ...archiveColumns(archives),
     { name: "keys", title: t("nav.keys"), cell: ({ name }) => html`<a href=${address("keys", name)}>${t("keyspace.browse")}</a>` },
   ];
   return html`<section>
@@ -213,6 +216,7 @@ function Keyspaces({ placement }) {
       ${all?.length > 10 && html`<input type="search" aria-label=${t("keyspace.find")} placeholder=${t("keyspace.find")} value=${text} onInput=${(event) => setText(event.target.value)} />`}
     </div>
     ${error && !value && html`<p class="soft">${error.message}</p>`}
+    <${ArchiveLegend} archives=${archives} />
     ${placement && html`<${PlacementLegend} placement=${placement} />`}
     ${all && html`<${Table} label=${t("cluster.keyspaces")} columns=${columns} rows=${found.slice(0, ROWS)} keyOf=${({ name }) => name} />`}
     ${found.length > ROWS && html`<p class="soft">${t("keyspace.more", { n: count(found.length - ROWS) })}</p>`}

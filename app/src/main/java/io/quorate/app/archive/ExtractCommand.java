@@ -1,0 +1,91 @@
+package io.quorate.app.archive;
+
+import io.quorate.app.backup.BackupReport;
+import io.quorate.app.backup.BackupTarget;
+import io.quorate.cli.archive.ByteProgress;
+import io.quorate.archive.read.Catalog;
+import io.quorate.cli.archive.ChosenPoint;
+import io.quorate.archive.read.Extraction;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import io.quorate.cli.archive.PointFlags;
+import io.quorate.archive.read.Selection;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+/// `quorate archive extract`.
+@Command(
+    name = "extract",
+    header = "Writes an ordinary backup of a time in an archive.",
+    description = {
+      "",
+      "It needs no cluster. 'quorate restore' founds a cluster from the file, and 'quorate keyspace"
+          + " restore' loads one keyspace from it. Without --at, it takes the latest point. The"
+          + " directory of the file needs room for twice its size."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  quorate archive extract s3://bucket/prod --at \"15m ago\" all.db --key-file archive.key",
+      "  quorate archive extract /mnt/backup/prod --keyspace blue --revision 4711 blue.db"
+    })
+final class ExtractCommand extends ArchiveReading {
+  record Report(ChosenPoint chosen, BackupReport backup) {}
+
+  @Parameters(index = "1", paramLabel = "FILE", description = "The backup to write.")
+  private Path file = Path.of("");
+
+  @Mixin private PointFlags point = new PointFlags();
+
+  @Option(names = "--keyspace", paramLabel = "NAME", description = "Only this keyspace, with the users.")
+  private @Nullable String keyspace;
+
+  @Option(
+      names = "--allow-partial",
+      description =
+          "Also take a point that lacks keyspaces. They come from earlier points, so transactions over"
+              + " keyspaces may be split.")
+  private boolean allowsPartial;
+
+  @Override
+  void checkOptions() {
+    var _ = point.time();
+    if (point.hasRevision() && keyspace == null) {
+      throw usageError("--revision requires --keyspace, because each keyspace has its own revisions");
+    }
+    if (new BackupTarget(file).isStream()) {
+      throw usageError("%s is not a regular file".formatted(file));
+    }
+  }
+
+  @Override
+  int read(Catalog catalog) throws IOException {
+    Selection selection = select(catalog);
+    ChosenPoint chosen = ChosenPoint.of(selection, keyspace == null);
+    chosen.print(err());
+    BackupReport backup;
+    try (ByteProgress progress = new ByteProgress(progress(), "read from the archive")) {
+      Extraction extraction = new Extraction(selection, progress);
+      backup =
+          new BackupTarget(file)
+              .replace((temporary, _) -> {
+                if (keyspace == null) {
+                  extraction.writeCluster(temporary);
+                } else {
+                  extraction.writeKeyspace(temporary);
+                }
+              });
+    }
+    show(new Report(chosen, backup), (report, out) -> report.backup.print(out));
+    return 0;
+  }
+
+  private Selection select(Catalog catalog) throws IOException {
+    if (keyspace != null) {
+      return point.keyspace(catalog, keyspace);
+    }
+    return allowsPartial ? catalog.partialClusterAt(point.time()) : catalog.clusterAt(point.time());
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.app.archive;
+
+import io.quorate.api.archive.ArchivesGrpc;
+import io.quorate.api.archive.ForgetArchiveRequest;
+import java.io.IOException;
+import io.quorate.archive.store.Locations;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import io.quorate.cli.ClusterCommand;
+/// `quorate archive forget`.
+@Command(
+    name = "forget",
+    header = "Ends the cluster's warnings about a retired archive.",
+    description = {"", "Stop its archiver first. The archive itself stays as it is."})
+final class ForgetCommand extends ClusterCommand {
+  record Report(String forgotten) {}
+
+  @Parameters(paramLabel = "ARCHIVE", description = "Its location, as 'quorate status' names it.")
+  private String location = "";
+
+  @Override
+  public Integer call() throws IOException {
+    ForgetArchiveRequest request =
+        ForgetArchiveRequest.newBuilder().setLocation(Locations.normalize(location)).build();
+    return ask(
+        client -> {
+          var _ = client.call(ArchivesGrpc.getForgetMethod(), request);
+          return new Report(request.getLocation());
+        },
+        (report, out) -> out.printf("The cluster has forgotten the archive %s.%n", report.forgotten));
+  }
+}

@@ -1,0 +1,109 @@
+package io.quorate.app.archive;
+
+import java.util.ArrayList;
+import io.quorate.archive.read.Catalog;
+import java.util.Comparator;
+import io.quorate.archive.read.Coverage;
+import java.time.Duration;
+import io.quorate.cli.DurationText;
+import io.quorate.archive.format.Entry;
+import java.util.HashMap;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.quorate.archive.format.Point;
+import java.io.PrintWriter;
+import io.quorate.archive.format.Span;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import io.quorate.cli.Table;
+/// `quorate archive list`.
+@Command(
+    name = "list",
+    header = "Shows the times to which each keyspace can be restored.",
+    description = {
+      "",
+      "A keyspace has one line for each period, with the gap before it. The lines of '*' are the"
+          + " periods in which the whole cluster can be restored.",
+      "",
+      "Each restore or recovery of a cluster begins another timeline."
+    })
+final class ListCommand extends ArchiveReading {
+  /// @param gapSeconds since the period before it; null for the first one
+  /// @param lastRevision null for the whole cluster
+  record Period(String keyspace, String from, String to, @Nullable Long lastRevision, @Nullable Long gapSeconds) {}
+
+  /// @param missing the keyspaces that the last point lacks
+  record TimelineReport(
+      String timeline, String cluster, long points, String lastPoint, long ageSeconds, List<Period> periods, List<String> missing) {}
+
+  @Option(names = "--keyspace", paramLabel = "NAME", description = "Show only this keyspace.")
+  private @Nullable String keyspace;
+
+  @Override
+  int read(Catalog catalog) throws IOException {
+    List<TimelineReport> reports = new ArrayList<>();
+    for (Coverage timeline : catalog.timelines()) {
+      reports.add(report(timeline));
+    }
+    show(reports, (all, out) -> all.forEach(each -> print(each, out)));
+    return 0;
+  }
+
+  private boolean isShown(String name) {
+    return keyspace == null || keyspace.equals(name);
+  }
+
+  private TimelineReport report(Coverage coverage) throws IOException {
+    List<Period> periods = new ArrayList<>();
+    Map<String, Instant> ends = new HashMap<>();
+    for (Span span : coverage.spans().stream().sorted(Comparator.comparing(Span::keyspace)).toList()) {
+      Instant before = ends.put(span.keyspace(), span.last().time());
+      if (isShown(span.keyspace())) {
+        periods.add(
+            new Period(
+                span.keyspace(),
+                span.first().time().toString(),
+                span.last().time().toString(),
+                span.keyspace().equals(Span.ALL) ? null : span.revision(),
+                before == null ? null : Duration.between(before, span.first().time()).toSeconds()));
+      }
+    }
+    Point newest = coverage.newest();
+    return new TimelineReport(
+        "%016x".formatted(coverage.timeline().id()),
+        Long.toHexString(newest.source().cluster()),
+        newest.number() - newest.oldest().point() + 1,
+        newest.time().toString(),
+        Math.max(0, Duration.between(newest.time(), Instant.now()).toSeconds()),
+        periods,
+        newest.entries().stream()
+            .filter(entry -> !entry.isIn(newest.number()))
+            .map(Entry::name)
+            .filter(this::isShown)
+            .toList());
+  }
+
+  private static void print(TimelineReport report, PrintWriter out) {
+    out.printf(
+        "Timeline %s of cluster %s has %,d points. The last one is %s old.%n",
+        report.timeline, report.cluster, report.points, DurationText.of(Duration.ofSeconds(report.ageSeconds)));
+    if (!report.missing.isEmpty()) {
+      out.printf("It lacks: %s.%n", String.join(", ", report.missing));
+    }
+    Table table = new Table("KEYSPACE", "FROM", "TO", "LAST REVISION", "GAP BEFORE");
+    for (Period period : report.periods) {
+      table.row(
+          period.keyspace,
+          period.from,
+          period.to,
+          Objects.toString(period.lastRevision, "-"),
+          period.gapSeconds == null ? "-" : DurationText.of(Duration.ofSeconds(period.gapSeconds)));
+    }
+    table.print(out);
+    out.println();
+  }
+}

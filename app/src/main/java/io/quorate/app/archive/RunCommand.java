@@ -1,0 +1,129 @@
+package io.quorate.app.archive;
+
+import io.quorate.cli.archive.ArchiveFlags;
+import io.quorate.archive.write.Archiver;
+import java.time.temporal.ChronoUnit;
+import java.time.Duration;
+import io.quorate.cli.DurationText;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.archive.write.Host;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.regex.Matcher;
+import io.quorate.archive.store.ObjectStore;
+import java.util.regex.Pattern;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
+import io.quorate.cli.ClusterCommand;
+import io.quorate.client.Environment;
+/// `quorate archive run`.
+@Command(
+    name = "run",
+    header = "Archives all keyspaces, until it is stopped.",
+    description = {
+      "",
+      "It stores a restore point in each interval, and deletes what the retention does not need. It"
+          + " needs the user root. It outlasts failures of members and of the store, and continues"
+          + " its archive after a restart. A second archiver at the same location stands by.",
+      "",
+      "'quorate status' reports an archive that gets no points."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  quorate archive run --to s3://bucket/prod --key-file archive.key --retention 30d",
+      "  quorate archive run --to /mnt/backup/prod --no-encryption --endpoints n1:2379,n2:2379,n3:2379"
+    })
+final class RunCommand extends ClusterCommand {
+  private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+  private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+  private static final Duration RETENTION_MIN = Duration.ofMinutes(1);
+  private static final Duration RETENTION_MAX = Duration.ofDays(36_500);
+  private static final Pattern DAYS = Pattern.compile("(\\d{1,6})d");
+
+  @Option(names = "--to", required = true, paramLabel = "ARCHIVE", description = ArchiveFlags.LOCATION)
+  private String location = "";
+
+  @Mixin private ArchiveFlags archive = new ArchiveFlags();
+
+  @Option(
+      names = "--no-encryption",
+      description = "Store all values and the hashes of passwords without a key.")
+  private boolean isPlain;
+
+  @Option(
+      names = "--interval",
+      paramLabel = "DURATION",
+      description = "Between two restore points, from 1s to 1h (default: ${DEFAULT-VALUE}).")
+  private String interval = "10s";
+
+  @Option(
+      names = "--retention",
+      paramLabel = "DURATION",
+      description = "How far back restores can go, such as 12h or 30d (default: ${DEFAULT-VALUE}).")
+  private String retention = "7d";
+
+  RunCommand() {
+    super(Duration.ofSeconds(10));
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (archive.hasKey() == isPlain) {
+      throw usageError(
+          isPlain
+              ? "--no-encryption cannot be combined with --key-file"
+              : "give --key-file with a key from 'quorate archive key', or --no-encryption");
+    }
+    Archiver.Options options =
+        new Archiver.Options(
+            duration("--interval", interval, INTERVAL_MIN, INTERVAL_MAX, "1s to 1h"),
+            duration("--retention", retention, RETENTION_MIN, RETENTION_MAX, "1m to 36500d"));
+    List<Endpoint> endpoints = parsedEndpoints();
+    var _ = archive.cipher();
+    List<EtcdClient> members = endpoints.stream().map(each -> connect(List.of(each))).toList();
+    try (ObjectStore store = archive.store(location)) {
+      Host host = new Host(Environment.system(), InstantSource.system(), Thread::startVirtualThread, this::log);
+      Archiver archiver = new Archiver(host, members, store, archive::cipher, options);
+      // An object is stored completely or not at all, so a signal may end the process at once.
+      Thread stop = new Thread(() -> Runtime.getRuntime().halt(DONE));
+      Runtime.getRuntime().addShutdownHook(stop);
+      try {
+        archiver.run();
+      } catch (EtcdException e) {
+        return failed(String.valueOf(e.getMessage()));
+      } catch (InterruptedException _) {
+        // It was told to stop.
+      } finally {
+        Runtime.getRuntime().removeShutdownHook(stop);
+      }
+      return DONE;
+    } finally {
+      members.forEach(EtcdClient::close);
+    }
+  }
+
+  private Duration duration(String option, String text, Duration min, Duration max, String range) {
+    Matcher days = DAYS.matcher(text);
+    Duration value =
+        days.matches()
+            ? Duration.ofDays(Long.parseLong(days.group(1)))
+            : parseOption(option, text, DurationText::parse);
+    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+      throw usageError("%s %s is out of range: expected %s".formatted(option, text, range));
+    }
+    return value;
+  }
+
+  private synchronized void log(String sentence) {
+    PrintWriter err = err();
+    err.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + sentence);
+    err.flush();
+  }
+}

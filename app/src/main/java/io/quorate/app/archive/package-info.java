@@ -1,0 +1,2 @@
+/// `quorate archive`: the commands of continuous backup.
+package io.quorate.app.archive;

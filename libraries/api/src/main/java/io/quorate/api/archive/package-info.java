@@ -1,0 +1,2 @@
+/// Quorate's `Archives` service, for continuous backup.
+package io.quorate.api.archive;

@@ -1,0 +1,94 @@
+package io.quorate.archive.format;
+
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.bytes.Bytes;
+import io.quorate.archive.store.Cipher;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+import io.quorate.archive.store.ObjectStore;
+import java.util.regex.Pattern;
+import io.quorate.archive.store.ScratchFile;
+/// A store with its key. An object in the folder `timelines` announces each timeline, and says in
+/// plain text which format it has and whether it is encrypted.
+public record Archive(ObjectStore store, Cipher cipher) {
+  public static final int VERSION = 1;
+
+  private static final String TIMELINES = "timelines";
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+  private static final Pattern ANNOUNCEMENT =
+      Pattern.compile("Quorate archive, format (\\d{1,9})(.*)\\n");
+  private static final int ANNOUNCEMENT_BYTES_MAX = 200;
+
+  /// The ids of the timelines.
+  ///
+  /// @throws ArchiveException if there is none
+  public List<Long> timelines() throws IOException {
+    List<Long> ids =
+        store.list(TIMELINES, Integer.MAX_VALUE).stream()
+            .map(ObjectStore.Listed::name)
+            .filter(ID.asMatchPredicate())
+            .map(name -> Long.parseUnsignedLong(name, 16))
+            .toList();
+    if (ids.isEmpty()) {
+      throw new ArchiveException(
+          "%s holds no archive; give the location that 'quorate archive run --to' has"
+              .formatted(store.location()));
+    }
+    return ids;
+  }
+
+  /// @throws ArchiveException if the timeline cannot be read with this release or cipher
+  public Timeline open(long id) throws IOException {
+    String name = nameOf(id);
+    String text = store.read(name, 0, ANNOUNCEMENT_BYTES_MAX).toUtf8();
+    if (text.equals(announcement(isEncrypted()))) {
+      return new Timeline(this, id, store);
+    }
+    String reason = "is damaged";
+    Matcher announced = ANNOUNCEMENT.matcher(text);
+    if (text.equals(announcement(!isEncrypted()))) {
+      reason =
+          isEncrypted()
+              ? "says that the archive has no key; if that is right, leave out --key-file"
+              : "says that the archive is encrypted; use --key-file";
+    } else if (announced.matches() && Integer.parseInt(announced.group(1)) > VERSION) {
+      reason = "has the format of a later release; use that release";
+    }
+    throw failure(name, reason);
+  }
+
+  /// Announces a timeline unless it exists, and opens it.
+  ///
+  /// @throws ArchiveException if the store would let two writers create the same object
+  public Timeline create(long id) throws IOException {
+    try (ScratchFile file = new ScratchFile()) {
+      file.append(Bytes.utf8(announcement(isEncrypted())));
+      if (store.create(nameOf(id), file.channel()) && store.create(nameOf(id), file.channel())) {
+        throw new ArchiveException(
+            "the store of %s ignores conditional writes (If-None-Match), so two archivers could overwrite each other; use a newer release of it, or a directory"
+                .formatted(store.location()));
+      }
+    }
+    return open(id);
+  }
+
+  private boolean isEncrypted() {
+    return !cipher.equals(Cipher.NONE);
+  }
+
+  private static String announcement(boolean isEncrypted) {
+    return "Quorate archive, format %d, %s\n"
+        .formatted(VERSION, isEncrypted ? "encrypted" : "not encrypted");
+  }
+
+  private static String nameOf(long id) {
+    return "%s/%016x".formatted(TIMELINES, id);
+  }
+
+  /// An error that names an object.
+  public ArchiveException failure(String object, @Nullable String reason) {
+    return new ArchiveException("%s/%s %s".formatted(store.location(), object, reason));
+  }
+}

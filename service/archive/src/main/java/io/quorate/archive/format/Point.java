@@ -1,0 +1,89 @@
+package io.quorate.archive.format;
+
+import java.util.ArrayList;
+import io.quorate.bytes.Bytes;
+import java.util.Collections;
+import io.quorate.bytes.Decoder;
+import java.time.Duration;
+import io.quorate.bytes.Encoder;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+/// A restore point: the last block of its object. It has all that an archiver needs to go on.
+///
+/// @param oldest the first point that the retention keeps for restores
+/// @param settings a `ClusterSettings`
+/// @param endedSpans the spans that are not the latest of an entry, the oldest first
+/// @param whole the latest span of [Span#ALL]
+/// @param entries all keyspaces of the cluster; `default` comes first
+public record Point(
+    Stamp stamp,
+    Stamp oldest,
+    Source source,
+    Extent settings,
+    Extent endedSpans,
+    Optional<Span> whole,
+    List<Entry> entries) {
+  private static final Duration AGE_MAX_MIN = Duration.ofMinutes(1);
+  private static final int INTERVALS_OF_GAP = 3;
+
+  /// Who has made a point, and from what.
+  ///
+  /// @param archiver a random number for each process
+  /// @param reports how many reports of archivers the cluster had got
+  public record Source(long archiver, Duration interval, long cluster, long reports) {}
+
+  public Point {
+    entries = List.copyOf(entries);
+  }
+
+  /// A longer time without a point is a gap.
+  public static Duration ageMax(Duration interval) {
+    return Collections.max(List.of(AGE_MAX_MIN, interval.multipliedBy(INTERVALS_OF_GAP)));
+  }
+
+  public long number() {
+    return stamp.point();
+  }
+
+  public Instant time() {
+    return stamp.time();
+  }
+
+  public Optional<Entry> entry(String name) {
+    return entries.stream().filter(entry -> entry.name().equals(name)).findFirst();
+  }
+
+  /// The latest span of each keyspace, and that of all together.
+  public Stream<Span> latestSpans() {
+    return Stream.concat(whole.stream(), entries.stream().flatMap(entry -> entry.span().stream()));
+  }
+
+  Bytes encode() {
+    Encoder out = new Encoder().varint(number()).u64(time().toEpochMilli());
+    oldest.writeTo(stamp, out);
+    out.u64(source.archiver).varint(source.interval.toMillis());
+    out.u64(source.cluster).varint(source.reports);
+    endedSpans.writeTo(settings.writeTo(out)).flag(whole.isPresent());
+    whole.ifPresent(span -> span.writeTo(stamp, out));
+    entries.forEach(entry -> entry.writeTo(stamp, out));
+    return out.toBytes();
+  }
+
+  static Point decode(Bytes block) throws IOException {
+    Decoder<IOException> in = Decoder.of(block, IOException::new);
+    Stamp stamp = new Stamp(in.varint(), Instant.ofEpochMilli(in.u64()));
+    Stamp oldest = Stamp.read(stamp, in);
+    Source source = new Source(in.u64(), Duration.ofMillis(in.varint()), in.u64(), in.varint());
+    Extent settings = Extent.read(in);
+    Extent endedSpans = Extent.read(in);
+    Optional<Span> whole = in.flag() ? Optional.of(Span.read(stamp, in)) : Optional.empty();
+    List<Entry> entries = new ArrayList<>();
+    while (!in.atEnd()) {
+      entries.add(Entry.read(stamp, in));
+    }
+    return new Point(stamp, oldest, source, settings, endedSpans, whole, entries);
+  }
+}

@@ -1,0 +1,218 @@
+package io.quorate.archive.format;
+
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.bytes.Bytes;
+import io.quorate.archive.store.Cipher;
+import io.quorate.bytes.Decoder;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.nio.file.NoSuchFileException;
+import io.quorate.archive.store.ObjectReader;
+import io.quorate.archive.store.ObjectStore;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+/// The objects of one timeline: points and bases. Each method throws an [ArchiveException] that
+/// names the object if one is missing or damaged. Thread-safe.
+public final class Timeline {
+  /// A point begins with a block that has its time and the place of its [Point], and with zeros up
+  /// to this length. So a search by time reads little.
+  static final int ROOT_BYTES = 128;
+
+  /// Names count down from this, so that a listing begins with the newest point.
+  private static final long NUMBER_MAX = 999_999_999_999L;
+
+  private static final Pattern POINT_NAME = Pattern.compile("\\d{12}");
+  private static final int CHUNK_BYTES = 4 << 20;
+
+  /// A listing of so many names is expected to have a point, if there is one.
+  private static final int FIRST_NAMES = 10;
+
+  /// Receives the content of blocks.
+  public interface BlockVisitor {
+    void visit(Bytes content) throws IOException;
+  }
+
+  private record Root(Instant time, Extent head) {}
+
+  private final Archive archive;
+  private final long id;
+  private final ObjectReader points;
+
+  Timeline(Archive archive, long id, ObjectReader points) {
+    this.archive = archive;
+    this.id = id;
+    this.points = points;
+  }
+
+  public long id() {
+    return id;
+  }
+
+  public Archive archive() {
+    return archive;
+  }
+
+  public Timeline withCipher(Cipher cipher) {
+    return new Timeline(new Archive(archive.store(), cipher), id, points);
+  }
+
+  /// The same timeline, whose points are read from elsewhere.
+  public Timeline readingFrom(ObjectReader cache) {
+    return new Timeline(archive, id, cache);
+  }
+
+  // ---- names
+
+  public String nameOf(long point) {
+    return "%s/%012d".formatted(folder("points"), NUMBER_MAX - point);
+  }
+
+  public String nameOf(Base.Name base) {
+    return folder("bases") + "/" + base;
+  }
+
+  private String folder(String name) {
+    return "%016x/%s".formatted(id, name);
+  }
+
+  /// The lengths of the newest points, by number.
+  public NavigableMap<Long, Long> listPoints(int limit) throws IOException {
+    NavigableMap<Long, Long> lengths = new TreeMap<>();
+    for (ObjectStore.Listed object : archive.store().list(folder("points"), limit)) {
+      if (POINT_NAME.matcher(object.name()).matches()) {
+        lengths.put(NUMBER_MAX - Long.parseLong(object.name()), object.length());
+      }
+    }
+    return lengths;
+  }
+
+  public SequencedSet<Base.Name> listBases() throws IOException {
+    SequencedSet<Base.Name> names = new LinkedHashSet<>();
+    for (ObjectStore.Listed object : archive.store().list(folder("bases"), Integer.MAX_VALUE)) {
+      Base.Name.parse(object.name()).ifPresent(names::add);
+    }
+    return names;
+  }
+
+  // ---- writing
+
+  public NewObject newPoint(long number) throws IOException {
+    return new NewObject(archive, nameOf(number), number);
+  }
+
+  public NewObject newBase(Base.Name name) throws IOException {
+    return new NewObject(archive, nameOf(name), 0);
+  }
+
+  public void deleteUnfinished() throws IOException {
+    archive.store().deleteUnfinished(folder("points"));
+    archive.store().deleteUnfinished(folder("bases"));
+  }
+
+  // ---- reading
+
+  public Optional<Point> newest() throws IOException {
+    NavigableMap<Long, Long> listed = listPoints(FIRST_NAMES);
+    if (listed.isEmpty()) {
+      listed = listPoints(Integer.MAX_VALUE);
+    }
+    try {
+      return listed.isEmpty() ? Optional.empty() : Optional.of(point(listed.lastKey()));
+    } catch (ArchiveException e) {
+      throw new ArchiveException(
+          e.getMessage()
+              + "; it is the newest point, so if the key is right, move it away to use the one before");
+    }
+  }
+
+  public Instant timeOf(long point) throws IOException {
+    return root(point).time;
+  }
+
+  public Point point(long number) throws IOException {
+    return Point.decode(read(root(number).head));
+  }
+
+  private Root root(long point) throws IOException {
+    String name = nameOf(point);
+    Bytes bytes = fetch(points, name, 0, ROOT_BYTES);
+    int length = (int) Math.min(Blocks.length(bytes), ROOT_BYTES);
+    Decoder<IOException> in = Decoder.of(open(name, 0, bytes.slice(0, length)), IOException::new);
+    if (!bytes.slice(length, ROOT_BYTES - length).equals(Bytes.wrap(new byte[ROOT_BYTES - length]))) {
+      throw archive.failure(name, "was changed");
+    }
+    return new Root(Instant.ofEpochMilli(in.u64()), Extent.read(in));
+  }
+
+  public Bytes read(Extent block) throws IOException {
+    if (block.isNone()) {
+      return Bytes.EMPTY;
+    }
+    String name = nameOf(block.point());
+    return open(name, block.offset(), fetch(points, name, block.offset(), block.length()));
+  }
+
+  public List<Span> endedSpans(Point point) throws IOException {
+    return Span.decode(read(point.endedSpans()));
+  }
+
+  /// Reads all blocks of a point.
+  public Point check(long number, long length) throws IOException {
+    Extent head = root(number).head;
+    readBlocks(nameOf(number), ROOT_BYTES, head.offset(), _ -> {});
+    Point point = Point.decode(read(head));
+    if (length != head.offset() + head.length()) {
+      throw archive.failure(nameOf(number), "has bytes after its end");
+    }
+    return point;
+  }
+
+  public void readBase(Base base, BlockVisitor visitor) throws IOException {
+    readBlocks(nameOf(base.name()), 0, base.length(), visitor);
+  }
+
+  private void readBlocks(String name, long begin, long end, BlockVisitor visitor)
+      throws IOException {
+    Bytes buffered = Bytes.EMPTY;
+    for (long offset = begin; offset < end; ) {
+      long length = buffered.length() < Blocks.HEAD_BYTES ? Blocks.HEAD_BYTES : Blocks.length(buffered);
+      if (length > Math.min(end - offset, Integer.MAX_VALUE)) {
+        throw archive.failure(name, "was changed, or is another object under this name");
+      }
+      if (buffered.length() < length) {
+        int wanted = (int) Math.min(end - offset, Math.max(length, CHUNK_BYTES));
+        buffered = fetch(archive.store(), name, offset, wanted);
+      } else {
+        visitor.visit(open(name, offset, buffered.slice(0, (int) length)));
+        buffered = buffered.slice((int) length, buffered.length() - (int) length);
+        offset += length;
+      }
+    }
+  }
+
+  private Bytes fetch(ObjectReader reader, String name, long offset, int length)
+      throws IOException {
+    try {
+      Bytes bytes = reader.read(name, offset, length);
+      if (bytes.length() < length) {
+        throw archive.failure(name, "is cut short, or is another object under this name");
+      }
+      return bytes;
+    } catch (NoSuchFileException _) {
+      throw archive.failure(name, "is missing");
+    }
+  }
+
+  private Bytes open(String name, long offset, Bytes block) throws IOException {
+    try {
+      return Blocks.open(archive.cipher(), name, offset, block);
+    } catch (ArchiveException e) {
+      throw archive.failure(name, e.getMessage());
+    }
+  }
+}

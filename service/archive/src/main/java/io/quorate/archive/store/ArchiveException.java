@@ -1,0 +1,11 @@
+package io.quorate.archive.store;
+
+import java.io.IOException;
+/// An archive lacks what is wanted, or is damaged. Another attempt does not cure that.
+public final class ArchiveException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  public ArchiveException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.archive.write;
+
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
+import io.quorate.archive.format.Entry;
+import io.quorate.client.EtcdException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.io.IOException;
+import java.time.Instant;
+import io.quorate.api.archive.KeyspacePosition;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+/// Reads the positions of all keyspaces, such that each transaction is in all of them or in none.
+///
+/// A keyspace is *settled* in a round of reads if it has no locks, had none at its read before the
+/// round, and has prepared no transaction since. A transaction in a settled keyspace was therefore
+/// decided before the round. So its other keyspaces had prepared it before the round, and if they
+/// have no locks, they have finished it. A round in which all keyspaces are settled is a cut.
+///
+/// Without transactions, a cut takes one read of each keyspace. Keyspaces with transactions are
+/// first read until they are settled, while their new transactions wait. The read of the round lets
+/// these go on.
+final class Cut {
+  private static final int ROUNDS_MAX = 3;
+  private static final int HOLDING_READS_MAX = 12;
+  private static final Duration HOLDING_READ_LIMIT = Duration.ofSeconds(1);
+
+  /// The time in which prepared transactions may finish, before the next read.
+  private static final Duration FINISH_PAUSE = Duration.ofMillis(10);
+
+  /// @param positions by group, of the keyspaces that have answered
+  /// @param time after the last of them was read
+  /// @param isSettled whether no transaction is in only some of them
+  /// @param isFirstRound whether all reads that settle it were made before [#take]
+  record Result(
+      Map<Long, KeyspacePosition> positions, Instant time, boolean isSettled, boolean isFirstRound) {}
+
+  /// Reads the position of one keyspace.
+  interface Source {
+    KeyspacePosition read(Entry keyspace, boolean holdsTransactions);
+  }
+
+  private record Mark(long number, boolean isLocked) {}
+
+  private record Answer(KeyspacePosition position, Instant time) {}
+
+  /// @param unsettled the groups that have answered, and are not settled
+  private record Round(Map<Long, KeyspacePosition> positions, Instant time, Set<Long> unsettled) {}
+
+  private final Host host;
+  private final Source source;
+  private final Problems problems;
+  private final Duration roundLimit;
+
+  /// Of the last read of each group.
+  private final Map<Long, Mark> marks = new HashMap<>();
+
+  /// The groups that have had transactions during the last cut or before it.
+  private Set<Long> busy = Set.of();
+
+  /// @param roundLimit a keyspace that takes longer to answer is left out
+  Cut(Host host, Source source, Problems problems, Duration roundLimit) {
+    this.host = host;
+    this.source = source;
+    this.problems = problems;
+    this.roundLimit = roundLimit;
+  }
+
+  /// Reads some keyspaces once.
+  Map<Long, KeyspacePosition> positionsOf(List<Entry> keyspaces)
+      throws IOException, InterruptedException {
+    return read(keyspaces, false, roundLimit).positions;
+  }
+
+  Result take(List<Entry> keyspaces) throws IOException, InterruptedException {
+    marks.keySet().retainAll(keyspaces.stream().map(Entry::group).collect(Collectors.toSet()));
+    Map<Long, Mark> before = Map.copyOf(marks);
+    Set<Long> held = new HashSet<>(busy);
+    List<Entry> answering = keyspaces;
+    for (int count = 1; ; count++) {
+      boolean isFirst = count == 1 && held.isEmpty();
+      settle(answering.stream().filter(entry -> held.contains(entry.group())).toList(), before);
+      Round round = read(answering, false, roundLimit);
+      if (count == ROUNDS_MAX || areStuck(round.unsettled, before)) {
+        busy =
+            round.positions.keySet().stream()
+                .filter(group -> before.containsKey(group) && !isUnchanged(group, before))
+                .collect(Collectors.toSet());
+        return new Result(round.positions, round.time, round.unsettled.isEmpty(), isFirst);
+      }
+      answering = answering(answering, round);
+      held.addAll(count == 1 ? round.unsettled : round.positions.keySet());
+    }
+  }
+
+  /// A replica begins to hold transactions after the first read, so that one settles nothing.
+  private void settle(List<Entry> keyspaces, Map<Long, Mark> before)
+      throws IOException, InterruptedException {
+    List<Entry> answering = answering(keyspaces, read(keyspaces, true, HOLDING_READ_LIMIT));
+    for (int count = 1; count < HOLDING_READS_MAX; count++) {
+      Round round = read(answering, true, HOLDING_READ_LIMIT);
+      if (areStuck(round.unsettled, before)) {
+        return;
+      }
+      answering = answering(answering, round);
+      host.environment().sleep(FINISH_PAUSE.toNanos());
+    }
+  }
+
+  /// Whether all these groups have kept their locks since the last cut. Waiting would not help.
+  private boolean areStuck(Set<Long> groups, Map<Long, Mark> before) {
+    return groups.stream()
+        .allMatch(group ->
+            isUnchanged(group, before) && Objects.requireNonNull(marks.get(group)).isLocked);
+  }
+
+  private boolean isUnchanged(long group, Map<Long, Mark> before) {
+    return Objects.equals(marks.get(group), before.get(group));
+  }
+
+  private static List<Entry> answering(List<Entry> keyspaces, Round round) {
+    return keyspaces.stream().filter(entry -> round.positions.containsKey(entry.group())).toList();
+  }
+
+  private Round read(List<Entry> keyspaces, boolean holds, Duration limit)
+      throws IOException, InterruptedException {
+    Map<Long, Answer> answers = new ConcurrentHashMap<>();
+    Instant time = host.now();
+    Host.Work<Entry> ask =
+        keyspace -> {
+          try {
+            answers.put(keyspace.group(), new Answer(source.read(keyspace, holds), host.now()));
+          } catch (EtcdException e) {
+            problems.note(keyspace, e);
+          }
+        };
+    var _ = host.await(host.forEach(keyspaces, keyspaces.size(), ask), limit);
+    Map<Long, KeyspacePosition> positions = new HashMap<>();
+    Set<Long> unsettled = new HashSet<>();
+    for (Map.Entry<Long, Answer> each : Map.copyOf(answers).entrySet()) {
+      KeyspacePosition position = each.getValue().position;
+      Mark mark = new Mark(position.getTransactionMark(), position.getLocked());
+      if (!mark.equals(marks.put(each.getKey(), mark)) || mark.isLocked) {
+        unsettled.add(each.getKey());
+      }
+      positions.put(each.getKey(), position);
+      time = Collections.max(List.of(time, each.getValue().time));
+    }
+    return new Round(positions, time, unsettled);
+  }
+}

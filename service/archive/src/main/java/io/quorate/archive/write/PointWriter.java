@@ -1,0 +1,374 @@
+package io.quorate.archive.write;
+
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.api.archive.ArchivesGrpc;
+import java.util.ArrayList;
+import io.quorate.archive.format.Base;
+import com.google.protobuf.ByteString;
+import io.quorate.bytes.Bytes;
+import io.quorate.archive.format.Chain;
+import io.quorate.archive.store.Cipher;
+import io.quorate.api.archive.ClusterDescription;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
+import io.quorate.archive.format.Entry;
+import io.quorate.client.EtcdException;
+import io.quorate.archive.format.Extent;
+import java.util.HashMap;
+import java.io.IOException;
+import java.time.Instant;
+import io.quorate.api.archive.KeyspacePosition;
+import java.util.List;
+import java.util.Map;
+import io.quorate.archive.format.NewObject;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.quorate.archive.format.Point;
+import io.quorate.api.archive.ReadChangesRequest;
+import io.quorate.api.archive.ReadPositionRequest;
+import java.util.Set;
+import io.quorate.archive.format.Span;
+import io.quorate.archive.format.Stamp;
+import io.quorate.archive.format.Timeline;
+import io.quorate.archive.format.Versions;
+/// Continues one timeline of an archive. Its state is the last stored point, so it goes on from
+/// there after any failure.
+final class PointWriter {
+  private static final int COPYING_THREADS = 8;
+  private static final Duration ROUND_LIMIT_MIN = Duration.ofSeconds(2);
+
+  /// Blocks and chains older than this are written again, so that the retention can delete their
+  /// points, and old keys fall out of use.
+  private static final Duration RENEWAL_AGE_MAX = Duration.ofDays(1);
+
+  /// The failures after which the changes of a keyspace cannot be read.
+  private static final Set<String> LOSSES = Set.of("OUT_OF_RANGE", "DATA_LOSS");
+
+  /// The copy of a keyspace has used up its time.
+  private static final class OverdueException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private final Host host;
+  private final Members members;
+  private final Archiver.Options options;
+  private final long archiver;
+  private final Problems problems;
+  private final Cut cut;
+  private final Bases bases;
+  private final Retention retention;
+  private volatile Timeline timeline;
+  private Optional<Point> last;
+  private List<Span> endedSpans;
+
+  /// Of the settings in the last point; empty if they are not known.
+  private ByteString settingsHash = ByteString.EMPTY;
+
+  /// @param archiver identifies this process
+  PointWriter(
+      Host host,
+      Members members,
+      Archiver.Options options,
+      long archiver,
+      Timeline timeline,
+      Optional<Point> last)
+      throws IOException {
+    this.host = host;
+    this.members = members;
+    this.options = options;
+    this.archiver = archiver;
+    this.timeline = timeline;
+    this.last = last;
+    this.endedSpans = last.isPresent() ? readEndedSpans(last.get()) : List.of();
+    this.problems = new Problems(host.log());
+    this.cut = new Cut(host, this::position, problems, halfInterval());
+    this.bases = new Bases(host, members, problems);
+    this.retention = new Retention(host, options.retention());
+  }
+
+  private List<Span> readEndedSpans(Point point) throws IOException {
+    try {
+      return timeline.endedSpans(point);
+    } catch (ArchiveException e) {
+      host.log().accept(e.getMessage() + "; the times before the last gaps are given up");
+      return List.of();
+    }
+  }
+
+  Timeline timeline() {
+    return timeline;
+  }
+
+  Optional<Point> last() {
+    return last;
+  }
+
+  List<Span> endedSpans() {
+    return endedSpans;
+  }
+
+  void useCipher(Cipher cipher) {
+    timeline = timeline.withCipher(cipher);
+  }
+
+  /// Goes on after a point whose creation has seemed to fail.
+  void resume(Point stored) throws IOException {
+    if (!last.equals(Optional.of(stored))) {
+      endedSpans = readEndedSpans(stored);
+      settingsHash = ByteString.EMPTY;
+      note(stored);
+    }
+  }
+
+  void close() {
+    bases.close();
+  }
+
+  private Duration halfInterval() {
+    return Collections.max(List.of(ROUND_LIMIT_MIN, options.interval().dividedBy(2)));
+  }
+
+  private long nextNumber() {
+    return last.map(Point::number).orElse(0L) + 1;
+  }
+
+  /// Makes and stores the next point.
+  ///
+  /// @return false if another archiver has stored it
+  boolean write(ClusterDescription cluster) throws IOException, InterruptedException {
+    List<Entry> keyspaces = withChains(follow(last.map(Point::entries).orElse(List.of()), cluster));
+    var _ = host.await(bases.begin(timeline, nextNumber(), keyspaces, this::needsBase), halfInterval());
+    Cut.Result positions = cut.take(keyspaces);
+    // A transaction may have reached a keyspace that was created during the cut.
+    ClusterDescription after = positions.isFirstRound() ? cluster : members.describe();
+    if (after.getTimeline() != timeline.id()) {
+      throw new IOException("the cluster has begun another timeline");
+    }
+    try (NewObject object = timeline.newPoint(nextNumber())) {
+      return store(object, after, copy(object, follow(keyspaces, after), positions), positions);
+    }
+  }
+
+  /// The keyspaces of the cluster, with what is known of them.
+  private List<Entry> follow(List<Entry> known, ClusterDescription cluster) {
+    Map<Long, Entry> byGroup = new HashMap<>();
+    known.forEach(entry -> byGroup.put(entry.group(), entry));
+    return cluster.getKeyspacesList().stream()
+        .map(listed ->
+            byGroup.getOrDefault(
+                listed.getGroup(), Entry.of(listed.getName(), listed.getGroup(), host.now())))
+        .map(entry -> isOld(entry.leases().block()) ? entry.withoutLeases() : entry)
+        .toList();
+  }
+
+  /// A chain begins before its first base is read, so that no change after the base is missed.
+  private List<Entry> withChains(List<Entry> keyspaces) throws IOException, InterruptedException {
+    Map<Long, KeyspacePosition> positions =
+        cut.positionsOf(keyspaces.stream().filter(entry -> entry.chain().isEmpty()).toList());
+    return keyspaces.stream()
+        .map(entry ->
+            Optional.ofNullable(positions.get(entry.group()))
+                .map(position -> entry.withChain(Chain.after(position.getRevision())))
+                .orElse(entry))
+        .toList();
+  }
+
+  private KeyspacePosition position(Entry keyspace, boolean holdsTransactions) {
+    ReadPositionRequest.Builder request =
+        ReadPositionRequest.newBuilder()
+            .setTimeline(timeline.id())
+            .setGroup(keyspace.group())
+            .setArchive(timeline.archive().store().location())
+            .setArchivedRevision(keyspace.chain().map(Chain::revision).orElse(0L))
+            .setKeepMillis((int) Point.ageMax(options.interval()).toMillis())
+            .setHoldTransactions(holdsTransactions);
+    if (!keyspace.leases().equals(Entry.Leases.UNKNOWN)) {
+      request.setKnownLeaseVersion(keyspace.leases().version());
+    }
+    return members.position(keyspace, request.build());
+  }
+
+  private boolean needsBase(Chain chain, Base base) {
+    return Bases.isOutgrown(chain, base)
+        || (chain.neededLinks() > 0 && isOld(base.name().point()))
+        || base.keyId() != timeline.archive().cipher().keyId()
+        || retention.isBroken(base);
+  }
+
+  private boolean isOld(Extent block) {
+    return !block.isNone() && (isOld(block.point()) || block.point() < retention.damagedBefore());
+  }
+
+  private boolean isOld(long point) {
+    Duration age = Collections.min(List.of(RENEWAL_AGE_MAX, options.retention()));
+    return nextNumber() - point > age.dividedBy(options.interval());
+  }
+
+  // ---- changes
+
+  /// Copies the changes up to the cut. A keyspace that takes longer than an interval continues in
+  /// the next point.
+  private List<Entry> copy(NewObject object, List<Entry> keyspaces, Cut.Result cut)
+      throws IOException, InterruptedException {
+    long deadline = host.environment().nanoTime() + options.interval().toNanos();
+    Map<Long, Chain> chains = new ConcurrentHashMap<>();
+    host.await(
+        host.forEach(
+            keyspaces,
+            COPYING_THREADS,
+            keyspace -> {
+              KeyspacePosition position = cut.positions().get(keyspace.group());
+              if (position != null && keyspace.chain().isPresent()) {
+                Chain chain = copy(object, keyspace, position.getRevision(), deadline);
+                chains.put(keyspace.group(), bases.offerTo(chain, keyspace));
+              }
+            }));
+    return keyspaces.stream()
+        .map(entry -> Optional.ofNullable(chains.get(entry.group())).map(entry::withChain).orElse(entry))
+        .toList();
+  }
+
+  private Chain copy(NewObject object, Entry keyspace, long revision, long deadline)
+      throws IOException {
+    Chain chain = keyspace.chain().orElseThrow();
+    if (revision <= chain.revision()) {
+      return revision == chain.revision() ? chain : restart(keyspace, revision, "it has gone back");
+    }
+    ReadChangesRequest request =
+        ReadChangesRequest.newBuilder()
+            .setTimeline(timeline.id())
+            .setGroup(keyspace.group())
+            .setArchive(timeline.archive().store().location())
+            .setAfterRevision(chain.revision())
+            .setLastRevision(revision)
+            .build();
+    ChainWriter links = new ChainWriter(object, chain);
+    try {
+      var _ =
+          members.stream(
+              keyspace,
+              ArchivesGrpc.getReadChangesMethod(),
+              request,
+              page -> {
+                links.add(page);
+                if (host.environment().nanoTime() - deadline > 0 && !links.complete().equals(chain)) {
+                  throw new OverdueException();
+                }
+              });
+      links.finish(revision);
+    } catch (OverdueException _) {
+      problems.note(keyspace, "its changes take longer than an interval to copy");
+    } catch (Members.RestartedException e) {
+      problems.note(keyspace, e);
+    } catch (EtcdException e) {
+      if (LOSSES.contains(e.failure().code())) {
+        return restart(keyspace, revision, e.failure().message());
+      }
+      problems.note(keyspace, e);
+    }
+    return links.complete();
+  }
+
+  private Chain restart(Entry keyspace, long revision, String reason) {
+    problems.note(keyspace, reason.replace("quorate: ", "") + "; it gets a new base");
+    return Chain.after(revision);
+  }
+
+  // ---- the point
+
+  private boolean store(
+      NewObject object, ClusterDescription cluster, List<Entry> keyspaces, Cut.Result cut)
+      throws IOException {
+    Instant earliest = last.map(point -> point.time().plusMillis(1)).orElse(Instant.EPOCH);
+    Stamp stamp = new Stamp(nextNumber(), Collections.max(List.of(earliest, cut.time())));
+    SpanList spans = new SpanList(endedSpans, stamp, Point.ageMax(options.interval()));
+    endSpansOfDropped(keyspaces, spans);
+    List<Entry> entries = new ArrayList<>();
+    for (Entry keyspace : keyspaces) {
+      entries.add(complete(object, keyspace, cut.positions().get(keyspace.group()), spans));
+    }
+    Optional<Span> whole = last.flatMap(Point::whole);
+    if (cut.isSettled() && entries.stream().allMatch(entry -> entry.isIn(stamp.point()))) {
+      whole = Optional.of(spans.extend(whole, Span.ALL, 0, 0));
+    }
+    Stamp oldest = Stamp.later(last.map(Point::oldest).orElse(stamp), retention.oldest());
+    List<Span> ended = spans.endedSince(oldest);
+    Point point =
+        new Point(
+            stamp,
+            oldest,
+            new Point.Source(archiver, options.interval(), cluster.getClusterId(), cluster.getReports()),
+            settingsBlock(object, cluster),
+            spansBlock(object, ended),
+            whole,
+            entries);
+    if (!object.store(point)) {
+      return false;
+    }
+    endedSpans = ended;
+    settingsHash = cluster.getSettingsHash();
+    note(point);
+    return true;
+  }
+
+  private void endSpansOfDropped(List<Entry> keyspaces, SpanList spans) {
+    Set<Long> groups = keyspaces.stream().map(Entry::group).collect(Collectors.toSet());
+    last.stream()
+        .flatMap(point -> point.entries().stream())
+        .filter(entry -> !groups.contains(entry.group()))
+        .forEach(dropped -> dropped.span().ifPresent(spans::end));
+  }
+
+  /// Adds the keyspace to the point, if its chain has a base and has reached the cut.
+  private static Entry complete(
+      NewObject object, Entry entry, @Nullable KeyspacePosition position, SpanList spans)
+      throws IOException {
+    if (position == null
+        || entry.base().isEmpty()
+        || entry.chain().orElseThrow().revision() != position.getRevision()) {
+      return entry;
+    }
+    Entry.Leases leases = entry.leases();
+    if (leases.version() != position.getLeaseVersion()) {
+      Bytes granted = Versions.encodeLeases(position.getLeasesList());
+      leases =
+          new Entry.Leases(
+              position.getLeaseVersion(), granted.isEmpty() ? Extent.NONE : object.append(granted));
+    }
+    Span span = spans.extend(entry.span(), entry.name(), entry.group(), position.getRevision());
+    return new Entry(
+        entry.name(),
+        entry.group(),
+        entry.listedAt(),
+        entry.chain(),
+        leases,
+        position.getEpoch(),
+        Optional.of(span));
+  }
+
+  private Extent settingsBlock(NewObject object, ClusterDescription cluster) throws IOException {
+    Optional<Extent> stored = last.map(Point::settings).filter(block -> !isOld(block));
+    return stored.isPresent() && settingsHash.equals(cluster.getSettingsHash())
+        ? stored.get()
+        : object.append(Bytes.wrap(members.settings().toByteArray()));
+  }
+
+  private Extent spansBlock(NewObject object, List<Span> ended) throws IOException {
+    if (ended.isEmpty()) {
+      return Extent.NONE;
+    }
+    Optional<Extent> stored = last.map(Point::endedSpans).filter(block -> !isOld(block));
+    return stored.isPresent() && ended.equals(endedSpans)
+        ? stored.get()
+        : object.append(Span.encode(ended));
+  }
+
+  private void note(Point stored) {
+    last = Optional.of(stored);
+    bases.settle(stored);
+    problems.resolve(stored);
+    retention.follow(timeline, stored);
+  }
+}

@@ -1,0 +1,40 @@
+package io.quorate.archive.write;
+
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import io.quorate.archive.format.Entry;
+import java.util.HashSet;
+import io.quorate.archive.format.Point;
+import java.util.Set;
+/// Logs when the trouble of a keyspace begins and ends, and not at each point. Thread-safe.
+final class Problems {
+  private final Consumer<String> log;
+  private final Set<String> troubled = ConcurrentHashMap.newKeySet();
+
+  Problems(Consumer<String> log) {
+    this.log = log;
+  }
+
+  void note(Entry keyspace, Exception cause) {
+    note(keyspace, String.valueOf(cause.getMessage()));
+  }
+
+  void note(Entry keyspace, String reason) {
+    if (troubled.add(keyspace.name())) {
+      log.accept("cannot archive keyspace %s: %s".formatted(keyspace.name(), reason));
+    }
+  }
+
+  /// Called for each stored point.
+  void resolve(Point point) {
+    Set<String> missing = new HashSet<>();
+    for (Entry entry : point.entries()) {
+      if (!entry.isIn(point.number())) {
+        missing.add(entry.name());
+      } else if (troubled.remove(entry.name())) {
+        log.accept("keyspace %s is in point %d".formatted(entry.name(), point.number()));
+      }
+    }
+    troubled.retainAll(missing);
+  }
+}

@@ -1,0 +1,82 @@
+package io.quorate.archive.write;
+
+import io.quorate.api.archive.ArchiveCoverage;
+import io.quorate.api.archive.ArchiveStatus;
+import java.time.Duration;
+import io.quorate.archive.format.Entry;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import java.util.stream.Stream;
+/// Tells the cluster of each stored point, for its findings, metrics and console.
+final class Reporter {
+  /// Keeps a report well below the limit of the servers.
+  private static final int SPANS_MAX = 4000;
+
+  private final Host host;
+  private final Members members;
+  private final String location;
+
+  /// The coverage that the cluster is known to have.
+  private Optional<ArchiveCoverage> reported = Optional.empty();
+
+  Reporter(Host host, Members members, String location) {
+    this.host = host;
+    this.members = members;
+    this.location = location;
+  }
+
+  void report(Point point, List<Span> ended) {
+    Duration ageMax = Point.ageMax(point.source().interval());
+    Instant recent = point.time().minus(ageMax);
+    ArchiveCoverage coverage = coverage(point, ended, recent);
+    ArchiveStatus.Builder status =
+        ArchiveStatus.newBuilder()
+            .setLocation(location)
+            .setAgeMillis(Math.max(0, Duration.between(point.time(), host.now()).toMillis()))
+            .setAgeMaxMillis(ageMax.toMillis())
+            .addAllBehind(behind(point, recent));
+    if (!reported.equals(Optional.of(coverage))) {
+      status.setCoverage(coverage);
+    }
+    reported = Optional.empty();
+    if (!members.report(status.build()).getNeedsCoverage()) {
+      reported = Optional.of(coverage);
+    }
+  }
+
+  private static List<String> behind(Point point, Instant recent) {
+    List<String> names =
+        point.entries().stream()
+            .filter(entry -> endOf(entry.span(), entry.listedAt()).isBefore(recent))
+            .map(Entry::name)
+            .toList();
+    boolean lacksWhole = endOf(point.whole(), point.oldest().time()).isBefore(recent);
+    return names.isEmpty() && lacksWhole ? List.of(Span.ALL) : names;
+  }
+
+  private static Instant endOf(Optional<Span> span, Instant otherwise) {
+    return span.map(latest -> latest.last().time()).orElse(otherwise);
+  }
+
+  /// A span that may go on has no end, so most points leave the coverage as it is.
+  private static ArchiveCoverage coverage(Point point, List<Span> ended, Instant recent) {
+    Stream<ArchiveCoverage.Span> latest =
+        point.latestSpans().map(span -> message(span, point, span.last().time().isBefore(recent)));
+    Stream<ArchiveCoverage.Span> earlier =
+        ended.reversed().stream().map(span -> message(span, point, true));
+    return ArchiveCoverage.newBuilder()
+        .addAllSpans(Stream.concat(latest, earlier).limit(SPANS_MAX).toList())
+        .build();
+  }
+
+  private static ArchiveCoverage.Span message(Span span, Point point, boolean hasEnded) {
+    return ArchiveCoverage.Span.newBuilder()
+        .setKeyspace(span.keyspace())
+        .setFromMillis(span.from(point.oldest()).first().time().toEpochMilli())
+        .setToMillis(hasEnded ? span.last().time().toEpochMilli() : 0)
+        .build();
+  }
+}

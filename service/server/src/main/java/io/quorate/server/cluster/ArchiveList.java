@@ -1,0 +1,102 @@
+package io.quorate.server.cluster;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import io.quorate.bytes.Encoder;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The last report of each archiver. It is replicated, so that every member notices an archiver
+/// that has stopped, also after a restart. Immutable.
+///
+/// @param reports how many the cluster has got. An archive notes the number, and so recognizes a
+///   copy of the cluster that has the same timeline
+public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
+  public static final ArchiveList EMPTY = new ArchiveList(new TreeMap<>(), 0);
+
+  /// The report of a further archive has no effect.
+  public static final int ARCHIVES_MAX = 8;
+
+  /// Stands for all keyspaces together.
+  public static final String ALL_KEYSPACES = "*";
+
+  /// @param pointTime that of the last stored point, by the clock of a member
+  /// @param ageMax from this age of the point on, the archive is behind
+  /// @param behind the keyspaces that are missing in the recent points
+  /// @param coverage an `ArchiveCoverage`, which only clients read
+  public record Entry(
+      String location, Instant pointTime, Duration ageMax, List<String> behind, Bytes coverage) {
+    public Entry {
+      behind = List.copyOf(behind);
+    }
+
+    public Duration ageAt(Instant now) {
+      return now.isAfter(pointTime) ? Duration.between(pointTime, now) : Duration.ZERO;
+    }
+
+    Encoder writeTo(Encoder out) {
+      out.text(location).u64(pointTime.toEpochMilli()).u64(ageMax.toMillis()).u32(behind.size());
+      behind.forEach(out::text);
+      return out.bytes(coverage);
+    }
+
+    static Entry read(Decoder<IOException> in) throws IOException {
+      String location = in.text();
+      Instant pointTime = Instant.ofEpochMilli(in.u64());
+      Duration ageMax = Duration.ofMillis(in.u64());
+      List<String> behind = new ArrayList<>();
+      for (int count = in.u32(); count > 0; count--) {
+        behind.add(in.text());
+      }
+      return new Entry(location, pointTime, ageMax, behind, Bytes.wrap(in.bytes().toArray()));
+    }
+  }
+
+  public ArchiveList {
+    byLocation = Collections.unmodifiableSortedMap(new TreeMap<>(byLocation));
+  }
+
+  public List<Entry> entries() {
+    return List.copyOf(byLocation.values());
+  }
+
+  ArchiveList after(ArchiveCommand command) {
+    SortedMap<String, Entry> next = new TreeMap<>(byLocation);
+    return switch (command) {
+      case ArchiveCommand.Forget(var location) -> {
+        next.remove(location);
+        yield new ArchiveList(next, reports);
+      }
+      case ArchiveCommand.Report(var archive) -> {
+        next.merge(archive.location, archive, ArchiveList::replace);
+        yield next.size() > ARCHIVES_MAX ? this : new ArchiveList(next, reports + 1);
+      }
+    };
+  }
+
+  private static Entry replace(Entry former, Entry next) {
+    Bytes coverage = next.coverage.isEmpty() ? former.coverage : next.coverage;
+    return new Entry(next.location, next.pointTime, next.ageMax, next.behind, coverage);
+  }
+
+  void writeTo(Encoder out) {
+    out.u64(reports).u32(byLocation.size());
+    byLocation.values().forEach(archive -> archive.writeTo(out));
+  }
+
+  static ArchiveList read(Decoder<IOException> in) throws IOException {
+    long reports = in.u64();
+    SortedMap<String, Entry> byLocation = new TreeMap<>();
+    for (int count = in.u32(); count > 0; count--) {
+      Entry archive = Entry.read(in);
+      byLocation.put(archive.location, archive);
+    }
+    return new ArchiveList(byLocation, reports);
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.cli.archive;
+
+import java.time.Duration;
+import java.util.function.LongConsumer;
+import java.io.PrintWriter;
+import io.quorate.cli.StatusLine;
+/// Shows how many bytes a long step has handled. A short step shows nothing. Thread-safe.
+public final class ByteProgress implements LongConsumer, AutoCloseable {
+  private static final Duration ON_TERMINAL = Duration.ofMillis(500);
+  private static final Duration IN_LOGS = Duration.ofSeconds(5);
+
+  private final StatusLine line;
+  private final String step;
+  private long bytes;
+  private long shownAt = System.nanoTime();
+
+  /// @param step such as `read from the archive`
+  public ByteProgress(PrintWriter terminal, String step) {
+    this.line = new StatusLine(terminal);
+    this.step = step;
+  }
+
+  @Override
+  public synchronized void accept(long added) {
+    bytes += added;
+    if (System.nanoTime() - shownAt >= (line.isTerminal() ? ON_TERMINAL : IN_LOGS).toNanos()) {
+      shownAt = System.nanoTime();
+      line.show("%,.1f MB %s".formatted(bytes / 1e6, step));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    line.clear();
+  }
+}
