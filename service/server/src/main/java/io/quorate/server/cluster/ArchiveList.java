@@ -43,7 +43,7 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
     Encoder writeTo(Encoder out) {
       out.text(location).u64(pointTime.toEpochMilli()).u64(ageMax.toMillis()).u32(behind.size());
       behind.forEach(out::text);
-      return out.bytes(coverage);
+      return out.u32(coverage.length()).raw(coverage);
     }
 
     static Entry read(Decoder<IOException> in) throws IOException {
@@ -54,7 +54,7 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
       for (int count = in.u32(); count > 0; count--) {
         behind.add(in.text());
       }
-      return new Entry(location, pointTime, ageMax, behind, Bytes.wrap(in.bytes().toArray()));
+      return new Entry(location, pointTime, ageMax, behind, Bytes.wrap(in.raw(in.u32()).toArray()));
     }
   }
 

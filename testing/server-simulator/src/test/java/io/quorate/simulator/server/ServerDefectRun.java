@@ -36,6 +36,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String FOUNDING = "founding";
 
+  /// The same for [RandomArchives].
+  private static final String ARCHIVES = "archives";
+
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
 
@@ -77,6 +80,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(FOUNDING)) {
       return seed -> brokenRule(() -> RandomJoins.simulateFounding(seed, engine));
+    }
+    if (name.equals(ARCHIVES)) {
+      return seed -> brokenRule(() -> RandomArchives.simulate(seed, engine));
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);

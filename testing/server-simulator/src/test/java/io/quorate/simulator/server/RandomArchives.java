@@ -1,0 +1,368 @@
+package io.quorate.simulator.server;
+
+import io.quorate.api.finding.FindingsGrpc;
+import io.quorate.api.finding.ListFindingsRequest;
+import io.quorate.archive.format.Entry;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import io.quorate.archive.store.Cipher;
+import io.quorate.archive.write.Archiver;
+import io.quorate.archive.write.Host;
+/// Archivers copy four servers while members, links, archivers and the store fail, and keyspaces
+/// are compacted, moved, dropped and created again. Random times and revisions are restored
+/// meanwhile. The run outlasts the retention.
+import io.quorate.bytes.Bytes;
+import io.quorate.client.Endpoint;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.KeyspaceOptions;
+import io.quorate.client.Transactions;
+import io.quorate.protocol.EngineName;
+import io.quorate.protocol.NodeId;
+import io.quorate.simulator.event.Link;
+import io.quorate.simulator.world.Machine;
+import io.quorate.simulator.world.Rule;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.World;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+final class RandomArchives {
+  static final long LEASE_SECONDS = 20;
+
+  /// Transactions give a key with this prefix the same value in two keyspaces.
+  static final Bytes SHARED = Bytes.utf8("k-shared-");
+
+  private static final Rule GAPLESS = new Rule("CompactionsMakeNoGap");
+  private static final Rule ALONE = new Rule("OthersAreArchivedWithoutATenant");
+  private static final Rule PRUNED = new Rule("OldPointsAreDeleted");
+  private static final Rule REPORTED = new Rule("AStoppedArchiveIsReported");
+
+  private static final int MEMBERS = 4;
+  private static final Archiver.Options OPTIONS =
+      new Archiver.Options(Duration.ofSeconds(1), Duration.ofMinutes(1));
+  private static final Duration CALM = Duration.ofSeconds(12);
+  private static final Duration SOON = Duration.ofSeconds(40);
+  private static final int FAULTS = 16;
+  private static final List<String> STEADY = List.of("default", "placed", "moving");
+
+  /// Ends an archiver whose process was killed.
+  private static final class Killed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final RandomGenerator random;
+  private final InstantSource clock;
+  private final SimulatedStore store = new SimulatedStore();
+  private final Map<Long, ArchivedTenant> tenantsByGroup = new TreeMap<>();
+  private final Map<String, ArchivedTenant> tenants = new TreeMap<>();
+  private final Queue<Runnable> killsOfArchivers = new ArrayDeque<>();
+  private final Deque<String> log = new ArrayDeque<>();
+  private boolean hasFaults;
+  private boolean hasTransactions = true;
+  private boolean isChangingKeyspace;
+
+  private RandomArchives(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.random = world.newRandom("archives");
+    long zero = world.machine(1).pace().wallClock() - world.time().toNanos();
+    this.clock = () -> Instant.ofEpochMilli((zero + world.time().toNanos()) / 1_000_000);
+  }
+
+  /// Throws if the simulation of a seed breaks a rule.
+  ///
+  /// @return how many restored keyspaces were compared with the model
+  static long simulate(long seed, EngineName engine) {
+    try (SimulatedCluster cluster =
+        new SimulatedCluster(seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false)) {
+      cluster.found();
+      return new RandomArchives(cluster).run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long run() throws IOException {
+    try (RestoreChecks checks = new RestoreChecks(store, tenantsByGroup, random)) {
+      createTenants();
+      runCalmly(checks);
+      loseTenant(checks);
+      hasFaults = true;
+      for (int fault = 0; fault < FAULTS; fault++) {
+        injectFault();
+        advance(Duration.ofMillis(random.nextInt(500, 7000)), checks);
+        checks.restoreEachSpan();
+      }
+      recover(checks);
+      return checks.compared();
+    }
+  }
+
+  /// Transactions are in part only for milliseconds, so each new point is looked at.
+  private void advance(Duration time, RestoreChecks checks) {
+    for (long left = time.toMillis(); left > 0; left -= OPTIONS.interval().toMillis()) {
+      world.advance(Duration.ofMillis(Math.min(left, OPTIONS.interval().toMillis())));
+      checks.restoreNewest();
+    }
+  }
+
+  // ---- clients
+
+  private void createTenants() {
+    add("default", SimulatedServer.DEFAULT_GROUP);
+    Map<String, Integer> replicas =
+        new TreeMap<>(Map.of("placed", 3, "moving", 2, "single", 1, "brief", 3));
+    replicas.forEach((name, count) ->
+        add(
+            name,
+            cluster.await(
+                cluster.begin(cluster.server(1), client -> create(client, name, count)))));
+    world.await(
+        "ModelsBegin",
+        SOON,
+        () -> tenants.values().stream().allMatch(each -> each.seenRevision() > 0));
+    for (int i = 0; i < STEADY.size(); i++) {
+      List<String> pair = List.of(STEADY.get(i), STEADY.get((i + 1) % STEADY.size()));
+      cluster.clientProcess().startThread(() -> transact(pair));
+    }
+  }
+
+  private static long create(EtcdClient client, String name, int replicas) {
+    return client
+        .keyspaceAdmin()
+        .create(name, KeyspaceOptions.NONE.withReplicas(replicas))
+        .keyspace()
+        .group();
+  }
+
+  private void add(String name, long group) {
+    ArchivedTenant tenant = new ArchivedTenant(cluster, name, group, clock);
+    tenants.put(name, tenant);
+    tenantsByGroup.put(group, tenant);
+  }
+
+  /// Transactions come in bursts, so that cuts meet both idle and busy keyspaces.
+  private void transact(List<String> pair) {
+    SimulatedClientProcess process = cluster.clientProcess().via(ClientRoute.DIRECT);
+    Bytes key = Bytes.utf8(SHARED.toUtf8() + pair.getFirst());
+    try (Transactions transactions =
+        process.transactions(cluster.endpoints(), Duration.ofSeconds(4))) {
+      while (hasTransactions) {
+        Bytes value = Bytes.utf8("t" + random.nextInt());
+        var _ =
+            transactions.run(attempt -> {
+              pair.forEach(keyspace -> attempt.put(keyspace, key, value));
+              return true;
+            });
+        process.pauseUpTo(random.nextInt(15) == 0 ? 4000 : 30);
+      }
+    }
+  }
+
+  private void startArchiver(ClientRoute route) {
+    SimulatedClientProcess process = cluster.clientProcess().via(route);
+    SimulatedStore.Connection connection = store.new Connection(process, () -> hasFaults);
+    List<Endpoint> endpoints = new ArrayList<>(cluster.endpoints());
+    Collections.shuffle(endpoints, random);
+    List<EtcdClient> members =
+        endpoints.stream()
+            .map(each -> process.client(List.of(each), Duration.ofSeconds(10)))
+            .toList();
+    Archiver archiver =
+        new Archiver(
+            new Host(process, clock, process::startThread, this::log),
+            members,
+            connection,
+            () -> {
+              if (connection.isClosed()) {
+                throw new Killed();
+              }
+              return Cipher.NONE;
+            },
+            OPTIONS);
+    killsOfArchivers.add(() -> {
+      connection.close();
+      members.forEach(EtcdClient::close);
+    });
+    process.startThread(() -> {
+      try {
+        archiver.run();
+      } catch (Killed _) {
+        // Its other threads end with their next requests.
+      } catch (IOException | InterruptedException | EtcdException e) {
+        if (!connection.isClosed()) {
+          throw new IllegalStateException("an archiver has given up", e);
+        }
+      }
+    });
+  }
+
+  private void log(String sentence) {
+    log.add(world.time() + " " + sentence);
+    if (log.size() > 20) {
+      log.remove();
+    }
+  }
+
+  // ---- phases
+
+  private void runCalmly(RestoreChecks checks) {
+    startArchiver(ClientRoute.DIRECT);
+    Point first = awaitWholePoint(checks);
+    advance(CALM, checks);
+    for (Entry entry : checks.newest().orElseThrow().entries()) {
+      GAPLESS.require(
+          entry.chain().orElseThrow().start()
+              == first.entry(entry.name()).flatMap(Entry::chain).orElseThrow().start(),
+          "keyspace %s has begun another chain: %s",
+          entry.name(),
+          log);
+    }
+  }
+
+  private Point awaitWholePoint(RestoreChecks checks) {
+    Instant begun = clock.instant();
+    for (Duration left = SOON; left.isPositive(); left = left.minus(OPTIONS.interval())) {
+      world.advance(OPTIONS.interval());
+      Optional<Point> newest = checks.newest();
+      if (newest
+          .flatMap(Point::whole)
+          .filter(span -> span.last().time().isAfter(begun))
+          .isPresent()) {
+        return newest.get();
+      }
+    }
+    throw new Rule("ArchiversCatchUp").broken("there is no whole point: " + log);
+  }
+
+  /// The only replica of a keyspace is down for a while.
+  private void loseTenant(RestoreChecks checks) {
+    long group = tenants.get("single").group;
+    Machine holder = cluster.leader(group).life().machine();
+    holder.kill();
+    world.advance(CALM);
+    Instant lost = clock.instant();
+    world.advance(CALM);
+    for (String name : List.of("default", "placed", "brief")) {
+      Span span =
+          checks.newest().flatMap(point -> point.entry(name)).flatMap(Entry::span).orElseThrow();
+      ALONE.require(span.last().time().isAfter(lost), "%s ends with %s: %s", name, span, log);
+    }
+    // In some runs it stays down until its last point has left the retention.
+    world.after(random.nextInt(3) == 0 ? Duration.ofSeconds(70).toNanos() : 0, holder::start);
+  }
+
+  private void injectFault() {
+    Machine machine = world.machine(1 + random.nextInt(MEMBERS));
+    long nanos = random.nextLong(Duration.ofSeconds(6).toNanos());
+    switch (random.nextInt(8)) {
+      case 0 -> {
+        if (cluster.running().size() == MEMBERS) {
+          machine.kill();
+          world.after(nanos, machine::start);
+        }
+      }
+      case 1 -> {
+        Link link = new Link(machine.id(), new NodeId(machine.id().value() % MEMBERS + 1));
+        world.network().cut(link);
+        world.after(nanos, () -> world.network().restore(link));
+      }
+      case 2 -> {
+        store.setDown(true);
+        world.after(nanos, () -> store.setDown(false));
+      }
+      case 3, 4 -> {
+        if (killsOfArchivers.size() > 1 || random.nextBoolean()) {
+          world.after(nanos / 4, killsOfArchivers.remove());
+        }
+        startArchiver(random.nextBoolean() ? ClientRoute.FAULTY : ClientRoute.DIRECT);
+      }
+      case 5 ->
+          change(client ->
+              client
+                  .keyspaceAdmin()
+                  .update("moving", KeyspaceOptions.NONE.withReplicas(2 + random.nextInt(3))));
+      default -> change(this::dropOrCreate);
+    }
+  }
+
+  private void change(Consumer<EtcdClient> change) {
+    if (!isChangingKeyspace) {
+      isChangingKeyspace = true;
+      var _ =
+          cluster
+              .begin(
+                  cluster.running().getFirst(),
+                  client -> {
+                    change.accept(client);
+                    return true;
+                  })
+              .whenComplete((_, _) -> isChangingKeyspace = false);
+    }
+  }
+
+  /// A keyspace whose creation has seemed to fail has no model, and stays empty.
+  private void dropOrCreate(EtcdClient client) {
+    if (client.keyspaces().stream().anyMatch(each -> each.name().equals("brief"))) {
+      Optional.ofNullable(tenants.remove("brief")).ifPresent(ArchivedTenant::close);
+      client.dropKeyspace("brief");
+    } else {
+      add("brief", create(client, "brief", 3));
+    }
+  }
+
+  private void recover(RestoreChecks checks) {
+    hasFaults = false;
+    hasTransactions = false;
+    world.heal();
+    store.setDown(false);
+    tenants.values().forEach(ArchivedTenant::stopWriting);
+    world.await("KeyspacesAreChanged", SOON, () -> !isChangingKeyspace);
+    awaitWholePoint(checks);
+    advance(CALM.multipliedBy(2), checks);
+    checks.restoreEachSpan();
+    checks.verify();
+    Point newest = awaitWholePoint(checks);
+    Duration kept = Duration.between(newest.oldest().time(), newest.time());
+    PRUNED.require(
+        kept.compareTo(OPTIONS.retention()) >= 0 && newest.oldest().point() > 1,
+        "the points from %s to %s are kept",
+        newest.oldest(),
+        newest.stamp());
+    REPORTED.require(!isReported(), "a working archive is reported: %s", log);
+    killsOfArchivers.forEach(Runnable::run);
+    world.advance(Point.ageMax(OPTIONS.interval()).plusSeconds(5));
+    REPORTED.require(isReported(), "no finding says that the archivers have stopped");
+  }
+
+  private boolean isReported() {
+    return cluster
+        .await(
+            cluster.begin(
+                cluster.server(1 + random.nextInt(MEMBERS)),
+                client ->
+                    client.call(
+                        FindingsGrpc.getListMethod(), ListFindingsRequest.getDefaultInstance())))
+        .getFindingsList()
+        .stream()
+        .anyMatch(finding -> finding.getKind().equals("archive_behind"));
+  }
+}

@@ -1,0 +1,236 @@
+package io.quorate.simulator.server;
+
+import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import io.quorate.archive.format.Stamp;
+import io.quorate.archive.read.Catalog;
+import io.quorate.archive.read.Extraction;
+import io.quorate.archive.read.Selection;
+import io.quorate.archive.read.Verification;
+import io.quorate.archive.store.Cipher;
+import io.quorate.backup.EtcdBackup;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.KeyValue;
+import io.quorate.simulator.world.Rule;
+/// Restores from a simulated archive, and compares the backups with the model.
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+final class RestoreChecks implements AutoCloseable {
+  private static final Rule READABLE = new Rule("ListedPointsCanBeRestored");
+  private static final Rule EQUAL = new Rule("RestoresMatchTheHistory");
+  private static final Rule TIMELY = new Rule("PointsKeepTheirTime");
+  private static final Rule WHOLE = new Rule("TransactionsAreWholeAtPoints");
+  private static final Rule LEASED = new Rule("RestoredKeysHaveTheirLeases");
+  private static final Rule VERIFIED = new Rule("ArchivesVerify");
+
+  private interface Check {
+    void run(Catalog catalog) throws IOException;
+  }
+
+  private final Archive archive;
+  private final Map<Long, ArchivedTenant> tenantsByGroup;
+  private final RandomGenerator random;
+  private final Path file;
+  private long compared;
+
+  RestoreChecks(
+      SimulatedStore store, Map<Long, ArchivedTenant> tenantsByGroup, RandomGenerator random)
+      throws IOException {
+    this.archive = new Archive(store, Cipher.NONE);
+    this.tenantsByGroup = tenantsByGroup;
+    this.random = random;
+    this.file = Files.createTempFile("simulated", ".db");
+  }
+
+  /// How many keyspaces were compared with their model.
+  long compared() {
+    return compared;
+  }
+
+  private void check(Check check) {
+    try {
+      check.run(Catalog.of(archive, OptionalLong.empty()));
+    } catch (IOException | IllegalArgumentException e) {
+      throw READABLE.broken(String.valueOf(e.getMessage()));
+    }
+  }
+
+  Optional<Point> newest() {
+    try {
+      return archive.store().list("timelines", 1).isEmpty()
+          ? Optional.empty()
+          : archive.open(archive.timelines().getFirst()).newest();
+    } catch (IOException e) {
+      throw READABLE.broken(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Restores a random time of each span. The beginning is likely, since the retention works there.
+  void restoreEachSpan() {
+    check(catalog -> {
+      for (Span span : catalog.timelines().getFirst().spans()) {
+        long millis = Duration.between(span.first().time(), span.last().time()).toMillis();
+        Instant time =
+            span.first()
+                .time()
+                .plusMillis(random.nextInt(3) == 0 ? 0 : random.nextLong(millis + 1));
+        if (span.keyspace().equals(Span.ALL)) {
+          restoreCluster(catalog.clusterAt(time), time);
+        } else {
+          restoreKeyspace(catalog, catalog.keyspaceAt(span.keyspace(), time), time);
+        }
+      }
+    });
+  }
+
+  /// Restores the newest point, if it is listed as whole.
+  void restoreNewest() {
+    Point newest = newest().orElseThrow();
+    if (newest.whole().filter(span -> span.last().equals(newest.stamp())).isPresent()) {
+      check(catalog -> restoreCluster(catalog.clusterAt(Catalog.LATEST), newest.time()));
+    }
+  }
+
+  void verify() {
+    check(catalog -> {
+      List<String> problems =
+          new Verification(catalog.timelines().getFirst(), _ -> {})
+              .run(file.getParent())
+              .problems();
+      VERIFIED.require(problems.isEmpty(), "%s", problems);
+    });
+  }
+
+  private void restoreCluster(Selection selection, Instant time) throws IOException {
+    new Extraction(selection, _ -> {}).writeCluster(file);
+    Map<Bytes, List<Bytes>> shared = new TreeMap<>();
+    try (EtcdBackup all = EtcdBackup.open(file)) {
+      for (EtcdBackup backup : all.keyspaces()) {
+        Selection.State state =
+            selection.keyspaces().stream()
+                .filter(each -> backup.isOf(each.entry().name()))
+                .findFirst()
+                .orElseThrow();
+        checkTime(selection, state, time);
+        compare(backup, state).values().stream()
+            .filter(each -> each.key().startsWith(RandomArchives.SHARED))
+            .forEach(each ->
+                shared.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each.value()));
+      }
+    }
+    shared.forEach((key, values) ->
+        WHOLE.require(
+            values.size() == 2 && values.getFirst().equals(values.getLast()),
+            "point %d has %s for %s",
+            selection.point().number(),
+            values,
+            key));
+  }
+
+  /// Also restores a revision that the point is the first to have.
+  private void restoreKeyspace(Catalog catalog, Selection selection, Instant time)
+      throws IOException {
+    Selection.State state = selection.keyspaces().getFirst();
+    checkTime(selection, state, time);
+    restore(selection);
+    long lowest = state.entry().base().orElseThrow().revision();
+    long revision = Math.max(lowest, state.revision() - random.nextInt(3));
+    Selection earlier = catalog.keyspaceAtRevision(state.entry().name(), revision);
+    EQUAL.require(
+        earlier.keyspaces().getFirst().revision() == revision, "revision %d was wanted", revision);
+    restore(earlier);
+  }
+
+  private void restore(Selection selection) throws IOException {
+    new Extraction(selection, _ -> {}).writeKeys(file);
+    try (EtcdBackup backup = EtcdBackup.open(file)) {
+      var _ = compare(backup, selection.keyspaces().getFirst());
+    }
+  }
+
+  /// A point has no write that began after its time, and each that was acknowledged before its cut
+  /// can have begun.
+  private void checkTime(Selection selection, Selection.State state, Instant wanted)
+      throws IOException {
+    Stamp stamp = state.stamp();
+    TIMELY.require(!stamp.time().isAfter(wanted), "%s was chosen for %s", stamp, wanted);
+    ArchivedTenant tenant = tenantsByGroup.get(state.entry().group());
+    Instant before =
+        stamp.point() > newest().orElseThrow().oldest().point()
+            ? selection.timeline().timeOf(stamp.point() - 1)
+            : Instant.EPOCH;
+    for (ArchivedTenant.Write write :
+        tenant == null ? List.<ArchivedTenant.Write>of() : tenant.writes()) {
+      TIMELY.require(
+          write.revision() <= state.revision()
+              ? !write.begun().isAfter(stamp.time())
+              : !write.acknowledged().isBefore(before),
+          "%s has revision %d of %s, but there was %s",
+          stamp,
+          state.revision(),
+          state.entry().name(),
+          write);
+    }
+  }
+
+  private SortedMap<Bytes, KeyValue> compare(EtcdBackup backup, Selection.State state)
+      throws IOException {
+    SortedMap<Bytes, KeyValue> keys = new TreeMap<>();
+    backup.changes((kv, _) -> {
+      if (kv.isDeletion()) {
+        keys.remove(kv.key());
+      } else {
+        keys.put(
+            kv.key(),
+            new KeyValue(
+                kv.key(),
+                kv.value(),
+                kv.createRevision(),
+                kv.modRevision(),
+                kv.version(),
+                kv.lease()));
+      }
+    });
+    Map<Long, Long> seconds = new HashMap<>();
+    backup.leases().forEach(lease -> seconds.put(lease.id(), lease.ttl()));
+    for (KeyValue key : keys.values()) {
+      Long ttl = seconds.get(key.lease());
+      LEASED.require(
+          key.lease() == 0
+              || (ttl != null && (state.isBetweenPoints() || ttl == RandomArchives.LEASE_SECONDS)),
+          "%s has a lease of %s seconds",
+          key.key(),
+          ttl);
+    }
+    ArchivedTenant tenant = tenantsByGroup.get(state.entry().group());
+    if (tenant != null && tenant.seenRevision() >= state.revision()) {
+      compared++;
+      EQUAL.require(
+          backup.revision() == state.revision() && keys.equals(tenant.keysAt(state.revision())),
+          "%s at revision %d has %s",
+          tenant.name,
+          state.revision(),
+          keys.values().stream().map(key -> key.key() + "@" + key.modRevision()).toList());
+    }
+    return keys;
+  }
+
+  @Override
+  public void close() throws IOException {
+    Files.deleteIfExists(file);
+  }
+}
