@@ -1,8 +1,8 @@
 package io.quorate.app;
 
-import io.quorate.app.archive.ArchiveCommand;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.app.archive.ArchiveCommand;
 import io.quorate.app.backup.BackupCommand;
 import io.quorate.app.backup.ExportCommand;
 import io.quorate.app.backup.RestoreCommand;

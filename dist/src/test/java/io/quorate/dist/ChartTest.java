@@ -35,6 +35,7 @@ class ChartTest {
       """
       tenants: [{name: blue, user: blue-apiserver, quotaBytes: 5000000000}]
       backup: {enabled: true}
+      archive: {to: "s3://bucket/prod", keySecret: key, credentialsSecret: s3, s3Endpoint: "https://minio"}
       restore: {claim: saved, file: day-1.db}
       networkPolicy: {enabled: true, clients: [], metrics: [{namespaceSelector: {}}]}
       monitoring: {enabled: true, labels: {release: prometheus}}
@@ -151,6 +152,11 @@ class ChartTest {
           resources: {limits: {memory: null}}              | resources.limits.memory is ""
           storage: {size: 10GB}                            | /storage/size
           backup: {schedule: daily}                        | /backup/schedule
+          archive: {to: "s3://b"}                          | archive.to needs either archive.keySecret
+          archive: {to: /archive, encrypted: false}        | archive.claim is empty
+          archive: {to: backups}                           | /archive/to
+          restore: {archive: "s3://b"}                     | restore.archive needs either
+          restore: {at: 15m ago}                           | /restore/at
           restore: {file: a.db}                            | restore.claim and restore.file
           env: {ETCD_FORCE_NEW_CLUSTER: true}              | env.ETCD_FORCE_NEW_CLUSTER would make
           env: {ETCD_NAME: a}                              | env.ETCD_NAME would override

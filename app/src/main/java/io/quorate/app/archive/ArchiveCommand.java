@@ -2,6 +2,7 @@ package io.quorate.app.archive;
 
 import io.quorate.cli.CommandGroup;
 import picocli.CommandLine.Command;
+
 /// `quorate archive`.
 @Command(
     name = ArchiveCommand.NAME,

@@ -1,17 +1,18 @@
 package io.quorate.app.archive;
 
-import io.quorate.cli.archive.ArchiveFlags;
-import java.util.function.BiConsumer;
 import io.quorate.archive.read.Catalog;
 import io.quorate.archive.store.Cipher;
-import java.io.IOException;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.cli.OutputFlags;
-import java.io.PrintWriter;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.archive.ArchiveFlags;
 import io.quorate.cli.archive.TimelineFlag;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+
 /// The base of the commands that read an archive, and need no cluster.
 abstract class ArchiveReading extends Subcommand {
   @Parameters(index = "0", paramLabel = "ARCHIVE", description = ArchiveFlags.LOCATION)

@@ -2,19 +2,20 @@ package io.quorate.app.archive;
 
 import io.quorate.app.backup.BackupReport;
 import io.quorate.app.backup.BackupTarget;
-import io.quorate.cli.archive.ByteProgress;
 import io.quorate.archive.read.Catalog;
-import io.quorate.cli.archive.ChosenPoint;
 import io.quorate.archive.read.Extraction;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.quorate.cli.archive.PointFlags;
 import io.quorate.archive.read.Selection;
+import io.quorate.cli.archive.ByteProgress;
+import io.quorate.cli.archive.ChosenPoint;
+import io.quorate.cli.archive.PointFlags;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 /// `quorate archive extract`.
 @Command(
     name = "extract",
@@ -39,7 +40,10 @@ final class ExtractCommand extends ArchiveReading {
 
   @Mixin private PointFlags point = new PointFlags();
 
-  @Option(names = "--keyspace", paramLabel = "NAME", description = "Only this keyspace, with the users.")
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "Only this keyspace, with the users.")
   private @Nullable String keyspace;
 
   @Option(
@@ -53,7 +57,8 @@ final class ExtractCommand extends ArchiveReading {
   void checkOptions() {
     var _ = point.time();
     if (point.hasRevision() && keyspace == null) {
-      throw usageError("--revision requires --keyspace, because each keyspace has its own revisions");
+      throw usageError(
+          "--revision requires --keyspace, because each keyspace has its own revisions");
     }
     if (new BackupTarget(file).isStream()) {
       throw usageError("%s is not a regular file".formatted(file));

@@ -2,11 +2,12 @@ package io.quorate.app.archive;
 
 import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ForgetArchiveRequest;
-import java.io.IOException;
 import io.quorate.archive.store.Locations;
+import io.quorate.cli.ClusterCommand;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import io.quorate.cli.ClusterCommand;
+
 /// `quorate archive forget`.
 @Command(
     name = "forget",
@@ -27,6 +28,7 @@ final class ForgetCommand extends ClusterCommand {
           var _ = client.call(ArchivesGrpc.getForgetMethod(), request);
           return new Report(request.getLocation());
         },
-        (report, out) -> out.printf("The cluster has forgotten the archive %s.%n", report.forgotten));
+        (report, out) ->
+            out.printf("The cluster has forgotten the archive %s.%n", report.forgotten));
   }
 }

@@ -1,13 +1,14 @@
 package io.quorate.app.archive;
 
 import io.quorate.archive.store.ArchiveLibraries;
-import java.io.IOException;
 import io.quorate.archive.store.KeyFile;
-import java.nio.file.Path;
 import io.quorate.cli.Subcommand;
+import java.io.IOException;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 /// `quorate archive key`.
 @Command(
     name = "key",

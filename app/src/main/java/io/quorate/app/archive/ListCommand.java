@@ -1,25 +1,26 @@
 package io.quorate.app.archive;
 
-import java.util.ArrayList;
-import io.quorate.archive.read.Catalog;
-import java.util.Comparator;
-import io.quorate.archive.read.Coverage;
-import java.time.Duration;
-import io.quorate.cli.DurationText;
 import io.quorate.archive.format.Entry;
-import java.util.HashMap;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import io.quorate.archive.read.Catalog;
+import io.quorate.archive.read.Coverage;
+import io.quorate.cli.DurationText;
+import io.quorate.cli.Table;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.quorate.archive.format.Point;
-import java.io.PrintWriter;
-import io.quorate.archive.format.Span;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import io.quorate.cli.Table;
+
 /// `quorate archive list`.
 @Command(
     name = "list",
@@ -34,17 +35,31 @@ import io.quorate.cli.Table;
 final class ListCommand extends ArchiveReading {
   /// @param gapSeconds since the period before it; null for the first one
   /// @param lastRevision null for the whole cluster
-  record Period(String keyspace, String from, String to, @Nullable Long lastRevision, @Nullable Long gapSeconds) {}
+  record Period(
+      String keyspace,
+      String from,
+      String to,
+      @Nullable Long lastRevision,
+      @Nullable Long gapSeconds) {}
 
   /// @param missing the keyspaces that the last point lacks
   record TimelineReport(
-      String timeline, String cluster, long points, String lastPoint, long ageSeconds, List<Period> periods, List<String> missing) {}
+      String timeline,
+      String cluster,
+      long points,
+      String lastPoint,
+      long ageSeconds,
+      List<Period> periods,
+      List<String> missing) {}
 
   @Option(names = "--keyspace", paramLabel = "NAME", description = "Show only this keyspace.")
   private @Nullable String keyspace;
 
   @Override
   int read(Catalog catalog) throws IOException {
+    if (keyspace != null) {
+      catalog.require(keyspace);
+    }
     List<TimelineReport> reports = new ArrayList<>();
     for (Coverage timeline : catalog.timelines()) {
       reports.add(report(timeline));
@@ -60,7 +75,8 @@ final class ListCommand extends ArchiveReading {
   private TimelineReport report(Coverage coverage) throws IOException {
     List<Period> periods = new ArrayList<>();
     Map<String, Instant> ends = new HashMap<>();
-    for (Span span : coverage.spans().stream().sorted(Comparator.comparing(Span::keyspace)).toList()) {
+    for (Span span :
+        coverage.spans().stream().sorted(Comparator.comparing(Span::keyspace)).toList()) {
       Instant before = ends.put(span.keyspace(), span.last().time());
       if (isShown(span.keyspace())) {
         periods.add(
@@ -90,7 +106,10 @@ final class ListCommand extends ArchiveReading {
   private static void print(TimelineReport report, PrintWriter out) {
     out.printf(
         "Timeline %s of cluster %s has %,d points. The last one is %s old.%n",
-        report.timeline, report.cluster, report.points, DurationText.of(Duration.ofSeconds(report.ageSeconds)));
+        report.timeline,
+        report.cluster,
+        report.points,
+        DurationText.of(Duration.ofSeconds(report.ageSeconds)));
     if (!report.missing.isEmpty()) {
       out.printf("It lacks: %s.%n", String.join(", ", report.missing));
     }

@@ -1,27 +1,28 @@
 package io.quorate.app.archive;
 
-import io.quorate.cli.archive.ArchiveFlags;
+import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.write.Archiver;
-import java.time.temporal.ChronoUnit;
-import java.time.Duration;
+import io.quorate.archive.write.Host;
+import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.DurationText;
+import io.quorate.cli.archive.ArchiveFlags;
 import io.quorate.client.Endpoint;
+import io.quorate.client.Environment;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
-import io.quorate.archive.write.Host;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Matcher;
-import io.quorate.archive.store.ObjectStore;
 import java.util.regex.Pattern;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Mixin;
-import io.quorate.cli.ClusterCommand;
-import io.quorate.client.Environment;
+import picocli.CommandLine.Option;
+
 /// `quorate archive run`.
 @Command(
     name = "run",
@@ -47,7 +48,11 @@ final class RunCommand extends ClusterCommand {
   private static final Duration RETENTION_MAX = Duration.ofDays(36_500);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,6})d");
 
-  @Option(names = "--to", required = true, paramLabel = "ARCHIVE", description = ArchiveFlags.LOCATION)
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "ARCHIVE",
+      description = ArchiveFlags.LOCATION)
   private String location = "";
 
   @Mixin private ArchiveFlags archive = new ArchiveFlags();
@@ -89,7 +94,9 @@ final class RunCommand extends ClusterCommand {
     var _ = archive.cipher();
     List<EtcdClient> members = endpoints.stream().map(each -> connect(List.of(each))).toList();
     try (ObjectStore store = archive.store(location)) {
-      Host host = new Host(Environment.system(), InstantSource.system(), Thread::startVirtualThread, this::log);
+      Host host =
+          new Host(
+              Environment.system(), InstantSource.system(), Thread::startVirtualThread, this::log);
       Archiver archiver = new Archiver(host, members, store, archive::cipher, options);
       // An object is stored completely or not at all, so a signal may end the process at once.
       Thread stop = new Thread(() -> Runtime.getRuntime().halt(DONE));

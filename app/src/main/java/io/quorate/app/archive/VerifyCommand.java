@@ -1,15 +1,16 @@
 package io.quorate.app.archive;
 
-import java.util.ArrayList;
-import io.quorate.cli.archive.ByteProgress;
 import io.quorate.archive.read.Catalog;
 import io.quorate.archive.read.Coverage;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.PrintWriter;
 import io.quorate.archive.read.Verification;
+import io.quorate.cli.archive.ByteProgress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+
 /// `quorate archive verify`.
 @Command(
     name = "verify",
@@ -23,7 +24,10 @@ import picocli.CommandLine.Command;
       "",
       "It cannot tell whether the newest points were deleted, so check the time of the last one."
     },
-    footer = {"", "Exit codes: 0 nothing is damaged; 1 something is, or the archive cannot be read."})
+    footer = {
+      "",
+      "Exit codes: 0 nothing is damaged; 1 something is, or the archive cannot be read."
+    })
 final class VerifyCommand extends ArchiveReading {
   private static final int PROBLEMS_SHOWN = 50;
 
@@ -66,7 +70,9 @@ final class VerifyCommand extends ArchiveReading {
         "Timeline %s up to %s: %s. Points: %,d, bases: %,d, bytes: %,d. Chains replayed: %,d, compared with the next base: %,d.%n",
         report.timeline,
         report.lastPoint,
-        report.problems.isEmpty() ? "intact" : "DAMAGED (problems: %,d)".formatted(report.problems.size()),
+        report.problems.isEmpty()
+            ? "intact"
+            : "DAMAGED (problems: %,d)".formatted(report.problems.size()),
         report.points,
         report.bases,
         report.bytes,

@@ -1,8 +1,8 @@
 package io.quorate.app.console;
 
-import io.quorate.cli.archive.ArchiveRoutes;
 import io.quorate.cli.activity.ActivityRoutes;
 import io.quorate.cli.activity.ClusterActivity;
+import io.quorate.cli.archive.ArchiveRoutes;
 import io.quorate.cli.keys.KeyRoutes;
 import io.quorate.cli.keys.LeaseRoutes;
 import io.quorate.cli.keyspace.KeyspaceRoutes;

@@ -1,15 +1,12 @@
 package io.quorate.client;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +94,8 @@ final class ProgressRead<Q, R> extends ClientCall.Listener<R> {
       CompletableFuture<Void> signal = new CompletableFuture<>();
       arrival = signal;
       Event<R> event = events.poll();
-      if (event != null || !calls.environment().await(signal, end - calls.environment().nanoTime())) {
+      if (event != null
+          || !calls.environment().await(signal, end - calls.environment().nanoTime())) {
         return event;
       }
     }

@@ -1,9 +1,10 @@
 package io.quorate.archivelibraries;
 
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+
 /// Reads a part of a file without moving its position, so that a request can be sent again.
 final class FilePart extends InputStream {
   private final FileChannel file;
@@ -27,7 +28,9 @@ final class FilePart extends InputStream {
     if (position == end) {
       return -1;
     }
-    int count = file.read(ByteBuffer.wrap(target, offset, (int) Math.min(length, end - position)), position);
+    int count =
+        file.read(
+            ByteBuffer.wrap(target, offset, (int) Math.min(length, end - position)), position);
     position += Math.max(0, count);
     return count;
   }

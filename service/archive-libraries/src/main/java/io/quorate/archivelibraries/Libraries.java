@@ -3,17 +3,19 @@ package io.quorate.archivelibraries;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.ArchiveLibraries;
 import io.quorate.archive.store.Cipher;
-import java.io.IOException;
 import io.quorate.archive.store.ObjectStore;
-import java.util.Optional;
+import java.io.IOException;
 import java.net.URI;
+import java.util.Optional;
+
 /// The entry point of this module.
 public final class Libraries implements ArchiveLibraries {
   public Libraries() {}
 
   @Override
   public ObjectStore s3(String bucket, String prefix, Optional<URI> endpoint) throws IOException {
-    // The SDK finds its own parts, such as the client for workload credentials, through this loader.
+    // The SDK finds its own parts, such as the client for workload credentials, through this
+    // loader.
     Thread.currentThread().setContextClassLoader(Libraries.class.getClassLoader());
     return S3Store.open(bucket, prefix, endpoint);
   }

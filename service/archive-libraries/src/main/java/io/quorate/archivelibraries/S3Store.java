@@ -1,18 +1,18 @@
 package io.quorate.archivelibraries;
 
-import java.util.ArrayList;
-import io.quorate.bytes.Bytes;
-import java.time.Duration;
-import java.nio.channels.FileChannel;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.NoSuchFileException;
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreRefusedException;
+import io.quorate.bytes.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import io.quorate.archive.store.StoreRefusedException;
-import java.net.URI;
-import java.io.UncheckedIOException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+
 /// Objects in a bucket of S3, or of a store with its API. The SDK repeats a request after a
 /// temporary failure, also one whose response breaks off.
 final class S3Store implements ObjectStore {
@@ -45,7 +46,8 @@ final class S3Store implements ObjectStore {
   private static final Set<Integer> PERMANENT = Set.of(301, 400, 401, 403, 404, 405, 501);
 
   /// Codes with these statuses that pass.
-  private static final Set<String> TEMPORARY = Set.of("RequestTimeout", "ExpiredToken", "IncompleteBody");
+  private static final Set<String> TEMPORARY =
+      Set.of("RequestTimeout", "ExpiredToken", "IncompleteBody");
 
   private final S3Client client;
   private final String bucket;
@@ -83,7 +85,8 @@ final class S3Store implements ObjectStore {
     } catch (SdkClientException e) {
       throw new StoreRefusedException(
           String.valueOf(e.getMessage()).contains("region")
-              ? "the region of bucket %s is not known; set AWS_REGION, or --s3-endpoint".formatted(bucket)
+              ? "the region of bucket %s is not known; set AWS_REGION, or --s3-endpoint"
+                  .formatted(bucket)
               : "cannot use bucket %s: %s".formatted(bucket, e.getMessage()));
     }
   }
@@ -118,7 +121,8 @@ final class S3Store implements ObjectStore {
 
   private void createInParts(String key, FileChannel content, long length) {
     long partBytes = Math.max(PART_BYTES, Math.ceilDiv(length, PARTS_MAX));
-    String upload = client.createMultipartUpload(create -> create.bucket(bucket).key(key)).uploadId();
+    String upload =
+        client.createMultipartUpload(create -> create.bucket(bucket).key(key)).uploadId();
     try {
       List<CompletedPart> parts = new ArrayList<>();
       for (long offset = 0; offset < length; offset += partBytes) {
@@ -132,7 +136,12 @@ final class S3Store implements ObjectStore {
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
       }
       client.completeMultipartUpload(complete ->
-          complete.bucket(bucket).key(key).uploadId(upload).ifNoneMatch("*").multipartUpload(all -> all.parts(parts)));
+          complete
+              .bucket(bucket)
+              .key(key)
+              .uploadId(upload)
+              .ifNoneMatch("*")
+              .multipartUpload(all -> all.parts(parts)));
     } catch (RuntimeException e) {
       try {
         client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(upload));
@@ -153,12 +162,16 @@ final class S3Store implements ObjectStore {
     String range = "bytes=%d-%d".formatted(offset, offset + length - 1);
     try {
       return Bytes.wrap(
-          client.getObjectAsBytes(get -> get.bucket(bucket).key(keyOf(name)).range(range)).asByteArrayUnsafe());
+          client
+              .getObjectAsBytes(get -> get.bucket(bucket).key(keyOf(name)).range(range))
+              .asByteArrayUnsafe());
     } catch (SdkException | UncheckedIOException e) {
       if (e instanceof S3Exception refusal && refusal.statusCode() == RANGE_NOT_SATISFIABLE) {
         return Bytes.EMPTY;
       }
-      throw codeOf(e).equals("NoSuchKey") ? new NoSuchFileException(name) : failure("read", name, e);
+      throw codeOf(e).equals("NoSuchKey")
+          ? new NoSuchFileException(name)
+          : failure("read", name, e);
     }
   }
 
@@ -167,7 +180,8 @@ final class S3Store implements ObjectStore {
     String start = keyOf(folder) + "/";
     try {
       return client
-          .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(start).maxKeys(Math.min(limit, PAGE_KEYS_MAX)))
+          .listObjectsV2Paginator(
+              list -> list.bucket(bucket).prefix(start).maxKeys(Math.min(limit, PAGE_KEYS_MAX)))
           .contents()
           .stream()
           .limit(limit)
@@ -201,7 +215,11 @@ final class S3Store implements ObjectStore {
     if (cause instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
       String message =
           "%s%s (%s, status %d)"
-              .formatted(action, refusal.awsErrorDetails().errorMessage(), codeOf(cause), refusal.statusCode());
+              .formatted(
+                  action,
+                  refusal.awsErrorDetails().errorMessage(),
+                  codeOf(cause),
+                  refusal.statusCode());
       return PERMANENT.contains(refusal.statusCode()) && !TEMPORARY.contains(codeOf(cause))
           ? new StoreRefusedException(message)
           : new IOException(message, cause);
@@ -209,9 +227,11 @@ final class S3Store implements ObjectStore {
     String reason = String.valueOf(cause.getMessage());
     if (reason.startsWith("Unable to load credentials")) {
       return new StoreRefusedException(
-          action + "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the process a role");
+          action
+              + "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the process a role");
     }
-    return new IOException(action + reason.replaceFirst(" \\(SDK Attempt Count: \\d+\\)", ""), cause);
+    return new IOException(
+        action + reason.replaceFirst(" \\(SDK Attempt Count: \\d+\\)", ""), cause);
   }
 
   @Override

@@ -1,10 +1,5 @@
 package io.quorate.archivelibraries;
 
-import io.quorate.archive.store.ArchiveException;
-import java.nio.ByteBuffer;
-import io.quorate.archive.store.Cipher;
-import java.security.GeneralSecurityException;
-import java.util.stream.IntStream;
 import com.google.crypto.tink.Aead;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.KeysetHandle;
@@ -12,6 +7,12 @@ import com.google.crypto.tink.RegistryConfiguration;
 import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
 import com.google.crypto.tink.aead.AeadConfig;
 import com.google.crypto.tink.aead.PredefinedAeadParameters;
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.archive.store.Cipher;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.stream.IntStream;
+
 /// Encrypts with the primary key of a keyset, and decrypts with any. New keys are for XAES-256-GCM,
 /// because an archive may have more blocks than random nonces of AES-GCM allow.
 final class TinkCipher implements Cipher {
@@ -36,7 +37,9 @@ final class TinkCipher implements Cipher {
 
   static TinkCipher of(String text) throws ArchiveException {
     try {
-      return new TinkCipher(TinkJsonProtoKeysetFormat.parseKeyset(text, RegistryConfiguration.get(), InsecureSecretKeyAccess.get()));
+      return new TinkCipher(
+          TinkJsonProtoKeysetFormat.parseKeyset(
+              text, RegistryConfiguration.get(), InsecureSecretKeyAccess.get()));
     } catch (GeneralSecurityException | RuntimeException _) {
       // The library's message may quote the keys.
       throw new ArchiveException("is not a key file of 'quorate archive key', or is incomplete");
@@ -54,10 +57,12 @@ final class TinkCipher implements Cipher {
   private static String withNewKey(KeysetHandle.Builder keys) {
     try {
       keys.addEntry(
-          KeysetHandle.generateEntryFromParameters(PredefinedAeadParameters.XAES_256_GCM_192_BIT_NONCE)
+          KeysetHandle.generateEntryFromParameters(
+                  PredefinedAeadParameters.XAES_256_GCM_192_BIT_NONCE)
               .withRandomId()
               .makePrimary());
-      return TinkJsonProtoKeysetFormat.serializeKeyset(keys.build(), RegistryConfiguration.get(), InsecureSecretKeyAccess.get());
+      return TinkJsonProtoKeysetFormat.serializeKeyset(
+          keys.build(), RegistryConfiguration.get(), InsecureSecretKeyAccess.get());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a key", e);
     }
@@ -85,7 +90,8 @@ final class TinkCipher implements Cipher {
     if (sealed.length >= KEY_ID_OFFSET + Integer.BYTES) {
       int id = ByteBuffer.wrap(sealed).getInt(KEY_ID_OFFSET);
       if (IntStream.range(0, keys.size()).noneMatch(i -> keys.getAt(i).getId() == id)) {
-        return "is encrypted with key %s, which the key file lacks".formatted(Integer.toUnsignedString(id));
+        return "is encrypted with key %s, which the key file lacks"
+            .formatted(Integer.toUnsignedString(id));
       }
     }
     return "was changed, or is another object under this name";

@@ -1,9 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.server.archive.ArchiveMetrics;
-import io.quorate.server.archive.ReplicaReads;
-import io.quorate.server.archive.ArchiveService;
-import java.time.Instant;
 import io.grpc.Attributes;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.kv.state.KvStore;
@@ -20,6 +16,9 @@ import io.quorate.runtime.event.NodeEvents;
 import io.quorate.server.activity.ActivityService;
 import io.quorate.server.activity.RequestActivity;
 import io.quorate.server.admission.Admission;
+import io.quorate.server.archive.ArchiveMetrics;
+import io.quorate.server.archive.ArchiveService;
+import io.quorate.server.archive.ReplicaReads;
 import io.quorate.server.audit.AuditLog;
 import io.quorate.server.auth.AuthStore;
 import io.quorate.server.auth.Credentials;
@@ -110,6 +109,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;

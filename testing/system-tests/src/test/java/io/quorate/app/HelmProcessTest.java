@@ -50,6 +50,9 @@ class HelmProcessTest {
           .mapToObj(i -> "light-" + i)
           .toList();
 
+  private static final Map<String, String> ARCHIVE =
+      Map.of("to", "/archive/prod", "claim", "archive", "keySecret", "archive-key");
+
   /// The pauses depend on the machine, and are reported. A longer one than this is an outage.
   private static final long PAUSE_MILLIS_MAX = 15_000;
 
@@ -79,7 +82,8 @@ class HelmProcessTest {
 
   @Test
   void the_life_of_a_platform_loses_nothing_and_keeps_tenants_apart() throws Throwable {
-    release.set(Map.of());
+    createArchive();
+    release.set(Map.of("archive", ARCHIVE));
     release.set(
         Map.of(
             "tenants",
@@ -96,6 +100,58 @@ class HelmProcessTest {
     planes.forEach((name, plane) ->
         assertThat(ControlPlane.versions(plane.get("/api/v1/secrets"))).containsOnlyKeys(name));
     assertThat(release.quorate("get --from-key /")).as("the keyspace default").isEmpty();
+    foundFromArchive();
+  }
+
+  private void createArchive() throws IOException {
+    Path key = folder.resolve("archive.key");
+    Quorate.process(Quorate.command(List.of("archive", "key", key.toString()))).runChecked();
+    cluster.kubectl("create", "secret", "generic", "archive-key", "--from-file=" + key);
+    cluster
+        .command("kubectl", "apply", "--filename=-")
+        .input(
+            """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: archive}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """)
+        .runChecked();
+  }
+
+  private String inArchiver(String command) throws IOException {
+    return cluster
+        .command("kubectl", "exec", "deploy/quorate-archiver", "--", "quorate")
+        .arguments(command.split(" "))
+        .arguments("/archive/prod", "--key-file=/etc/quorate/archive/archive.key")
+        .separateErrors()
+        .runChecked();
+  }
+
+  /// The archiver has run throughout. Its claim is on one node, so all founders run there.
+  private void foundFromArchive() throws Exception {
+    release.quorate("put last word --keyspace blue");
+    Instant written = Instant.now().plusSeconds(10);
+    ChartRelease.await(
+        "a restore point",
+        () ->
+            ControlPlane.JSON
+                .readTree(inArchiver("archive list --json --keyspace *"))
+                .findValuesAsString("to")
+                .stream()
+                .anyMatch(end -> Instant.parse(end).isAfter(written)));
+    System.out.print(inArchiver("archive list --keyspace *") + inArchiver("archive verify"));
+    inArchiver("keyspace restore --from blue --at latest look");
+    assertThat(release.quorate("get last --keyspace look")).endsWith("word");
+    while (opened.size() > 1) {
+      opened.pop().close();
+    }
+    cluster.helm("uninstall", "quorate", "--wait");
+
+    ChartRelease copy = new ChartRelease(cluster, "quorate-copy");
+    copy.set(Map.of("archive", ARCHIVE, "restore", Map.of("archive", "/archive/prod")));
+    assertThat(copy.members()).hasSize(3);
+    assertThat(copy.quorate("get last --keyspace blue")).endsWith("word");
   }
 
   @Test

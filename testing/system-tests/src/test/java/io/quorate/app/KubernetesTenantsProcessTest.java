@@ -27,6 +27,7 @@ import io.quorate.testkit.ServerProcess;
 import io.quorate.testsupport.CampaignTest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,10 +39,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /// Several control planes in one cluster, as in `docs/scaling-out.md`. Their settings differ only
 /// in the client certificate. They know only the founders, which forward calls once replicas have
@@ -124,6 +127,55 @@ class KubernetesTenantsProcessTest {
 
     tenants.forEach(this::awaitCompaction);
     assertThat(revisions(root, "/")).as("the keyspace default").isEmpty();
+  }
+
+  @Test
+  void a_tenant_gets_its_deleted_objects_back_and_another_one_notices_nothing() throws Exception {
+    Tenant blue = startTenant("blue");
+    Tenant green = startTenant("green");
+    tenants.add(green);
+    ArchiverProcess archiver =
+        closeLater(
+            new ArchiverProcess(
+                folder.resolve("archiver"),
+                List.of("--endpoints=" + cluster.endpoints(), "--user=root:secret")));
+    blue.clients.close();
+    archiver.awaitPoint();
+    Map<String, Long> objects = ControlPlane.versions(blue.plane.get(ControlPlaneClients.PATH));
+    archiver.awaitPoint();
+    Instant before = archiver.awaitPoint();
+    blue.plane.call("DELETE", ControlPlaneClients.PATH, "");
+    JsonNode emptied = blue.plane.get(ControlPlaneClients.PATH);
+    assertThat(ControlPlane.versions(emptied)).isEmpty();
+    String watch =
+        ControlPlaneClients.PATH + "?watch=1&resourceVersion=" + ControlPlane.version(emptied);
+    archiver.awaitPoint();
+    green.clients.longestPause();
+
+    try (Stream<String> events = blue.plane.follow(watch)) {
+      archiver
+          .asRoot(
+              "keyspace restore blue %s --replace --at %s"
+                  .formatted(ArchiverProcess.ARCHIVE, before))
+          .runChecked();
+      // The watch ends without an event for the objects, and cannot be resumed. So an informer
+      // lists.
+      assertThat(events).noneMatch(event -> event.contains("ADDED"));
+    }
+    LocalCluster.await(
+        "the restored objects",
+        () ->
+            blue.plane
+                .send("GET", ControlPlaneClients.PATH + "?resourceVersion=0", "")
+                .map(answer -> ControlPlane.versions(ControlPlane.JSON.readTree(answer.body())))
+                .filter(listed -> listed.entrySet().containsAll(objects.entrySet())));
+    try (Stream<String> resumed = blue.plane.follow(watch)) {
+      assertThat(resumed.findFirst().orElseThrow()).contains("410");
+    }
+    assertThat(objects).isNotEmpty();
+    blue.plane.call("POST", ControlPlaneClients.PATH, "{\"metadata\":{\"name\":\"afterwards\"}}");
+    assertThat(green.clients.longestPause()).isLessThan(Duration.ofSeconds(3));
+    checkTenants();
   }
 
   private Tenant startTenant(String name) throws Exception {

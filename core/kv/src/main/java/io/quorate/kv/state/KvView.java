@@ -247,7 +247,8 @@ public final class KvView {
     return newest != null && newest.revision() == compactRevision && newest.sub() == change.sub();
   }
 
-  /// Returns the versions in the log, in the order in which they were written. Some may be obsolete.
+  /// Returns the versions in the log, in the order in which they were written. Some may be
+  /// obsolete.
   public Iterator<HistoryEntry> loggedVersions() {
     Iterator<LoggedChange> logged = log.from(0);
     return new Iterator<>() {

@@ -1,15 +1,16 @@
 package io.quorate.archive.format;
 
 import io.quorate.archive.store.ArchiveException;
-import io.quorate.bytes.Bytes;
 import io.quorate.archive.store.Cipher;
+import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.ScratchFile;
+import io.quorate.bytes.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import io.quorate.archive.store.ObjectStore;
 import java.util.regex.Pattern;
-import io.quorate.archive.store.ScratchFile;
+import org.jspecify.annotations.Nullable;
+
 /// A store with its key. An object in the folder `timelines` announces each timeline, and says in
 /// plain text which format it has and whether it is encrypted.
 public record Archive(ObjectStore store, Cipher cipher) {
@@ -33,8 +34,8 @@ public record Archive(ObjectStore store, Cipher cipher) {
             .toList();
     if (ids.isEmpty()) {
       throw new ArchiveException(
-          "%s holds no archive; give the location that 'quorate archive run --to' has"
-              .formatted(store.location()));
+          "%s holds no archive, because its folder %s is missing or empty; give the location that 'quorate archive run --to' has"
+              .formatted(store.location(), TIMELINES));
     }
     return ids;
   }

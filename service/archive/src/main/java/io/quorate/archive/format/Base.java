@@ -3,9 +3,10 @@ package io.quorate.archive.format;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
-import java.util.regex.Matcher;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /// An object with the last version of each key of a keyspace at one revision, in the order in which
 /// they were written.
 ///
@@ -16,8 +17,7 @@ public record Base(Name name, long revision, long length, long scannedBytes, int
   /// @param point the number of the point that was being made when the base was begun
   /// @param nonce a random number
   public record Name(long group, long point, long nonce) {
-    private static final Pattern FORM =
-        Pattern.compile("([0-9a-f]{16})-(\\d{12})-([0-9a-f]{16})");
+    private static final Pattern FORM = Pattern.compile("([0-9a-f]{16})-(\\d{12})-([0-9a-f]{16})");
 
     public static Optional<Name> parse(String text) {
       return Optional.of(FORM.matcher(text))

@@ -1,16 +1,18 @@
 package io.quorate.archive.format;
 
-import java.util.zip.InflaterInputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.archive.store.ArchiveException;
+import io.quorate.archive.store.Cipher;
+import io.quorate.bytes.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import io.quorate.bytes.Bytes;
-import io.quorate.archive.store.Cipher;
-import java.util.zip.Deflater;
 import java.io.IOException;
 import java.io.InputStream;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.ByteBuffer;
+import java.util.zip.Deflater;
+import java.util.zip.InflaterInputStream;
+
 /// An object is a sequence of blocks: a length, then sealed content that is mostly compressed. A
 /// block opens only at its offset in an object of its name, so nothing can be swapped.
 final class Blocks {
@@ -62,13 +64,13 @@ final class Blocks {
     }
     byte[] compressed =
         cipher.open(
-            block.slice(HEAD_BYTES, block.length() - HEAD_BYTES).toArray(), context(object, offset));
+            block.slice(HEAD_BYTES, block.length() - HEAD_BYTES).toArray(),
+            context(object, offset));
     if (compressed[0] == PLAIN) {
       return Bytes.wrap(compressed, 1, compressed.length - 1);
     }
     try (InputStream in =
-        new InflaterInputStream(
-            new ByteArrayInputStream(compressed, 1, compressed.length - 1))) {
+        new InflaterInputStream(new ByteArrayInputStream(compressed, 1, compressed.length - 1))) {
       return Bytes.wrap(in.readAllBytes());
     }
   }

@@ -4,8 +4,9 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
-import java.util.stream.LongStream;
 import java.util.Optional;
+import java.util.stream.LongStream;
+
 /// The changes of one keyspace without a gap, as [Link]s in the objects of points, and the base to
 /// which they apply. The base may be later than the first needed link, and never earlier.
 ///
@@ -74,7 +75,8 @@ public record Chain(
 
   /// @param begunAt the size of this chain before the base was read
   public Chain withBase(Base next, Size begunAt) {
-    return new Chain(start, revision, size, last, anchor, Optional.of(next), begunAt, next.name().point());
+    return new Chain(
+        start, revision, size, last, anchor, Optional.of(next), begunAt, next.name().point());
   }
 
   /// The points that may have needed links.

@@ -5,6 +5,7 @@ import io.quorate.bytes.Encoder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+
 /// What a [Point] says of one keyspace.
 ///
 /// @param listedAt the time at which the archiver first saw this group

@@ -3,6 +3,7 @@ package io.quorate.archive.format;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
+
 /// The place of a block in the object of a point.
 public record Extent(long point, long offset, int length) {
   /// Stands for empty content.

@@ -4,8 +4,9 @@ import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
-/// A block with changes of one keyspace. It names the link before it, so a reader finds all
-/// without the blocks of other keyspaces.
+
+/// A block with changes of one keyspace. It names the link before it, so a reader finds all without
+/// the blocks of other keyspaces.
 ///
 /// @param number from 1
 /// @param anchor the last earlier link whose number is a multiple of [#RUN]. A reader follows the

@@ -1,10 +1,11 @@
 package io.quorate.archive.format;
 
-import io.quorate.bytes.Bytes;
-import java.io.Closeable;
-import io.quorate.bytes.Encoder;
-import java.io.IOException;
 import io.quorate.archive.store.ScratchFile;
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Encoder;
+import java.io.Closeable;
+import java.io.IOException;
+
 /// An object that is being written. It reaches the store only when it is complete. Thread-safe.
 public final class NewObject implements Closeable {
   private final Archive archive;

@@ -1,16 +1,17 @@
 package io.quorate.archive.format;
 
-import java.util.ArrayList;
 import io.quorate.bytes.Bytes;
-import java.util.Collections;
 import io.quorate.bytes.Decoder;
-import java.time.Duration;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /// A restore point: the last block of its object. It has all that an archiver needs to go on.
 ///
 /// @param oldest the first point that the retention keeps for restores
@@ -32,8 +33,11 @@ public record Point(
   /// Who has made a point, and from what.
   ///
   /// @param archiver a random number for each process
-  /// @param reports how many reports of archivers the cluster had got
-  public record Source(long archiver, Duration interval, long cluster, long reports) {}
+  /// @param archive a random number that all points of the timeline in this store have
+  /// @param reported the last point that the cluster knew of
+  /// @param keyId of the key with which the point is encrypted
+  public record Source(
+      long archiver, Duration interval, long cluster, long archive, long reported, int keyId) {}
 
   public Point {
     entries = List.copyOf(entries);
@@ -65,7 +69,7 @@ public record Point(
     Encoder out = new Encoder().varint(number()).u64(time().toEpochMilli());
     oldest.writeTo(stamp, out);
     out.u64(source.archiver).varint(source.interval.toMillis());
-    out.u64(source.cluster).varint(source.reports);
+    out.u64(source.cluster).u64(source.archive).varint(source.reported).u32(source.keyId);
     endedSpans.writeTo(settings.writeTo(out)).flag(whole.isPresent());
     whole.ifPresent(span -> span.writeTo(stamp, out));
     entries.forEach(entry -> entry.writeTo(stamp, out));
@@ -76,7 +80,9 @@ public record Point(
     Decoder<IOException> in = Decoder.of(block, IOException::new);
     Stamp stamp = new Stamp(in.varint(), Instant.ofEpochMilli(in.u64()));
     Stamp oldest = Stamp.read(stamp, in);
-    Source source = new Source(in.u64(), Duration.ofMillis(in.varint()), in.u64(), in.varint());
+    Source source =
+        new Source(
+            in.u64(), Duration.ofMillis(in.varint()), in.u64(), in.u64(), in.varint(), in.u32());
     Extent settings = Extent.read(in);
     Extent endedSpans = Extent.read(in);
     Optional<Span> whole = in.flag() ? Optional.of(Span.read(stamp, in)) : Optional.empty();

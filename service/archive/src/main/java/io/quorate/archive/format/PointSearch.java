@@ -2,6 +2,7 @@ package io.quorate.archive.format;
 
 import io.quorate.archive.store.ArchiveException;
 import java.io.IOException;
+
 /// A binary search over the numbers of points. It steps over damaged points that cannot be the
 /// result.
 public final class PointSearch {

@@ -1,12 +1,10 @@
 package io.quorate.archive.format;
 
-import java.util.ArrayList;
-import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
+
 /// A period in which a keyspace can be restored. No two of its points with that keyspace are
 /// further apart than [Point#ageMax].
 ///
@@ -18,6 +16,10 @@ public record Span(String keyspace, long group, Stamp first, Stamp last, long re
 
   public boolean contains(Instant time) {
     return !time.isBefore(first.time()) && !time.isAfter(last.time());
+  }
+
+  public boolean overlaps(Span other) {
+    return contains(other.first.time()) || other.contains(first.time());
   }
 
   /// The part that remains if this is the oldest point.
@@ -36,20 +38,5 @@ public record Span(String keyspace, long group, Stamp first, Stamp last, long re
 
   static Span read(Stamp now, Decoder<IOException> in) throws IOException {
     return new Span(in.text(), in.u64(), Stamp.read(now, in), Stamp.read(now, in), in.varint());
-  }
-
-  public static Bytes encode(List<Span> spans) {
-    Encoder out = new Encoder();
-    spans.forEach(span -> span.writeTo(Stamp.ZERO, out));
-    return out.toBytes();
-  }
-
-  static List<Span> decode(Bytes block) throws IOException {
-    Decoder<IOException> in = Decoder.of(block, IOException::new);
-    List<Span> spans = new ArrayList<>();
-    while (!in.atEnd()) {
-      spans.add(read(Stamp.ZERO, in));
-    }
-    return spans;
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
 import java.time.Instant;
+
 /// The number and time of a point. Both grow from point to point.
 ///
 /// @param time by the archiver's clock, after the point's keyspaces were read; in milliseconds

@@ -1,21 +1,26 @@
 package io.quorate.archive.format;
 
 import io.quorate.archive.store.ArchiveException;
-import io.quorate.bytes.Bytes;
 import io.quorate.archive.store.Cipher;
-import io.quorate.bytes.Decoder;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.NavigableMap;
-import java.nio.file.NoSuchFileException;
+import io.quorate.archive.store.MissingObjectException;
 import io.quorate.archive.store.ObjectReader;
 import io.quorate.archive.store.ObjectStore;
+import io.quorate.bytes.Bytes;
+import io.quorate.bytes.Decoder;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /// The objects of one timeline: points and bases. Each method throws an [ArchiveException] that
 /// names the object if one is missing or damaged. Thread-safe.
 public final class Timeline {
@@ -28,6 +33,9 @@ public final class Timeline {
 
   private static final Pattern POINT_NAME = Pattern.compile("\\d{12}");
   private static final int CHUNK_BYTES = 4 << 20;
+
+  /// So often a block is in memory while it is opened.
+  private static final int COPIES_OF_BLOCK = 5;
 
   /// A listing of so many names is expected to have a point, if there is one.
   private static final int FIRST_NAMES = 10;
@@ -91,12 +99,13 @@ public final class Timeline {
     return lengths;
   }
 
-  public SequencedSet<Base.Name> listBases() throws IOException {
-    SequencedSet<Base.Name> names = new LinkedHashSet<>();
+  /// The lengths of the bases.
+  public Map<Base.Name, Long> listBases() throws IOException {
+    Map<Base.Name, Long> lengths = new LinkedHashMap<>();
     for (ObjectStore.Listed object : archive.store().list(folder("bases"), Integer.MAX_VALUE)) {
-      Base.Name.parse(object.name()).ifPresent(names::add);
+      Base.Name.parse(object.name()).ifPresent(name -> lengths.put(name, object.length()));
     }
-    return names;
+    return lengths;
   }
 
   // ---- writing
@@ -143,7 +152,9 @@ public final class Timeline {
     Bytes bytes = fetch(points, name, 0, ROOT_BYTES);
     int length = (int) Math.min(Blocks.length(bytes), ROOT_BYTES);
     Decoder<IOException> in = Decoder.of(open(name, 0, bytes.slice(0, length)), IOException::new);
-    if (!bytes.slice(length, ROOT_BYTES - length).equals(Bytes.wrap(new byte[ROOT_BYTES - length]))) {
+    if (!bytes
+        .slice(length, ROOT_BYTES - length)
+        .equals(Bytes.wrap(new byte[ROOT_BYTES - length]))) {
       throw archive.failure(name, "was changed");
     }
     return new Root(Instant.ofEpochMilli(in.u64()), Extent.read(in));
@@ -157,8 +168,34 @@ public final class Timeline {
     return open(name, block.offset(), fetch(points, name, block.offset(), block.length()));
   }
 
-  public List<Span> endedSpans(Point point) throws IOException {
-    return Span.decode(read(point.endedSpans()));
+  /// If their block is damaged, they follow from the point before it.
+  public List<EndedSpan> endedSpans(Point point) throws IOException {
+    try {
+      return EndedSpan.decode(read(point.endedSpans()));
+    } catch (ArchiveException damage) {
+      try {
+        return endedSpansSince(point(point.endedSpans().point() - 1), point);
+      } catch (ArchiveException _) {
+        throw damage;
+      }
+    }
+  }
+
+  private List<EndedSpan> endedSpansSince(Point before, Point point) throws IOException {
+    Set<List<Long>> latest =
+        point.latestSpans().map(Timeline::identity).collect(Collectors.toSet());
+    return Stream.concat(
+            endedSpans(before).stream(),
+            before
+                .latestSpans()
+                .filter(span -> !latest.contains(identity(span)))
+                .map(span -> new EndedSpan(span, before.number() + 1)))
+        .filter(each -> each.end() > point.oldest().point())
+        .toList();
+  }
+
+  private static List<Long> identity(Span span) {
+    return List.of(span.group(), span.first().point());
   }
 
   /// Reads all blocks of a point.
@@ -180,9 +217,14 @@ public final class Timeline {
       throws IOException {
     Bytes buffered = Bytes.EMPTY;
     for (long offset = begin; offset < end; ) {
-      long length = buffered.length() < Blocks.HEAD_BYTES ? Blocks.HEAD_BYTES : Blocks.length(buffered);
+      long length =
+          buffered.length() < Blocks.HEAD_BYTES ? Blocks.HEAD_BYTES : Blocks.length(buffered);
       if (length > Math.min(end - offset, Integer.MAX_VALUE)) {
         throw archive.failure(name, "was changed, or is another object under this name");
+      }
+      if (length > Runtime.getRuntime().maxMemory() / COPIES_OF_BLOCK) {
+        throw archive.failure(
+            name, "was changed, or needs a larger heap for a block of %,d bytes".formatted(length));
       }
       if (buffered.length() < length) {
         int wanted = (int) Math.min(end - offset, Math.max(length, CHUNK_BYTES));
@@ -204,7 +246,7 @@ public final class Timeline {
       }
       return bytes;
     } catch (NoSuchFileException _) {
-      throw archive.failure(name, "is missing");
+      throw new MissingObjectException(archive.store().location() + "/" + name);
     }
   }
 

@@ -1,14 +1,15 @@
 package io.quorate.archive.format;
 
-import java.util.ArrayList;
+import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Decoder;
 import io.quorate.bytes.Encoder;
-import java.io.IOException;
-import io.quorate.api.archive.KeyspacePosition;
-import java.util.List;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
 /// The encoding of the versions in links and bases, and of leases.
 public final class Versions {
   /// Receives versions in the order in which they were written.

@@ -1,25 +1,25 @@
 package io.quorate.archive.read;
 
 import io.quorate.archive.format.Archive;
-import io.quorate.archive.store.ArchiveException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.Comparator;
 import io.quorate.archive.format.Entry;
-import java.util.HashSet;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import io.quorate.archive.format.Timeline;
+import io.quorate.archive.store.ArchiveException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
-import io.quorate.archive.format.Point;
 import java.util.Set;
-import io.quorate.archive.format.Span;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.quorate.archive.format.Timeline;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /// Chooses what to restore from the timelines of an archive. Each method throws an
 /// [ArchiveException] that says what can be restored instead, if the archive lacks what is wanted.
 public final class Catalog {
@@ -45,7 +45,8 @@ public final class Catalog {
     List<Long> ids = archive.timelines();
     if (only.isPresent() && !ids.contains(only.getAsLong())) {
       throw new ArchiveException(
-          "%s has no timeline %016x; it has %s".formatted(location, only.getAsLong(), names(ids.stream())));
+          "%s has no timeline %016x; it has %s"
+              .formatted(location, only.getAsLong(), names(ids.stream())));
     }
     List<Coverage> timelines = new ArrayList<>();
     for (long id : only.isPresent() ? List.of(only.getAsLong()) : ids) {
@@ -56,7 +57,8 @@ public final class Catalog {
         throw only.isPresent() || ids.size() == 1
             ? e
             : new ArchiveException(
-                "%s. --timeline reads only one of %s".formatted(e.getMessage(), names(ids.stream())));
+                "%s. --timeline reads only one of %s"
+                    .formatted(e.getMessage(), names(ids.stream())));
       }
     }
     if (timelines.isEmpty()) {
@@ -77,7 +79,7 @@ public final class Catalog {
 
   /// One keyspace, as the last point at or before a time has it.
   public Selection keyspaceAt(String name, Instant time) throws IOException {
-    Candidate chosen = choose(name, time);
+    Candidate chosen = choose(requireName(name), time);
     Point point = chosen.coverage.lastWith(name, chosen.coverage.pointAt(chosen.span, time));
     Selection.State state = Selection.State.at(point, point.entry(name).orElseThrow());
     return new Selection(chosen.coverage.timeline(), point, List.of(state), List.of());
@@ -102,12 +104,14 @@ public final class Catalog {
   public Selection partialClusterAt(Instant time) throws IOException {
     List<Candidate> candidates =
         timelines.stream().map(each -> new Candidate(each, each.allPoints())).toList();
-    Candidate chosen =
-        single(
-            time.equals(LATEST)
-                ? lastOnes(candidates)
-                : candidates.stream().filter(each -> each.coverage.mayHave(each.span, time)).toList(),
-            () -> outside("restore point", time, candidates));
+    List<Candidate> found =
+        candidates.stream()
+            .filter(each -> time.equals(LATEST) || each.coverage.mayHave(each.span, time))
+            .toList();
+    if (found.isEmpty()) {
+      throw outside("restore point", time, candidates);
+    }
+    Candidate chosen = single(found, time);
     Point point = chosen.coverage.pointAt(chosen.span, time);
     List<String> warnings = new ArrayList<>();
     List<Selection.State> states = new ArrayList<>();
@@ -136,7 +140,7 @@ public final class Catalog {
     List<Selection> found = new ArrayList<>();
     NavigableSet<Long> restorable = new TreeSet<>();
     Set<List<Long>> searched = new HashSet<>();
-    for (Candidate each : candidates(name)) {
+    for (Candidate each : candidates(requireName(name))) {
       restorable.add(each.span.revision());
       if (each.span.revision() >= revision
           && searched.add(List.of(each.coverage.timeline().id(), each.span.group()))) {
@@ -156,7 +160,8 @@ public final class Catalog {
               : "%d keyspaces named %s have had revision %d; choose with --timeline, or use --at"
                   .formatted(found.size(), name, revision));
     }
-    if (name.equals(KEYSPACE_OF_ZNODES) && found.getFirst().keyspaces().getFirst().isBetweenPoints()) {
+    if (name.equals(KEYSPACE_OF_ZNODES)
+        && found.getFirst().keyspaces().getFirst().isBetweenPoints()) {
       throw new ArchiveException("znodes can be restored only to a point; use --at");
     }
     return found.getFirst();
@@ -176,32 +181,46 @@ public final class Catalog {
                   + ". --allow-partial also accepts points that lack some")
           : outside("point with keyspace " + name, time, all);
     }
-    List<Candidate> exact = found.stream().filter(each -> each.span.contains(time)).toList();
-    return single(
-        time.equals(LATEST) ? lastOnes(found) : exact.isEmpty() ? lastOnes(found) : exact,
-        IllegalStateException::new);
+    return single(found, time);
   }
 
-  /// The candidate that ends last, and those whose clusters were archived at the same time.
-  private static List<Candidate> lastOnes(List<Candidate> all) {
-    Candidate last = Collections.max(all, Comparator.comparing(each -> each.span.last().time()));
-    Instant begin = last.coverage.newest().oldest().time();
-    return all.stream()
-        .filter(each -> each.equals(last) || each.coverage.newest().time().isAfter(begin))
-        .toList();
-  }
-
-  private <E extends Exception> Candidate single(List<Candidate> found, Supplier<E> none)
-      throws ArchiveException, E {
-    if (found.isEmpty()) {
-      throw none.get();
-    }
-    if (found.size() > 1) {
+  /// Refuses if another cluster was archived at that time, even one without the keyspace: it may be
+  /// the one that the user means.
+  private Candidate single(List<Candidate> found, Instant time) throws ArchiveException {
+    Candidate chosen =
+        Collections.max(
+            found,
+            Comparator.comparing((Candidate each) -> each.span.contains(time))
+                .thenComparing(each -> each.span.last().time()));
+    Span own = chosen.coverage.allPoints();
+    List<Long> possible =
+        timelines.stream()
+            .filter(each ->
+                each.equals(chosen.coverage)
+                    || (time.equals(LATEST)
+                        ? each.allPoints().overlaps(own)
+                        : each.allPoints().contains(time)))
+            .map(each -> each.timeline().id())
+            .toList();
+    if (possible.size() > 1) {
       throw new ArchiveException(
           "several clusters were archived to %s at that time; see 'quorate archive list', and choose one of %s with --timeline"
-              .formatted(location, names(found.stream().map(each -> each.coverage.timeline().id()))));
+              .formatted(location, names(possible.stream())));
     }
-    return found.getFirst();
+    return chosen;
+  }
+
+  private static String requireName(String keyspace) throws ArchiveException {
+    if (keyspace.equals(Span.ALL)) {
+      throw new ArchiveException(
+          "'*' is not a keyspace; 'quorate archive extract' without --keyspace takes all");
+    }
+    return keyspace;
+  }
+
+  /// @throws ArchiveException if no timeline has the keyspace
+  public void require(String keyspace) throws IOException {
+    var _ = candidates(keyspace);
   }
 
   private List<Candidate> candidates(String name) throws IOException {
@@ -211,7 +230,8 @@ public final class Catalog {
     }
     if (all.isEmpty() && !name.equals(Span.ALL)) {
       throw new ArchiveException(
-          "%s has no keyspace '%s'; 'quorate archive list' shows its keyspaces".formatted(location, name));
+          "%s has no keyspace '%s'; 'quorate archive list' shows its keyspaces"
+              .formatted(location, name));
     }
     return all;
   }
@@ -222,14 +242,16 @@ public final class Catalog {
     return new ArchiveException(
         ends.isEmpty()
             ? "%s has no %s".formatted(location, wanted)
-            : "%s has no %s for %s; %s".formatted(location, wanted, time, nearest("point", ends, time)));
+            : "%s has no %s for %s; %s"
+                .formatted(location, wanted, time, nearest("point", ends, time)));
   }
 
   private static <T> String nearest(String noun, NavigableSet<T> all, T wanted) {
     T before = all.lower(wanted);
     T after = all.higher(wanted);
     if (before == null || after == null) {
-      return "the %s %s is %s".formatted(before == null ? "first" : "last", noun, before == null ? after : before);
+      return "the %s %s is %s"
+          .formatted(before == null ? "first" : "last", noun, before == null ? after : before);
     }
     return "that is in a gap, between the %ss %s and %s".formatted(noun, before, after);
   }

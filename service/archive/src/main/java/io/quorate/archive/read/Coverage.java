@@ -1,16 +1,18 @@
 package io.quorate.archive.read;
 
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.quorate.archive.format.EndedSpan;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.PointSearch;
 import io.quorate.archive.format.Span;
-import java.util.stream.Stream;
 import io.quorate.archive.format.Timeline;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /// The times and revisions that one timeline can restore, as its newest point lists them.
 public final class Coverage {
   private final Timeline timeline;
@@ -33,7 +35,7 @@ public final class Coverage {
   /// Those of each keyspace are in the order of time.
   public List<Span> spans() throws IOException {
     if (ended == null) {
-      ended = timeline.endedSpans(newest);
+      ended = timeline.endedSpans(newest).stream().map(EndedSpan::span).toList();
     }
     return Stream.concat(ended.stream(), newest.latestSpans())
         .map(span -> span.from(newest.oldest()))
@@ -88,7 +90,9 @@ public final class Coverage {
     }
     return point(
         PointSearch.last(
-            span.first().point(), span.last().point(), each -> !timeline.timeOf(each).isAfter(time)));
+            span.first().point(),
+            span.last().point(),
+            each -> !timeline.timeOf(each).isAfter(time)));
   }
 
   /// The last point up to this one that has the keyspace, or all of them.
@@ -108,7 +112,11 @@ public final class Coverage {
   }
 
   private static Span spanIn(Point point, String keyspace) {
-    return point.latestSpans().filter(span -> span.keyspace().equals(keyspace)).findFirst().orElseThrow();
+    return point
+        .latestSpans()
+        .filter(span -> span.keyspace().equals(keyspace))
+        .findFirst()
+        .orElseThrow();
   }
 
   Point point(long number) throws IOException {

@@ -1,29 +1,30 @@
 package io.quorate.archive.read;
 
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
-import io.quorate.bytes.Bytes;
 import io.quorate.api.archive.ClusterSettings;
+import io.quorate.api.auth.Role;
+import io.quorate.archive.format.Timeline;
+import io.quorate.archive.format.Versions;
 import io.quorate.backup.EtcdBackupWriter;
 import io.quorate.backup.EtcdUsers;
 import io.quorate.backup.FurtherKeyspace;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.Map;
 import io.quorate.backup.Origin;
-import java.nio.file.Path;
-import java.util.Set;
-import io.quorate.archive.format.Timeline;
-import java.util.TreeSet;
-import io.quorate.archive.format.Versions;
+import io.quorate.bytes.Bytes;
 import io.quorate.kv.KeyValue;
 import io.quorate.kv.Lease;
-import io.quorate.api.auth.Role;
-/// Writes a [Selection] as an ordinary backup. A keyspace has the history since its base, and counts
-/// as compacted before that. The same selection always gives the same file.
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+
+/// Writes a [Selection] as an ordinary backup. A keyspace has the history since its base, and
+/// counts as compacted before that. The same selection always gives the same file.
 ///
 /// @param progress gets the number of bytes of each block that was read, from any thread
 public record Extraction(Selection selection, LongConsumer progress) {
@@ -47,7 +48,8 @@ public record Extraction(Selection selection, LongConsumer progress) {
 
   public void writeCluster(Path file) throws IOException {
     ClusterSettings settings = settings();
-    try (PointCache cache = new PointCache(selection.timeline().archive().store(), folderOf(file))) {
+    try (PointCache cache =
+        new PointCache(selection.timeline().archive().store(), folderOf(file))) {
       Timeline timeline = selection.timeline().readingFrom(cache);
       write(
           file,
@@ -94,7 +96,10 @@ public record Extraction(Selection selection, LongConsumer progress) {
       writer.finish(
           addKeys(writer, replay, state),
           new EtcdUsers(
-              settings.getAuthEnabled(), settings.getAuthRevision(), List.of(), own.getRolesList()));
+              settings.getAuthEnabled(),
+              settings.getAuthRevision(),
+              List.of(),
+              own.getRolesList()));
     }
   }
 
@@ -132,7 +137,8 @@ public record Extraction(Selection selection, LongConsumer progress) {
           }
         });
     List<Lease> leases =
-        new ArrayList<>(Versions.decodeLeases(selection.timeline().read(state.entry().leases().block())));
+        new ArrayList<>(
+            Versions.decodeLeases(selection.timeline().read(state.entry().leases().block())));
     Set<Long> ended = new TreeSet<>(leasedKeys.values());
     leases.forEach(lease -> ended.remove(lease.id()));
     ended.forEach(id -> leases.add(new Lease(id, leases.size() + 1, ENDED_LEASE_SECONDS)));
@@ -140,7 +146,8 @@ public record Extraction(Selection selection, LongConsumer progress) {
   }
 
   private ClusterSettings settings() throws IOException {
-    return ClusterSettings.parseFrom(selection.timeline().read(selection.point().settings()).toArray());
+    return ClusterSettings.parseFrom(
+        selection.timeline().read(selection.point().settings()).toArray());
   }
 
   private static EtcdUsers users(ClusterSettings settings, List<Role> roles) {

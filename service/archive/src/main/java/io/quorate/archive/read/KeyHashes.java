@@ -1,9 +1,10 @@
 package io.quorate.archive.read;
 
 import com.google.common.hash.Hashing;
+import io.quorate.kv.KeyValue;
 import java.util.HashMap;
 import java.util.Map;
-import io.quorate.kv.KeyValue;
+
 /// The keys of a keyspace during a verification, as hashes.
 final class KeyHashes {
   private record Held(long version, long hash) {}
@@ -36,6 +37,8 @@ final class KeyHashes {
     Held next = new Held(version.version(), version.isDeletion() ? 0 : hash(version));
     Held former = version.isDeletion() ? byKey.remove(key) : byKey.put(key, next);
     sum += next.hash - (former == null ? 0 : former.hash);
-    return former == null ? version.version() == 1 : version.isDeletion() || version.version() == former.version + 1;
+    return former == null
+        ? version.version() == 1
+        : version.isDeletion() || version.version() == former.version + 1;
   }
 }

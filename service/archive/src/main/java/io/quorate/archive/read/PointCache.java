@@ -1,17 +1,18 @@
 package io.quorate.archive.read;
 
-import java.nio.ByteBuffer;
-import io.quorate.bytes.Bytes;
-import java.io.Closeable;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.Map;
 import io.quorate.archive.store.ObjectReader;
 import io.quorate.archive.store.ObjectStore;
-import java.util.Objects;
-import java.nio.file.Path;
 import io.quorate.archive.store.ScratchFile;
+import io.quorate.bytes.Bytes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
 /// Fetches each point once and as a whole, for readers of all keyspaces. A request for each of
 /// their links would take hundreds of times longer.
 final class PointCache implements ObjectReader, Closeable {
@@ -51,7 +52,8 @@ final class PointCache implements ObjectReader, Closeable {
     ByteBuffer result = ByteBuffer.allocate(length);
     while (result.hasRemaining()) {
       long at = offset + result.position();
-      Bytes part = object.read(name, at / CHUNK_BYTES, (int) (at % CHUNK_BYTES), result.remaining());
+      Bytes part =
+          object.read(name, at / CHUNK_BYTES, (int) (at % CHUNK_BYTES), result.remaining());
       if (part.isEmpty()) {
         break;
       }

@@ -1,20 +1,20 @@
 package io.quorate.archive.read;
 
-import java.util.ArrayList;
 import io.quorate.archive.format.Base;
 import io.quorate.archive.format.Chain;
 import io.quorate.archive.format.Extent;
-import java.util.stream.Gatherers;
-import java.io.IOException;
 import io.quorate.archive.format.Link;
+import io.quorate.archive.format.Timeline;
+import io.quorate.archive.format.Versions;
+import io.quorate.archive.store.ScratchFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.nio.file.Path;
-import io.quorate.archive.store.ScratchFile;
-import io.quorate.archive.format.Timeline;
-import java.io.UncheckedIOException;
-import io.quorate.archive.format.Versions;
-import io.quorate.kv.KeyValue;
+import java.util.stream.Gatherers;
+
 /// Reads the versions of a keyspace in their order: those of its base, then its changes.
 ///
 /// Links are found from the newest to the oldest, so they wait in a temporary file. Memory holds

@@ -3,10 +3,11 @@ package io.quorate.archive.read;
 import io.quorate.archive.format.Base;
 import io.quorate.archive.format.Chain;
 import io.quorate.archive.format.Entry;
-import java.util.List;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
+import java.util.List;
+
 /// What a restore takes from an archive.
 ///
 /// @param point has the users and settings

@@ -1,28 +1,29 @@
 package io.quorate.archive.read;
 
-import io.quorate.archive.store.ArchiveException;
-import java.util.ArrayList;
 import io.quorate.archive.format.Base;
-import java.util.Collections;
 import io.quorate.archive.format.Entry;
 import io.quorate.archive.format.Extent;
-import java.util.stream.Gatherers;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Timeline;
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.archive.store.MissingObjectException;
 import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.quorate.archive.format.Point;
-import java.util.function.Predicate;
-import java.util.Set;
-import io.quorate.archive.format.Timeline;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.io.UncheckedIOException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+
 /// Checks a timeline. It reads every block of each point that can be restored, and of each base
 /// that they use. Of each keyspace it replays the oldest chain, which reaches behind these points,
 /// and the two newest ones. It compares the result of the one before the newest with the next base.
@@ -54,6 +55,9 @@ public final class Verification {
     }
   }
 
+  /// @param point the last one that needs the object
+  private record Problem(ArchiveException cause, long point) {}
+
   private interface Check {
     void run() throws IOException;
   }
@@ -62,9 +66,16 @@ public final class Verification {
   private final Timeline timeline;
   private final LongConsumer progress;
   private final LongAdder bytes = new LongAdder();
-  private final Set<String> problems = Collections.synchronizedSet(new LinkedHashSet<>());
-  private final Set<Base> bases = new LinkedHashSet<>();
-  private final Set<Extent> earlierBlocks = new LinkedHashSet<>();
+  private final Queue<Problem> problems = new ConcurrentLinkedQueue<>();
+
+  /// With the last point that needs each, like the next field.
+  private final Map<Base, Long> bases = new LinkedHashMap<>();
+
+  private final Map<Extent, Long> earlierBlocks = new LinkedHashMap<>();
+
+  /// The last states of keyspaces that the oldest point lacks.
+  private final List<Selection.State> kept = new ArrayList<>();
+
   private final Map<Long, Replayed> groups = new TreeMap<>();
   private long chains;
   private long comparisons;
@@ -78,30 +89,46 @@ public final class Verification {
 
   /// @param scratch a folder with room for the changes of the chains that are replayed
   public Result run(Path scratch) throws IOException {
-    Point newest = coverage.newest();
+    long first = coverage.newest().oldest().point();
+    long last = coverage.newest().number();
     try {
-      note(() -> addKeyspacesOfEarlierPoints(coverage.point(newest.oldest().point())));
-      checkPoints(newest.oldest().point(), newest.number());
-      bases.forEach(base -> note(() -> timeline.readBase(base, _ -> {})));
-      bases.forEach(base -> count(base.length()));
-      earlierBlocks.forEach(block -> note(() -> timeline.read(block)));
+      note(first, () -> addKeyspacesOfEarlierPoints(coverage.point(first)));
+      checkPoints(first, last);
+      bases.forEach((base, point) -> {
+        note(point, () -> timeline.readBase(base, _ -> {}));
+        count(base.length());
+      });
+      earlierBlocks.forEach((block, point) -> note(point, () -> timeline.read(block)));
       try (PointCache cache = new PointCache(timeline.archive().store(), scratch)) {
         Replay replay = new Replay(timeline.readingFrom(cache), scratch, progress);
+        kept.forEach(state -> note(first, () -> replay(replay, state, Optional.empty())));
         groups.values().forEach(group -> replay(replay, group));
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    long points = newest.number() - newest.oldest().point() + 1;
-    return new Result(points, bases.size(), chains, comparisons, bytes.sum(), List.copyOf(problems));
+    return new Result(
+        last - first + 1, bases.size(), chains, comparisons, bytes.sum(), lastingProblems());
+  }
+
+  /// An archiver may have deleted old points meanwhile.
+  private List<String> lastingProblems() throws IOException {
+    long oldest =
+        problems.isEmpty() ? 0 : timeline.newest().orElse(coverage.newest()).oldest().point();
+    return problems.stream()
+        .filter(each -> each.point >= oldest || !(each.cause instanceof MissingObjectException))
+        .map(each -> String.valueOf(each.cause.getMessage()))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /// Damage is noted, and the verification goes on. An outage of the store ends it.
-  private void note(Check check) {
+  private void note(long point, Check check) {
     try {
       check.run();
     } catch (ArchiveException e) {
-      problems.add(String.valueOf(e.getMessage()));
+      problems.add(new Problem(e, point));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -119,16 +146,18 @@ public final class Verification {
         .filter(number -> number < oldest.number())
         .distinct()
         .sorted()
-        .forEach(number -> note(() -> addKept(timeline.point(number), oldest)));
+        .forEach(number -> note(oldest.number(), () -> addKept(timeline.point(number), oldest)));
   }
 
   private void addKept(Point point, Point oldest) {
     boolean isWhole = oldest.whole().filter(span -> span.last().equals(point.stamp())).isPresent();
-    add(
-        point,
-        entry ->
-            isWhole
-                || oldest.entry(entry.name()).filter(later -> later.isIn(point.number())).isPresent());
+    addBlock(point.settings(), oldest.number());
+    for (Entry entry : point.entries()) {
+      if (isWhole
+          || oldest.entry(entry.name()).filter(later -> later.isIn(point.number())).isPresent()) {
+        kept.add(add(Selection.State.at(point, entry), oldest.number()));
+      }
+    }
   }
 
   private void checkPoints(long first, long last) throws IOException {
@@ -141,30 +170,34 @@ public final class Verification {
                 number -> {
                   List<Point> intact = new ArrayList<>();
                   long length = lengths.getOrDefault(number, 0L);
-                  note(() -> intact.add(timeline.check(number, length)));
+                  note(number, () -> intact.add(timeline.check(number, length)));
                   count(length);
                   return intact;
                 }))
         .flatMap(List::stream)
-        .forEach(point -> add(point, _ -> true));
+        .forEach(this::add);
   }
 
-  private void add(Point point, Predicate<Entry> isKept) {
-    addBlock(point.settings());
-    addBlock(point.endedSpans());
+  private void add(Point point) {
+    addBlock(point.settings(), point.number());
+    addBlock(point.endedSpans(), point.number());
     for (Entry entry : point.entries()) {
-      if (entry.isIn(point.number()) && isKept.test(entry)) {
-        Selection.State state = Selection.State.at(point, entry);
-        bases.add(state.base());
-        addBlock(entry.leases().block());
+      if (entry.isIn(point.number())) {
+        Selection.State state = add(Selection.State.at(point, entry), point.number());
         groups.computeIfAbsent(entry.group(), _ -> new Replayed(state)).add(state);
       }
     }
   }
 
-  private void addBlock(Extent block) {
+  private Selection.State add(Selection.State state, long neededBy) {
+    bases.put(state.base(), neededBy);
+    addBlock(state.entry().leases().block(), neededBy);
+    return state;
+  }
+
+  private void addBlock(Extent block, long neededBy) {
     if (!block.isNone() && block.point() < coverage.newest().oldest().point()) {
-      earlierBlocks.add(block);
+      earlierBlocks.put(block, neededBy);
     }
   }
 
@@ -173,14 +206,16 @@ public final class Verification {
     if (group.beforeNewest.isPresent()) {
       Selection.State before = group.beforeNewest.get();
       if (!before.base().equals(group.oldest.base())) {
-        note(() -> replay(replay, group.oldest, Optional.empty()));
+        note(group.oldest.stamp().point(), () -> replay(replay, group.oldest, Optional.empty()));
       }
       boolean reachesBase =
           before.chain().start() == newest.chain().start()
               && before.revision() >= newest.base().revision();
-      note(() -> replay(replay, before, Optional.of(newest.base()).filter(_ -> reachesBase)));
+      note(
+          before.stamp().point(),
+          () -> replay(replay, before, Optional.of(newest.base()).filter(_ -> reachesBase)));
     }
-    note(() -> replay(replay, newest, Optional.empty()));
+    note(newest.stamp().point(), () -> replay(replay, newest, Optional.empty()));
   }
 
   private void replay(Replay replay, Selection.State state, Optional<Base> next)

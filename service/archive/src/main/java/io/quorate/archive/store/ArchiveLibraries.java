@@ -1,10 +1,11 @@
 package io.quorate.archive.store;
 
-import java.io.IOException;
-import java.util.Optional;
 import io.quorate.backup.OptionalLibraries;
-import java.util.ServiceLoader;
+import java.io.IOException;
 import java.net.URI;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
 /// What needs the AWS SDK or Tink. These libraries are not on the class path of a server.
 public interface ArchiveLibraries {
   static ArchiveLibraries load() throws IOException {

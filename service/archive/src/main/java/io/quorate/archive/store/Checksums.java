@@ -1,8 +1,9 @@
 package io.quorate.archive.store;
 
-import java.util.Arrays;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
+
 /// The [Cipher] of an archive without a key.
 final class Checksums implements Cipher {
   @Override

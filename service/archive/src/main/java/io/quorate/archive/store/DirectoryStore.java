@@ -1,22 +1,23 @@
 package io.quorate.archive.store;
 
-import java.nio.file.AccessDeniedException;
-import java.util.ArrayList;
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.DurableFiles;
-import java.time.Duration;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.util.Objects;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
-import java.io.UncheckedIOException;
+
 /// Objects as files. A hard link gives a complete file its name, and fails if the name is taken.
 public final class DirectoryStore implements ObjectStore {
   private static final String UNFINISHED = ".unfinished-";

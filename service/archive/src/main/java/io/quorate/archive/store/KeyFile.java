@@ -1,14 +1,16 @@
 package io.quorate.archive.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.bytes.system.DurableFiles;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.LinkOption;
-import java.util.List;
-import java.nio.file.Path;
 import java.nio.charset.StandardCharsets;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+
 /// The keys of an archive, as a Tink keyset in JSON.
 public final class KeyFile {
   private static final int BYTES_MAX = 1 << 20;

@@ -1,19 +1,22 @@
 package io.quorate.archive.store;
 
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.regex.Matcher;
-import java.util.Objects;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.net.URI;
 import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /// Opens the store that a user names.
 public final class Locations {
   private static final Pattern URL = Pattern.compile("([a-zA-Z][a-zA-Z0-9+.-]*):/+(.*)");
   private static final Pattern BUCKET_AND_PREFIX =
       Pattern.compile("([a-zA-Z0-9][a-zA-Z0-9._-]+)(?:/+(.*?)/*)?");
+
+  private static final Pattern MISTYPED_URL = Pattern.compile("(?i)\\s*s3(:|//)");
 
   private Locations() {}
 
@@ -27,19 +30,26 @@ public final class Locations {
   /// @throws ArchiveException if it is neither a directory nor a bucket
   public static String normalize(String text) throws ArchiveException {
     Matcher url = URL.matcher(text);
-    if (!url.matches()) {
+    if (!url.matches() && !text.isBlank() && !MISTYPED_URL.matcher(text).lookingAt()) {
       return Path.of(text).toAbsolutePath().normalize().toString();
+    }
+    if (!url.matches()) {
+      throw invalid();
     }
     if (url.group(1).equalsIgnoreCase("file")) {
       return normalize("/" + url.group(2));
     }
     Matcher parts = BUCKET_AND_PREFIX.matcher(url.group(2));
     if (!url.group(1).equalsIgnoreCase("s3") || !parts.matches()) {
-      throw new ArchiveException(
-          "an archive is a directory or s3://BUCKET/PREFIX; --s3-endpoint names a store other than Amazon's");
+      throw invalid();
     }
     String prefix = Objects.requireNonNullElse(parts.group(2), "");
     return "s3://" + parts.group(1) + (prefix.isEmpty() ? "" : "/" + prefix);
+  }
+
+  private static ArchiveException invalid() {
+    return new ArchiveException(
+        "an archive is a directory or s3://BUCKET/PREFIX; --s3-endpoint names a store other than Amazon's");
   }
 
   /// @param endpoint of a store other than Amazon's

@@ -2,6 +2,7 @@ package io.quorate.archive.store;
 
 import io.quorate.bytes.Bytes;
 import java.io.IOException;
+
 /// Reads parts of objects. Thread-safe.
 public interface ObjectReader {
   /// Returns fewer bytes only if the object ends before.

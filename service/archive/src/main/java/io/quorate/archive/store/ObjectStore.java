@@ -1,9 +1,10 @@
 package io.quorate.archive.store;
 
 import java.io.Closeable;
-import java.nio.channels.FileChannel;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.util.List;
+
 /// Immutable objects with names such as `folder/name`. A listing shows every object whose creation
 /// has returned. Thread-safe.
 public interface ObjectStore extends ObjectReader, Closeable {

@@ -1,13 +1,14 @@
 package io.quorate.archive.store;
 
-import java.nio.ByteBuffer;
 import io.quorate.bytes.Bytes;
 import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+
 /// A temporary file that has no name, so that nothing is left if the process dies.
 public final class ScratchFile implements Closeable {
   private final FileChannel channel;

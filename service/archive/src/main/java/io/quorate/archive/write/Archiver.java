@@ -1,20 +1,22 @@
 package io.quorate.archive.write;
 
-import io.quorate.archive.store.StoreRefusedException;
+import io.quorate.api.archive.ClusterDescription;
 import io.quorate.archive.format.Archive;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Timeline;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
-import io.quorate.api.archive.ClusterDescription;
-import java.time.Duration;
+import io.quorate.archive.store.ObjectStore;
+import io.quorate.archive.store.StoreRefusedException;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.quorate.archive.store.ObjectStore;
 import java.util.Optional;
-import io.quorate.archive.format.Point;
-import io.quorate.archive.format.Timeline;
+import org.jspecify.annotations.Nullable;
+
 /// Stores a restore point of a cluster in each interval, until it is interrupted.
 ///
 /// Points have consecutive numbers, and the store creates each name once. So of two archivers, one
@@ -104,7 +106,10 @@ public final class Archiver {
     Cipher cipher = keys.read();
     ClusterDescription cluster = members.describe();
     PointWriter points = writer;
-    if (points == null || !wasCurrent || !isRecent(points) || points.timeline().id() != cluster.getTimeline()) {
+    if (points == null
+        || !wasCurrent
+        || !isRecent(points)
+        || points.timeline().id() != cluster.getTimeline()) {
       points = reload(new Archive(store, cipher).create(cluster.getTimeline()));
       if (points == null) {
         enter("another archiver writes to %s; this one stands by".formatted(store.location()));
@@ -155,7 +160,9 @@ public final class Archiver {
       writer = null;
     }
     if (hasCollided
-        && newest.filter(point -> point.source().archiver() != id && !isOverdue(point)).isPresent()) {
+        && newest
+            .filter(point -> point.source().archiver() != id && !isOverdue(point))
+            .isPresent()) {
       return null;
     }
     writer = new PointWriter(host, members, options, id, timeline, newest);
@@ -172,7 +179,11 @@ public final class Archiver {
           "the clocks of this machine and of a member differ by more than %d minutes; correct them"
               .formatted(CLOCK_DIFFERENCE_MAX.toMinutes()));
     }
-    if (points.last().filter(point -> point.source().reports() > cluster.getReports()).isPresent()) {
+    if (points
+        .last()
+        .map(Point::source)
+        .filter(last -> last.reported() > cluster.getReportedPointsOrDefault(last.archive(), 0))
+        .isPresent()) {
       throw new ArchiveException(
           "%s has later points of timeline %016x than this cluster knows, so the cluster runs on copies of older disks; archive it to another location"
               .formatted(store.location(), cluster.getTimeline()));
@@ -182,10 +193,14 @@ public final class Archiver {
   private void report(PointWriter points) {
     Point point = points.last().orElseThrow();
     try {
-      reporter.report(point, points.endedSpans());
+      boolean isAhead = point.time().isAfter(host.now().plus(CLOCK_DIFFERENCE_MAX.multipliedBy(2)));
+      reporter.report(point, points.endedSpans(), isAhead);
       enter(
-          "archiving timeline %016x of cluster %x to %s"
-              .formatted(points.timeline().id(), point.source().cluster(), store.location()));
+          isAhead
+              ? "a clock was wrong, and points cannot be chosen by their time until %s; archive to another location"
+                  .formatted(point.time().truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1)))
+              : "archiving timeline %016x of cluster %x to %s"
+                  .formatted(points.timeline().id(), point.source().cluster(), store.location()));
     } catch (EtcdException e) {
       enter("stores points, but cannot tell the cluster: " + e.getMessage());
     }

@@ -1,37 +1,38 @@
 package io.quorate.archive.write;
 
+import io.quorate.api.archive.ArchivePage;
 import io.quorate.api.archive.ArchivesGrpc;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import io.quorate.archive.format.Base;
-import java.util.function.BiPredicate;
-import io.quorate.archive.format.Chain;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import io.quorate.bytes.Encoder;
-import io.quorate.archive.format.Entry;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import io.quorate.archive.format.NewObject;
-import java.util.Optional;
-import io.quorate.archive.format.Point;
-import java.util.Queue;
 import io.quorate.api.archive.ReadBaseRequest;
-import java.util.Set;
+import io.quorate.archive.format.Base;
+import io.quorate.archive.format.Chain;
+import io.quorate.archive.format.Entry;
+import io.quorate.archive.format.NewObject;
+import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Timeline;
-import io.quorate.api.archive.ArchivePage;
 import io.quorate.archive.format.Versions;
-/// Stores bases in the background, so that a large keyspace delays no point. The chain of a keyspace
-/// goes on meanwhile, and takes the base when it has reached its revision.
+import io.quorate.bytes.Encoder;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+
+/// Stores bases in the background, so that a large keyspace delays no point. The chain of a
+/// keyspace goes on meanwhile, and takes the base when it has reached its revision.
 final class Bases {
   private static final int THREADS = 4;
 
-  /// So many keyspaces at a time get a base in place of an older one. The other threads are left
-  /// to keyspaces that have none.
+  /// So many keyspaces at a time get a base in place of an older one. The other threads are left to
+  /// keyspaces that have none.
   private static final int RENEWAL_THREADS = 2;
 
   /// Spreads the renewals of keyspaces that are alike over several points.
@@ -175,7 +176,8 @@ final class Bases {
               });
       object.store();
       int keyId = task.timeline.archive().cipher().keyId();
-      return new Base(task.name, last.getRevision(), object.length(), last.getScannedBytes(), keyId);
+      return new Base(
+          task.name, last.getRevision(), object.length(), last.getScannedBytes(), keyId);
     }
   }
 
@@ -189,13 +191,17 @@ final class Bases {
     }
     long reached =
         chain.base().isEmpty() ? chain.revision() : keyspace.span().map(Span::revision).orElse(0L);
-    return reached >= offer.base.revision() ? chain.withBase(offer.base, offer.begunAt.size()) : chain;
+    return reached >= offer.base.revision()
+        ? chain.withBase(offer.base, offer.begunAt.size())
+        : chain;
   }
 
   /// Forgets the bases that a stored point has taken, or that it has made useless.
   void settle(Point point) {
     Map<Long, Chain> chains = new HashMap<>();
-    point.entries().forEach(each -> each.chain().ifPresent(chain -> chains.put(each.group(), chain)));
+    point
+        .entries()
+        .forEach(each -> each.chain().ifPresent(chain -> chains.put(each.group(), chain)));
     for (Map.Entry<Long, Stored> each : Map.copyOf(stored).entrySet()) {
       Chain chain = chains.get(each.getKey());
       if (chain == null

@@ -1,12 +1,13 @@
 package io.quorate.archive.write;
 
-import io.quorate.bytes.Bytes;
+import io.quorate.api.archive.ArchivePage;
 import io.quorate.archive.format.Chain;
+import io.quorate.archive.format.NewObject;
+import io.quorate.archive.format.Versions;
+import io.quorate.bytes.Bytes;
 import io.quorate.bytes.Encoder;
 import java.io.IOException;
-import io.quorate.archive.format.NewObject;
-import io.quorate.api.archive.ArchivePage;
-import io.quorate.archive.format.Versions;
+
 /// Appends the changes of one keyspace to its chain, within one point.
 final class ChainWriter {
   /// A link ends with the first revision that passes this size.

@@ -1,20 +1,21 @@
 package io.quorate.archive.write;
 
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
+import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.archive.format.Entry;
 import io.quorate.client.EtcdException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.io.IOException;
-import java.time.Instant;
-import io.quorate.api.archive.KeyspacePosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
 /// Reads the positions of all keyspaces, such that each transaction is in all of them or in none.
 ///
 /// A keyspace is *settled* in a round of reads if it has no locks, had none at its read before the
@@ -38,7 +39,10 @@ final class Cut {
   /// @param isSettled whether no transaction is in only some of them
   /// @param isFirstRound whether all reads that settle it were made before [#take]
   record Result(
-      Map<Long, KeyspacePosition> positions, Instant time, boolean isSettled, boolean isFirstRound) {}
+      Map<Long, KeyspacePosition> positions,
+      Instant time,
+      boolean isSettled,
+      boolean isFirstRound) {}
 
   /// Reads the position of one keyspace.
   interface Source {

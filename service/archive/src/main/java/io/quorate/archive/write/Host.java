@@ -1,16 +1,17 @@
 package io.quorate.archive.write;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.Executor;
+import io.quorate.client.Environment;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Queue;
-import io.quorate.client.Environment;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
 /// All that an archiver gets from its process.
 ///
 /// @param environment the only place where the archiver blocks, apart from the store
@@ -47,7 +48,8 @@ public record Host(
   /// Waits for work of [#forEach], and throws what it has thrown.
   ///
   /// @return whether it has ended
-  boolean await(CompletableFuture<?> work, Duration limit) throws IOException, InterruptedException {
+  boolean await(CompletableFuture<?> work, Duration limit)
+      throws IOException, InterruptedException {
     if (!environment.await(work, limit.toNanos())) {
       return false;
     }

@@ -1,26 +1,27 @@
 package io.quorate.archive.write;
 
+import io.grpc.MethodDescriptor;
+import io.quorate.api.archive.ArchivePage;
 import io.quorate.api.archive.ArchiveStatus;
 import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ClusterDescription;
 import io.quorate.api.archive.ClusterSettings;
-import java.util.concurrent.ConcurrentHashMap;
 import io.quorate.api.archive.DescribeClusterRequest;
-import io.quorate.archive.format.Entry;
-import io.quorate.client.EtcdClient;
-import io.quorate.client.EtcdException;
-import java.util.function.Function;
-import java.io.IOException;
 import io.quorate.api.archive.KeyspacePosition;
-import java.util.List;
-import java.util.Map;
-import io.grpc.MethodDescriptor;
-import io.quorate.client.ReadLevel;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.api.archive.ReadSettingsRequest;
 import io.quorate.api.archive.ReportArchiveResponse;
+import io.quorate.archive.format.Entry;
+import io.quorate.client.EtcdClient;
+import io.quorate.client.EtcdException;
+import io.quorate.client.ReadLevel;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import io.quorate.api.archive.ArchivePage;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
 /// The calls of an archiver. Each keyspace is read at the same member until a call fails there,
 /// because only the replica that was read keeps its changes across compactions. Thread-safe.
 final class Members {
@@ -72,7 +73,8 @@ final class Members {
     return ask(
         CLUSTER,
         client ->
-            client.call(ArchivesGrpc.getDescribeMethod(), DescribeClusterRequest.getDefaultInstance()));
+            client.call(
+                ArchivesGrpc.getDescribeMethod(), DescribeClusterRequest.getDefaultInstance()));
   }
 
   ClusterSettings settings() {
@@ -80,7 +82,8 @@ final class Members {
         CLUSTER,
         client ->
             client
-                .readAll(ArchivesGrpc.getReadSettingsMethod(), ReadSettingsRequest.getDefaultInstance())
+                .readAll(
+                    ArchivesGrpc.getReadSettingsMethod(), ReadSettingsRequest.getDefaultInstance())
                 .getLast());
   }
 

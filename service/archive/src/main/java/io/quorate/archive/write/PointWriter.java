@@ -1,38 +1,40 @@
 package io.quorate.archive.write;
 
-import io.quorate.archive.store.ArchiveException;
-import io.quorate.api.archive.ArchivesGrpc;
-import java.util.ArrayList;
-import io.quorate.archive.format.Base;
 import com.google.protobuf.ByteString;
-import io.quorate.bytes.Bytes;
-import io.quorate.archive.format.Chain;
-import io.quorate.archive.store.Cipher;
+import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ClusterDescription;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import io.quorate.archive.format.Entry;
-import io.quorate.client.EtcdException;
-import io.quorate.archive.format.Extent;
-import java.util.HashMap;
-import java.io.IOException;
-import java.time.Instant;
 import io.quorate.api.archive.KeyspacePosition;
-import java.util.List;
-import java.util.Map;
-import io.quorate.archive.format.NewObject;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.quorate.archive.format.Point;
 import io.quorate.api.archive.ReadChangesRequest;
 import io.quorate.api.archive.ReadPositionRequest;
-import java.util.Set;
+import io.quorate.archive.format.Base;
+import io.quorate.archive.format.Chain;
+import io.quorate.archive.format.EndedSpan;
+import io.quorate.archive.format.Entry;
+import io.quorate.archive.format.Extent;
+import io.quorate.archive.format.NewObject;
+import io.quorate.archive.format.Point;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
 import io.quorate.archive.format.Versions;
+import io.quorate.archive.store.ArchiveException;
+import io.quorate.archive.store.Cipher;
+import io.quorate.bytes.Bytes;
+import io.quorate.client.EtcdException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /// Continues one timeline of an archive. Its state is the last stored point, so it goes on from
 /// there after any failure.
 final class PointWriter {
@@ -42,6 +44,9 @@ final class PointWriter {
   /// Blocks and chains older than this are written again, so that the retention can delete their
   /// points, and old keys fall out of use.
   private static final Duration RENEWAL_AGE_MAX = Duration.ofDays(1);
+
+  /// A base without links is written again more rarely, only to end unnoticed damage.
+  private static final int IDLE_RENEWAL_AGES = 7;
 
   /// The failures after which the changes of a keyspace cannot be read.
   private static final Set<String> LOSSES = Set.of("OUT_OF_RANGE", "DATA_LOSS");
@@ -61,10 +66,14 @@ final class PointWriter {
   private final Retention retention;
   private volatile Timeline timeline;
   private Optional<Point> last;
-  private List<Span> endedSpans;
+  private List<EndedSpan> endedSpans;
 
   /// Of the settings in the last point; empty if they are not known.
   private ByteString settingsHash = ByteString.EMPTY;
+
+  /// By how much this process's clock is behind a member's. The later one dates a point, so that no
+  /// point has writes from after its time.
+  private Duration clockLag = Duration.ZERO;
 
   /// @param archiver identifies this process
   PointWriter(
@@ -88,7 +97,7 @@ final class PointWriter {
     this.retention = new Retention(host, options.retention());
   }
 
-  private List<Span> readEndedSpans(Point point) throws IOException {
+  private List<EndedSpan> readEndedSpans(Point point) throws IOException {
     try {
       return timeline.endedSpans(point);
     } catch (ArchiveException e) {
@@ -105,12 +114,17 @@ final class PointWriter {
     return last;
   }
 
-  List<Span> endedSpans() {
+  List<EndedSpan> endedSpans() {
     return endedSpans;
   }
 
-  void useCipher(Cipher cipher) {
-    timeline = timeline.withCipher(cipher);
+  /// @throws ArchiveException if the key file was replaced by one that cannot read the archive
+  void useCipher(Cipher cipher) throws IOException {
+    Timeline next = timeline.withCipher(cipher);
+    if (last.isPresent() && cipher.keyId() != timeline.archive().cipher().keyId()) {
+      var _ = next.timeOf(last.get().number());
+    }
+    timeline = next;
   }
 
   /// Goes on after a point whose creation has seemed to fail.
@@ -138,8 +152,10 @@ final class PointWriter {
   ///
   /// @return false if another archiver has stored it
   boolean write(ClusterDescription cluster) throws IOException, InterruptedException {
-    List<Entry> keyspaces = withChains(follow(last.map(Point::entries).orElse(List.of()), cluster));
-    var _ = host.await(bases.begin(timeline, nextNumber(), keyspaces, this::needsBase), halfInterval());
+    clockLag = Duration.ofMillis(Math.max(0, cluster.getTimeMillis() - host.clock().millis()));
+    List<Entry> keyspaces = withChains(follow(knownKeyspaces(), cluster));
+    var _ =
+        host.await(bases.begin(timeline, nextNumber(), keyspaces, this::needsBase), halfInterval());
     Cut.Result positions = cut.take(keyspaces);
     // A transaction may have reached a keyspace that was created during the cut.
     ClusterDescription after = positions.isFirstRound() ? cluster : members.describe();
@@ -151,6 +167,14 @@ final class PointWriter {
     }
   }
 
+  /// Decides before the cut which leases are written again, because the cut must then fetch them.
+  private List<Entry> knownKeyspaces() {
+    return last.stream()
+        .flatMap(point -> point.entries().stream())
+        .map(entry -> isOld(entry.leases().block()) ? entry.withoutLeases() : entry)
+        .toList();
+  }
+
   /// The keyspaces of the cluster, with what is known of them.
   private List<Entry> follow(List<Entry> known, ClusterDescription cluster) {
     Map<Long, Entry> byGroup = new HashMap<>();
@@ -159,7 +183,6 @@ final class PointWriter {
         .map(listed ->
             byGroup.getOrDefault(
                 listed.getGroup(), Entry.of(listed.getName(), listed.getGroup(), host.now())))
-        .map(entry -> isOld(entry.leases().block()) ? entry.withoutLeases() : entry)
         .toList();
   }
 
@@ -192,18 +215,25 @@ final class PointWriter {
 
   private boolean needsBase(Chain chain, Base base) {
     return Bases.isOutgrown(chain, base)
-        || (chain.neededLinks() > 0 && isOld(base.name().point()))
-        || base.keyId() != timeline.archive().cipher().keyId()
+        || isOld(base.name().point(), chain.neededLinks() > 0 ? 1 : IDLE_RENEWAL_AGES)
+        || base.keyId() != keyId()
         || retention.isBroken(base);
   }
 
   private boolean isOld(Extent block) {
-    return !block.isNone() && (isOld(block.point()) || block.point() < retention.damagedBefore());
+    return !block.isNone()
+        && (isOld(block.point(), 1)
+            || block.point() < retention.damagedBefore()
+            || last.orElseThrow().source().keyId() != keyId());
   }
 
-  private boolean isOld(long point) {
+  private int keyId() {
+    return timeline.archive().cipher().keyId();
+  }
+
+  private boolean isOld(long point, int renewalAges) {
     Duration age = Collections.min(List.of(RENEWAL_AGE_MAX, options.retention()));
-    return nextNumber() - point > age.dividedBy(options.interval());
+    return nextNumber() - point > renewalAges * age.dividedBy(options.interval());
   }
 
   // ---- changes
@@ -226,7 +256,8 @@ final class PointWriter {
               }
             }));
     return keyspaces.stream()
-        .map(entry -> Optional.ofNullable(chains.get(entry.group())).map(entry::withChain).orElse(entry))
+        .map(entry ->
+            Optional.ofNullable(chains.get(entry.group())).map(entry::withChain).orElse(entry))
         .toList();
   }
 
@@ -253,7 +284,8 @@ final class PointWriter {
               request,
               page -> {
                 links.add(page);
-                if (host.environment().nanoTime() - deadline > 0 && !links.complete().equals(chain)) {
+                if (host.environment().nanoTime() - deadline > 0
+                    && !links.complete().equals(chain)) {
                   throw new OverdueException();
                 }
               });
@@ -282,7 +314,8 @@ final class PointWriter {
       NewObject object, ClusterDescription cluster, List<Entry> keyspaces, Cut.Result cut)
       throws IOException {
     Instant earliest = last.map(point -> point.time().plusMillis(1)).orElse(Instant.EPOCH);
-    Stamp stamp = new Stamp(nextNumber(), Collections.max(List.of(earliest, cut.time())));
+    Stamp stamp =
+        new Stamp(nextNumber(), Collections.max(List.of(earliest, cut.time().plus(clockLag))));
     SpanList spans = new SpanList(endedSpans, stamp, Point.ageMax(options.interval()));
     endSpansOfDropped(keyspaces, spans);
     List<Entry> entries = new ArrayList<>();
@@ -294,12 +327,12 @@ final class PointWriter {
       whole = Optional.of(spans.extend(whole, Span.ALL, 0, 0));
     }
     Stamp oldest = Stamp.later(last.map(Point::oldest).orElse(stamp), retention.oldest());
-    List<Span> ended = spans.endedSince(oldest);
+    List<EndedSpan> ended = spans.endedSince(oldest);
     Point point =
         new Point(
             stamp,
             oldest,
-            new Point.Source(archiver, options.interval(), cluster.getClusterId(), cluster.getReports()),
+            source(cluster),
             settingsBlock(object, cluster),
             spansBlock(object, ended),
             whole,
@@ -311,6 +344,19 @@ final class PointWriter {
     settingsHash = cluster.getSettingsHash();
     note(point);
     return true;
+  }
+
+  private Point.Source source(ClusterDescription cluster) {
+    long archive =
+        last.map(point -> point.source().archive())
+            .orElseGet(host.environment().random()::nextLong);
+    return new Point.Source(
+        archiver,
+        options.interval(),
+        cluster.getClusterId(),
+        archive,
+        cluster.getReportedPointsOrDefault(archive, 0),
+        keyId());
   }
 
   private void endSpansOfDropped(List<Entry> keyspaces, SpanList spans) {
@@ -355,14 +401,19 @@ final class PointWriter {
         : object.append(Bytes.wrap(members.settings().toByteArray()));
   }
 
-  private Extent spansBlock(NewObject object, List<Span> ended) throws IOException {
+  private Extent spansBlock(NewObject object, List<EndedSpan> ended) throws IOException {
     if (ended.isEmpty()) {
       return Extent.NONE;
     }
     Optional<Extent> stored = last.map(Point::endedSpans).filter(block -> !isOld(block));
-    return stored.isPresent() && ended.equals(endedSpans)
+    return stored.isPresent() && hasWritten() && ended.equals(endedSpans)
         ? stored.get()
-        : object.append(Span.encode(ended));
+        : object.append(EndedSpan.encode(ended));
+  }
+
+  /// The first point of a writer does not rely on the blocks that it has found.
+  private boolean hasWritten() {
+    return !settingsHash.isEmpty();
   }
 
   private void note(Point stored) {

@@ -1,11 +1,12 @@
 package io.quorate.archive.write;
 
+import io.quorate.archive.format.Entry;
+import io.quorate.archive.format.Point;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import io.quorate.archive.format.Entry;
-import java.util.HashSet;
-import io.quorate.archive.format.Point;
-import java.util.Set;
+
 /// Logs when the trouble of a keyspace begins and ends, and not at each point. Thread-safe.
 final class Problems {
   private final Consumer<String> log;

@@ -2,14 +2,16 @@ package io.quorate.archive.write;
 
 import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.api.archive.ArchiveStatus;
-import java.time.Duration;
+import io.quorate.archive.format.EndedSpan;
 import io.quorate.archive.format.Entry;
+import io.quorate.archive.format.Point;
+import io.quorate.archive.format.Span;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import io.quorate.archive.format.Point;
-import io.quorate.archive.format.Span;
 import java.util.stream.Stream;
+
 /// Tells the cluster of each stored point, for its findings, metrics and console.
 final class Reporter {
   /// Keeps a report well below the limit of the servers.
@@ -28,7 +30,8 @@ final class Reporter {
     this.location = location;
   }
 
-  void report(Point point, List<Span> ended) {
+  /// @param isAhead whether the time of the point is in the future, which is reported as a problem
+  void report(Point point, List<EndedSpan> ended, boolean isAhead) {
     Duration ageMax = Point.ageMax(point.source().interval());
     Instant recent = point.time().minus(ageMax);
     ArchiveCoverage coverage = coverage(point, ended, recent);
@@ -37,7 +40,9 @@ final class Reporter {
             .setLocation(location)
             .setAgeMillis(Math.max(0, Duration.between(point.time(), host.now()).toMillis()))
             .setAgeMaxMillis(ageMax.toMillis())
-            .addAllBehind(behind(point, recent));
+            .setArchiveId(point.source().archive())
+            .setPoint(point.number())
+            .addAllBehind(isAhead ? List.of(Span.ALL) : behind(point, recent));
     if (!reported.equals(Optional.of(coverage))) {
       status.setCoverage(coverage);
     }
@@ -62,11 +67,11 @@ final class Reporter {
   }
 
   /// A span that may go on has no end, so most points leave the coverage as it is.
-  private static ArchiveCoverage coverage(Point point, List<Span> ended, Instant recent) {
+  private static ArchiveCoverage coverage(Point point, List<EndedSpan> ended, Instant recent) {
     Stream<ArchiveCoverage.Span> latest =
         point.latestSpans().map(span -> message(span, point, span.last().time().isBefore(recent)));
     Stream<ArchiveCoverage.Span> earlier =
-        ended.reversed().stream().map(span -> message(span, point, true));
+        ended.reversed().stream().map(each -> message(each.span(), point, true));
     return ArchiveCoverage.newBuilder()
         .addAllSpans(Stream.concat(latest, earlier).limit(SPANS_MAX).toList())
         .build();

@@ -1,29 +1,29 @@
 package io.quorate.archive.write;
 
 import io.quorate.archive.format.Base;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
 import io.quorate.archive.format.Entry;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.function.LongPredicate;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import io.quorate.archive.store.ObjectStore;
 import io.quorate.archive.format.Point;
 import io.quorate.archive.format.PointSearch;
-import java.util.SequencedSet;
-import java.util.Set;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Stamp;
 import io.quorate.archive.format.Timeline;
+import io.quorate.archive.store.ObjectStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
 /// Deletes, in the background, what no restore within the period needs.
 ///
 /// The last point before the period stays, however old it is, with all that it refers to. So each
@@ -55,11 +55,19 @@ final class Retention {
   private volatile Stamp oldest = Stamp.ZERO;
   private volatile long damagedBefore;
   private volatile boolean isPassing;
-  private Instant nextPass = Instant.EPOCH;
+  private long nextPassNanos;
+
+  /// When this began, by both clocks. A clock that jumps ahead must not shorten the period.
+  private final Instant begun;
+
+  private final long begunNanos;
 
   Retention(Host host, Duration period) {
     this.host = host;
     this.period = period;
+    this.begun = host.now();
+    this.begunNanos = host.environment().nanoTime();
+    this.nextPassNanos = begunNanos;
   }
 
   /// The oldest point that the next point has to keep.
@@ -67,7 +75,7 @@ final class Retention {
     return oldest;
   }
 
-  /// Whether the base, or a point with a link after it, has disappeared from the store.
+  /// Whether the base is cut short, or it or a point with a link after it has disappeared.
   boolean isBroken(Base base) {
     return broken.contains(base.name());
   }
@@ -79,14 +87,15 @@ final class Retention {
 
   /// Begins a pass if one is due.
   void follow(Timeline timeline, Point stored) {
-    if (isPassing || stored.time().isBefore(nextPass)) {
+    long now = host.environment().nanoTime();
+    if (isPassing || now - nextPassNanos < 0) {
       return;
     }
     isPassing = true;
-    nextPass =
-        stored
-            .time()
-            .plus(Collections.min(List.of(PASS_INTERVAL_MAX, period.dividedBy(PASSES_PER_PERIOD))));
+    nextPassNanos =
+        now
+            + Collections.min(List.of(PASS_INTERVAL_MAX, period.dividedBy(PASSES_PER_PERIOD)))
+                .toNanos();
     host.threads()
         .execute(() -> {
           try {
@@ -101,25 +110,33 @@ final class Retention {
 
   private void pass(Timeline timeline, Point newest) throws IOException {
     NavigableMap<Long, Long> points = timeline.listPoints(Integer.MAX_VALUE);
-    SequencedSet<Base.Name> bases = timeline.listBases();
+    Map<Base.Name, Long> bases = timeline.listBases();
     // A writer that has slept for a whole period may have used the number of a deleted point.
     if (points.isEmpty()
         || timeline.point(points.lastKey()).source().archiver() != newest.source().archiver()) {
       return;
     }
     noteMissing(newest, points.navigableKeySet(), bases);
-    Instant begin = newest.time().minus(period);
+    var _ = timeline.archive().create(timeline.id()); // its announcement is the oldest object
+    Instant steady = begun.plusNanos(host.environment().nanoTime() - begunNanos);
+    Instant begin = Collections.min(List.of(newest.time(), steady)).minus(period);
     long next =
         PointSearch.last(
-            newest.oldest().point(), newest.number(), each -> !timeline.timeOf(each).isAfter(begin));
+            newest.oldest().point(),
+            newest.number(),
+            each -> !timeline.timeOf(each).isAfter(begin));
     if (next > newest.oldest().point()) {
       oldest = new Stamp(next, timeline.timeOf(next));
     }
-    delete(timeline, timeline.point(newest.oldest().point()), points.navigableKeySet(), bases);
+    delete(
+        timeline,
+        timeline.point(newest.oldest().point()),
+        points.navigableKeySet(),
+        bases.keySet());
   }
 
   /// Somebody else may delete objects, such as a lifecycle rule of the bucket.
-  private void noteMissing(Point newest, NavigableSet<Long> points, Set<Base.Name> bases) {
+  private void noteMissing(Point newest, NavigableSet<Long> points, Map<Base.Name, Long> bases) {
     LongPredicate isMissing = number -> number != 0 && !points.contains(number);
     broken.clear();
     boolean lacksBlock =
@@ -127,7 +144,7 @@ final class Retention {
     for (Entry entry : newest.entries()) {
       lacksBlock |= isMissing.test(entry.leases().block().point());
       if (entry.base().isPresent()
-          && (!bases.contains(entry.base().get().name())
+          && (bases.getOrDefault(entry.base().get().name(), -1L) != entry.base().get().length()
               || entry.chain().orElseThrow().keptPoints(newest.oldest()).anyMatch(isMissing))) {
         broken.add(entry.base().get().name());
       }
@@ -142,7 +159,7 @@ final class Retention {
   }
 
   private static void delete(
-      Timeline timeline, Point kept, NavigableSet<Long> points, SequencedSet<Base.Name> bases)
+      Timeline timeline, Point kept, NavigableSet<Long> points, Set<Base.Name> bases)
       throws IOException {
     Needed needed = neededBy(timeline, kept);
     ObjectStore store = timeline.archive().store();
@@ -173,7 +190,9 @@ final class Retention {
     Map<Long, List<Span>> earlier =
         kept.latestSpans()
             .filter(span -> span.last().point() < kept.number())
-            .collect(Collectors.groupingBy(span -> span.last().point(), TreeMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(
+                    span -> span.last().point(), TreeMap::new, Collectors.toList()));
     for (Map.Entry<Long, List<Span>> each : earlier.entrySet()) {
       Point point = timeline.point(each.getKey());
       needed.add(point);

@@ -1,18 +1,20 @@
 package io.quorate.archive.write;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import io.quorate.archive.format.EndedSpan;
 import io.quorate.archive.format.Span;
 import io.quorate.archive.format.Stamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /// The ended spans of a timeline, while a point is being made.
 final class SpanList {
-  private final List<Span> ended;
+  private final List<EndedSpan> ended;
   private final Stamp now;
   private final Duration ageMax;
 
-  SpanList(List<Span> ended, Stamp now, Duration ageMax) {
+  SpanList(List<EndedSpan> ended, Stamp now, Duration ageMax) {
     this.ended = new ArrayList<>(ended);
     this.now = now;
     this.ageMax = ageMax;
@@ -29,11 +31,11 @@ final class SpanList {
   }
 
   void end(Span span) {
-    ended.add(span);
+    ended.add(new EndedSpan(span, now.point()));
   }
 
   /// Those that the retention keeps.
-  List<Span> endedSince(Stamp oldest) {
-    return ended.stream().filter(span -> span.last().point() >= oldest.point()).toList();
+  List<EndedSpan> endedSince(Stamp oldest) {
+    return ended.stream().filter(each -> each.end() > oldest.point()).toList();
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.api.archive.ArchivePage;
 import io.quorate.kv.KeyValue;
 import io.quorate.server.rpc.ResponseMapper;
 import java.util.Iterator;
-import java.util.function.Predicate;
 
 /// Divides versions into pages. There is at least one. A page also ends after many versions that
 /// are not wanted, so that the client hears of a long scan.

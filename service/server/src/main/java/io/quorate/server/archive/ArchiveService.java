@@ -132,8 +132,11 @@ public record ArchiveService(
         ClusterDescription.newBuilder()
             .setClusterId(clusterId)
             .setTimeline(state.timeline())
-            .setReports(state.archives().reports())
             .setTimeMillis(clock.millis());
+    state
+        .archives()
+        .points()
+        .forEach(each -> description.putReportedPoints(each.archiveId(), each.number()));
     description.addKeyspacesBuilder().setName(Keyspaces.DEFAULT).setGroup(Keyspaces.DEFAULT_GROUP);
     for (KeyspaceEntry entry : state.catalogue().entries()) {
       description.addKeyspacesBuilder().setName(entry.name()).setGroup(entry.group());
@@ -169,7 +172,8 @@ public record ArchiveService(
             status.getBehindList(),
             Bytes.wrap(status.getCoverage().toByteArray()));
     submit(
-        new ArchiveCommand.Report(archive),
+        new ArchiveCommand.Report(
+            archive, new ArchiveList.ReportedPoint(status.getArchiveId(), status.getPoint())),
         reply,
         answer -> {
           ArchiveList.Entry noted = answer.after().byLocation().get(archive.location());

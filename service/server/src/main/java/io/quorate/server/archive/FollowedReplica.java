@@ -4,9 +4,9 @@ import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.kv.Changes;
 import io.quorate.kv.state.KvStore;
-import io.quorate.transaction.Scheduler;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.watch.ChangeFeed;
+import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,8 @@ final class FollowedReplica {
 
   /// Called by a linearizable query.
   KeyspacePosition position(ReadPositionRequest request) {
-    long keepMillis = Math.min(Integer.toUnsignedLong(request.getKeepMillis()), KEEP_MAX.toMillis());
+    long keepMillis =
+        Math.min(Integer.toUnsignedLong(request.getKeepMillis()), KEEP_MAX.toMillis());
     expiresAt = scheduler.nanoTime() + Duration.ofMillis(keepMillis).toNanos();
     var _ = reader.after(request.getArchivedRevision());
     KeyspacePosition.Builder position =

@@ -1,21 +1,19 @@
 package io.quorate.server.archive;
 
-import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.archive.ArchivePages.Scanned;
 import com.google.common.collect.Iterators;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.archive.ArchivePage;
 import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.KeyspacePosition;
 import io.quorate.api.archive.ReadBaseRequest;
 import io.quorate.api.archive.ReadChangesRequest;
 import io.quorate.api.archive.ReadPositionRequest;
-import io.quorate.api.archive.ArchivePage;
 import io.quorate.kv.Changes;
 import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.runtime.Consistency;
-import io.quorate.transaction.Scheduler;
+import io.quorate.server.archive.ArchivePages.Scanned;
 import io.quorate.server.auth.Access.General;
 import io.quorate.server.call.ApiMethod;
 import io.quorate.server.call.Audit;
@@ -24,12 +22,14 @@ import io.quorate.server.call.Handler;
 import io.quorate.server.call.KeyspaceSelector;
 import io.quorate.server.call.Reach;
 import io.quorate.server.call.Repeat;
+import io.quorate.server.cluster.ClusterState;
 import io.quorate.server.keyspace.Keyspace;
 import io.quorate.server.keyspace.LongRead;
 import io.quorate.server.rpc.Answers;
 import io.quorate.server.rpc.OpenCall;
 import io.quorate.server.rpc.Reply;
 import io.quorate.server.rpc.Requests;
+import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +53,8 @@ public final class ReplicaReads {
   private final Map<Key, FollowedReplica> followed = new HashMap<>();
 
   /// @param threads read versions, which may be in files
-  public ReplicaReads(KeyspaceSelector selector, ClusterState state, Scheduler scheduler, Executor threads) {
+  public ReplicaReads(
+      KeyspaceSelector selector, ClusterState state, Scheduler scheduler, Executor threads) {
     this.selector = selector;
     this.state = state;
     this.scheduler = scheduler;
@@ -153,9 +154,7 @@ public final class ReplicaReads {
                           states(new Key(request.getGroup(), request.getArchive()), store),
                           request.getAfterRevision(),
                           last),
-                  outcome ->
-                      continueRead(
-                          outcome, changes -> send(pagesOf(changes, last))));
+                  outcome -> continueRead(outcome, changes -> send(pagesOf(changes, last))));
         }
       }
     };
@@ -203,7 +202,9 @@ public final class ReplicaReads {
   private static ArchivePages livingVersions(LongRead read) {
     KvView view = read.view();
     return new ArchivePages(
-        Iterators.transform(view.loggedVersions(), each -> new Scanned(each.kv(), read.view().isLiving(each))), view.revision());
+        Iterators.transform(
+            view.loggedVersions(), each -> new Scanned(each.kv(), read.view().isLiving(each))),
+        view.revision());
   }
 
   /// This member may be behind, and have an earlier keyspace with the same name. Or a restored

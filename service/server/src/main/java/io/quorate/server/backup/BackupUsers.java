@@ -1,9 +1,5 @@
 package io.quorate.server.backup;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.quorate.api.auth.UserAddOptions;
@@ -19,6 +15,10 @@ import io.quorate.server.auth.Role;
 import io.quorate.server.auth.User;
 import io.quorate.server.cluster.Catalogue;
 import io.quorate.server.cluster.KeyspaceEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.quorate.server.backup;
 
-import java.util.function.LongConsumer;
 import io.quorate.api.keyspace.BeginRestoreRequest;
 import io.quorate.api.keyspace.BeginRestoreResponse;
 import io.quorate.api.keyspace.ContinueRestoreRequest;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /// Sends one keyspace of a backup to a running cluster: its leases, and the last version of each
 /// key. The file is read completely before anything changes. Keys, but not values, are kept in

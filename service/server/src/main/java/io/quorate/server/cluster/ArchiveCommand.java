@@ -8,7 +8,8 @@ import java.io.IOException;
 /// [timeline][ClusterState#timeline].
 public sealed interface ArchiveCommand extends ClusterCommand {
   /// Sets the status of an archive. An empty coverage keeps the present one.
-  record Report(ArchiveList.Entry archive) implements ArchiveCommand {}
+  record Report(ArchiveList.Entry archive, ArchiveList.ReportedPoint point)
+      implements ArchiveCommand {}
 
   record Forget(String location) implements ArchiveCommand {}
 
@@ -21,7 +22,8 @@ public sealed interface ArchiveCommand extends ClusterCommand {
   @Override
   default Bytes encode() {
     return switch (this) {
-      case Report(var archive) -> archive.writeTo(ClusterCommand.begin(REPORT)).toBytes();
+      case Report(var archive, var point) ->
+          point.writeTo(archive.writeTo(ClusterCommand.begin(REPORT))).toBytes();
       case Forget(var location) -> ClusterCommand.begin(FORGET).text(location).toBytes();
     };
   }
@@ -29,7 +31,7 @@ public sealed interface ArchiveCommand extends ClusterCommand {
   /// @throws IOException if the bytes are not a valid command of this kind
   static ArchiveCommand decode(int kind, Decoder<IOException> in) throws IOException {
     return switch (kind) {
-      case REPORT -> new Report(ArchiveList.Entry.read(in));
+      case REPORT -> new Report(ArchiveList.Entry.read(in), ArchiveList.ReportedPoint.read(in));
       case FORGET -> new Forget(in.text());
       default -> throw new IOException("kind %d of command is unknown".formatted(kind));
     };

@@ -15,10 +15,24 @@ import java.util.TreeMap;
 /// The last report of each archiver. It is replicated, so that every member notices an archiver
 /// that has stopped, also after a restart. Immutable.
 ///
-/// @param reports how many the cluster has got. An archive notes the number, and so recognizes a
-///   copy of the cluster that has the same timeline
-public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
-  public static final ArchiveList EMPTY = new ArchiveList(new TreeMap<>(), 0);
+/// @param points the last one of each archive, also of forgotten ones; the latest report comes
+///   last. An archive notes its number, and so recognizes a copy of the cluster that has the same
+///   timeline
+public record ArchiveList(SortedMap<String, Entry> byLocation, List<ReportedPoint> points) {
+  public static final ArchiveList EMPTY = new ArchiveList(new TreeMap<>(), List.of());
+
+  private static final int POINTS_MAX = 64;
+
+  /// @param archiveId stays the same if an archive is moved to another location
+  public record ReportedPoint(long archiveId, long number) {
+    Encoder writeTo(Encoder out) {
+      return out.u64(archiveId).u64(number);
+    }
+
+    static ReportedPoint read(Decoder<IOException> in) throws IOException {
+      return new ReportedPoint(in.u64(), in.u64());
+    }
+  }
 
   /// The report of a further archive has no effect.
   public static final int ARCHIVES_MAX = 8;
@@ -60,6 +74,7 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
 
   public ArchiveList {
     byLocation = Collections.unmodifiableSortedMap(new TreeMap<>(byLocation));
+    points = List.copyOf(points);
   }
 
   public List<Entry> entries() {
@@ -71,13 +86,28 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
     return switch (command) {
       case ArchiveCommand.Forget(var location) -> {
         next.remove(location);
-        yield new ArchiveList(next, reports);
+        yield new ArchiveList(next, points);
       }
-      case ArchiveCommand.Report(var archive) -> {
+      case ArchiveCommand.Report(var archive, var point) -> {
         next.merge(archive.location, archive, ArchiveList::replace);
-        yield next.size() > ARCHIVES_MAX ? this : new ArchiveList(next, reports + 1);
+        yield next.size() > ARCHIVES_MAX ? this : new ArchiveList(next, pointsWith(point));
       }
     };
+  }
+
+  /// A number never falls, although reports may overtake each other.
+  private List<ReportedPoint> pointsWith(ReportedPoint reported) {
+    List<ReportedPoint> next = new ArrayList<>();
+    long number = reported.number;
+    for (ReportedPoint each : points) {
+      if (each.archiveId == reported.archiveId) {
+        number = Math.max(number, each.number);
+      } else {
+        next.add(each);
+      }
+    }
+    next.add(new ReportedPoint(reported.archiveId, number));
+    return next.subList(Math.max(0, next.size() - POINTS_MAX), next.size());
   }
 
   private static Entry replace(Entry former, Entry next) {
@@ -86,17 +116,22 @@ public record ArchiveList(SortedMap<String, Entry> byLocation, long reports) {
   }
 
   void writeTo(Encoder out) {
-    out.u64(reports).u32(byLocation.size());
+    out.u32(points.size());
+    points.forEach(point -> point.writeTo(out));
+    out.u32(byLocation.size());
     byLocation.values().forEach(archive -> archive.writeTo(out));
   }
 
   static ArchiveList read(Decoder<IOException> in) throws IOException {
-    long reports = in.u64();
+    List<ReportedPoint> points = new ArrayList<>();
+    for (int count = in.u32(); count > 0; count--) {
+      points.add(ReportedPoint.read(in));
+    }
     SortedMap<String, Entry> byLocation = new TreeMap<>();
     for (int count = in.u32(); count > 0; count--) {
       Entry archive = Entry.read(in);
       byLocation.put(archive.location, archive);
     }
-    return new ArchiveList(byLocation, reports);
+    return new ArchiveList(byLocation, points);
   }
 }

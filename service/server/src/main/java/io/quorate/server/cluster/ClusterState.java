@@ -41,7 +41,8 @@ public final class ClusterState implements StateMachine<ClusterAnswer> {
   /// The format of snapshots that also have placements, limits and bound users.
   private static final int VERSION_WITH_PLACEMENT = 6;
 
-  /// The format of snapshots that also have a timeline, used revisions, former members and archives.
+  /// The format of snapshots that also have a timeline, used revisions, former members and
+  /// archives.
   private static final int VERSION_WITH_TIMELINE = 7;
 
   /// Where the log of a restored cluster begins.

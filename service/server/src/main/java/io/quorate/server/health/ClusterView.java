@@ -1,8 +1,8 @@
 package io.quorate.server.health;
 
-import io.quorate.server.cluster.ArchiveList;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
+import io.quorate.server.cluster.ArchiveList;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

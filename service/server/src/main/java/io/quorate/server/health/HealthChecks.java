@@ -1,6 +1,5 @@
 package io.quorate.server.health;
 
-import java.time.InstantSource;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.Group;
 import io.quorate.runtime.GroupHost;
@@ -10,7 +9,7 @@ import io.quorate.server.cluster.Member;
 import io.quorate.server.peer.MemberCalls;
 import io.quorate.server.placement.MemberPoll;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -68,7 +68,13 @@ final class ViewBuilder {
           group(entry.group(), Optional.of(entry.name()), entry.placement(), entry.isRestoring()));
     }
     return new ClusterView(
-        observer, now, members, groups, state.alarms(), state.archives(), state.placementSettings().paused());
+        observer,
+        now,
+        members,
+        groups,
+        state.alarms(),
+        state.archives(),
+        state.placementSettings().paused());
   }
 
   private void add(Member member, EventNames names, List<MemberVersion> versions) {

@@ -1,10 +1,10 @@
 package io.quorate.server.watch;
 
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.List;
 import io.quorate.kv.Changes;
 import io.quorate.kv.state.KvStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Hands the changes of a keyspace from the node's thread, which makes them, to the thread that

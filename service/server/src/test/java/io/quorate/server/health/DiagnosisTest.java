@@ -1,11 +1,12 @@
 package io.quorate.server.health;
 
-import io.quorate.server.cluster.ArchiveList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bytes.Bytes;
 import io.quorate.protocol.Configuration;
 import io.quorate.protocol.NodeId;
 import io.quorate.server.cluster.AlarmList;
+import io.quorate.server.cluster.ArchiveList;
 import io.quorate.server.cluster.Placement;
 import io.quorate.server.cluster.Quota;
 import io.quorate.server.health.Finding.Kind;
@@ -154,6 +155,32 @@ class DiagnosisTest {
   void a_healthy_cluster_has_no_findings() {
     assertThat(findings()).isEmpty();
     assertThat(obstaclesToStopN3()).isEmpty();
+  }
+
+  private void report(Duration age, String... behind) {
+    var entry =
+        new ArchiveList.Entry(
+            "s3://b", NOW.minus(age), Duration.ofMinutes(1), List.of(behind), Bytes.EMPTY);
+    archives = new ArchiveList(new TreeMap<>(Map.of(entry.location(), entry)), List.of());
+  }
+
+  @Test
+  void an_archive_is_behind_as_a_whole_or_for_some_keyspaces() {
+    report(Duration.ofMinutes(1));
+    assertThat(findings()).isEmpty();
+    report(Duration.ofSeconds(5), "shop", "dropped");
+    assertThat(findings())
+        .singleElement()
+        .asString()
+        .startsWith("ARCHIVE_BEHIND shop: keyspace shop is missing");
+    assertThat(obstaclesToStopN3()).isEmpty();
+    report(Duration.ofSeconds(5), "*");
+    assertThat(findings()).singleElement().asString().contains("no recent point with all");
+    report(Duration.ofHours(3), "shop");
+    assertThat(findings())
+        .singleElement()
+        .asString()
+        .contains("s3://b has got no restore point for 3 h", "archive forget");
   }
 
   @Test

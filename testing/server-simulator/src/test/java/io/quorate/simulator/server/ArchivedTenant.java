@@ -10,9 +10,7 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadOptions;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchEvent;
-/// One keyspace with a writer, and the model with which its restores are compared: all changes, as
 // a
-/// watcher has seen them.
 import io.quorate.client.WatchOptions;
 import io.quorate.client.WatchResult;
 import io.quorate.client.Written;
@@ -26,6 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
+/// One keyspace with a writer, and the model with which its restores are compared: all changes, as
+/// a watcher has seen them.
 final class ArchivedTenant {
   private static final int KEYS = 12;
   private static final int PAUSE_MILLIS_MAX = 700;

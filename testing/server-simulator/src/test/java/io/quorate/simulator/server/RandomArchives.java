@@ -8,9 +8,6 @@ import io.quorate.archive.format.Span;
 import io.quorate.archive.store.Cipher;
 import io.quorate.archive.write.Archiver;
 import io.quorate.archive.write.Host;
-/// Archivers copy four servers while members, links, archivers and the store fail, and keyspaces
-/// are compacted, moved, dropped and created again. Random times and revisions are restored
-/// meanwhile. The run outlasts the retention.
 import io.quorate.bytes.Bytes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
@@ -42,6 +39,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
+/// Archivers copy four servers while members, links, archivers and the store fail, and keyspaces
+/// are compacted, moved, dropped and created again. Random times and revisions are restored
+/// meanwhile. The run outlasts the retention.
 final class RandomArchives {
   static final long LEASE_SECONDS = 20;
 

@@ -13,7 +13,6 @@ import io.quorate.backup.EtcdBackup;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.simulator.world.Rule;
-/// Restores from a simulated archive, and compares the backups with the model.
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
+/// Restores from a simulated archive, and compares the backups with the model.
 final class RestoreChecks implements AutoCloseable {
   private static final Rule READABLE = new Rule("ListedPointsCanBeRestored");
   private static final Rule EQUAL = new Rule("RestoresMatchTheHistory");

@@ -9,9 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-/// An object store in memory. Archivers reach it through connections that are slow and may fail.
 import java.util.function.BooleanSupplier;
 
+/// An object store in memory. Archivers reach it through connections that are slow and may fail.
 final class SimulatedStore implements ObjectStore {
   private static final int LATENCY_MILLIS_MAX = 40;
 

@@ -3,12 +3,17 @@ package io.quorate.app.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.archive.ArchiveStatus;
+import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.bytes.Bytes;
 import io.quorate.console.ConsoleServer.StartPage;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.SystemTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.OptionalInt;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -80,6 +85,40 @@ class ClusterPagesBrowserTest {
     awaitText("[data-panel=clients]", "KV/Put");
     chrome.await(
         "return document.querySelector('[data-graph=requests] .graph-line').getBBox().width > 0");
+  }
+
+  @Test
+  void a_keyspace_has_a_bar_of_its_restorable_times_with_their_gap() throws Exception {
+    long now = System.currentTimeMillis();
+    ArchiveStatus.Builder status =
+        ArchiveStatus.newBuilder().setLocation("s3://<i>bucket").setAgeMaxMillis(600_000);
+    for (String name : List.of("*", "default")) {
+      status
+          .getCoverageBuilder()
+          .addSpansBuilder()
+          .setKeyspace(name)
+          .setFromMillis(now - 4_000_000)
+          .setToMillis(now - 2_000_000);
+      status
+          .getCoverageBuilder()
+          .addSpansBuilder()
+          .setKeyspace(name)
+          .setFromMillis(now - 1_000_000);
+    }
+    SERVER.client().call(ArchivesGrpc.getReportMethod(), status.build());
+
+    show("keys");
+    chrome.await("return !document.querySelector('.cluster')");
+    show("cluster");
+
+    awaitText(".cluster", "Archive s3://<i>bucket");
+    assertThat(
+            chrome
+                .await(
+                    "return [...document.querySelector('td .restorable').children].map(({ style }) => Math.round(parseFloat(style.left) / 25) + '+' + Math.round(parseFloat(style.width) / 25)).join(' ')")
+                .asString())
+        .isEqualTo("0+2 3+1");
+    Files.write(Path.of("/tmp/bar.png"), chrome.picture());
   }
 
   @Test

@@ -6,7 +6,9 @@ import io.quorate.bench.load.LoadLoop;
 import io.quorate.bench.load.Tenant;
 import io.quorate.client.Endpoint;
 import io.quorate.client.Lease;
+import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.testkit.ServerProcess;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -46,6 +48,7 @@ final class ActiveTenants implements TenantCluster {
   private final Map<Metric, Double> cold = new EnumMap<>(Metric.class);
   private final List<Window> rounds = new ArrayList<>();
   private final Consumer<String> progress;
+  private List<Endpoint> endpoints = List.of();
   private long lostLeases;
 
   /// A measured period.
@@ -75,12 +78,12 @@ final class ActiveTenants implements TenantCluster {
   }
 
   private boolean isReference() {
-    return settings.workload() == TenantWorkload.REFERENCE;
+    return settings.workload().isReference();
   }
 
   @Override
   public void start() {
-    List<Endpoint> endpoints = cluster.startAfreshWithTls(this::flagsOf);
+    endpoints = cluster.startAfreshWithTls(this::flagsOf);
     try (TenantSetup setup = new TenantSetup(cluster.cluster(), isQuorate)) {
       if (isReference()) {
         setup.limitReplicas(REPLICAS);
@@ -94,6 +97,17 @@ final class ActiveTenants implements TenantCluster {
       }
     }
     loads().forEach(each -> endpoints.forEach(each::connect));
+  }
+
+  /// The options with which a command logs in as root over mTLS.
+  List<String> rootOptions() throws IOException {
+    KeyPairFiles files = cluster.certificate();
+    return List.of(
+        "--endpoints=" + String.join(",", endpoints.stream().map(Endpoint::toString).toList()),
+        "--cacert=" + files.certificate(),
+        "--cert=" + files.certificate(),
+        "--key=" + files.key(),
+        "--user=" + TenantSetup.ROOT.user() + ":" + TenantSetup.ROOT.password());
   }
 
   private List<String> flagsOf(int member) {

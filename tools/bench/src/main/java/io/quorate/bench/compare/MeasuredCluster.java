@@ -10,6 +10,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.client.Found;
 import io.quorate.client.ReadLevel;
+import io.quorate.net.tls.KeyPairFiles;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testkit.ServerProcess;
 import java.io.IOException;
@@ -115,13 +116,21 @@ final class MeasuredCluster {
   List<Endpoint> startAfreshWithTls(IntFunction<List<String>> ownFlags) {
     replace();
     try {
-      List<Endpoint> endpoints =
-          KubernetesLoad.secure(cluster, folder.resolveSibling("tls"), ownFlags);
+      List<Endpoint> endpoints = KubernetesLoad.secure(cluster, tlsFolder(), ownFlags);
       cluster.start();
       return endpoints;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private Path tlsFolder() {
+    return folder.resolveSibling("tls");
+  }
+
+  /// That of [#startAfreshWithTls].
+  KeyPairFiles certificate() throws IOException {
+    return KubernetesLoad.certificateIn(tlsFolder());
   }
 
   /// Stops all nodes, as a service manager does, and starts them again.

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The measurements of a round. The names of the constants are used in JSON.
 enum Metric {
@@ -56,6 +57,11 @@ enum Metric {
   firstP50Millis("  latency p50, ms", "%,.2f"),
   firstP99Millis("  latency p99, ms", "%,.2f"),
   firstFailedRequests("  failed requests, including the warm-up", "%,.0f"),
+  archiverCpuPercent("the archiver: CPU, % of one processor", "%,.1f"),
+  archiverPeakMegabytes("  peak memory, MB", "%,.0f"),
+  extractedMegabytes("extracting all keyspaces: the backup, MB", "%,.0f"),
+  extractSeconds("  time, s", "%,.1f"),
+  extractPeakMegabytes("  peak memory, MB", "%,.0f"),
   putMillis("a put, ms", "%,.2f"),
   creationMillis("creating a keyspace and its first put, ms", "%,.1f"),
   creationInPuts("  divided by a put", "%,.1f"),
@@ -100,6 +106,13 @@ enum Metric {
           firstP99Millis,
           firstFailedRequests,
           failedRequests);
+
+  /// The metrics of [ArchivedTenants].
+  static final List<Metric> OF_ARCHIVED_TENANTS =
+      Stream.concat(
+              OF_ACTIVE_TENANTS.stream(),
+              EnumSet.range(archiverCpuPercent, extractPeakMegabytes).stream())
+          .toList();
 
   /// The metrics of [TenantStarts].
   static final List<Metric> OF_TENANT_STARTS =

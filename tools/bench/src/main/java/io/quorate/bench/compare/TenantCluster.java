@@ -4,7 +4,8 @@ import java.util.Map;
 
 /// One cluster of a [TenantWorkload], with its clients. It sends no requests between the calls, so
 /// that the other clusters can be measured meanwhile.
-sealed interface TenantCluster extends AutoCloseable permits ActiveTenants, TenantStarts {
+sealed interface TenantCluster extends AutoCloseable
+    permits ActiveTenants, ArchivedTenants, TenantStarts {
   /// Starts the cluster and creates its tenants.
   void start() throws InterruptedException;
 

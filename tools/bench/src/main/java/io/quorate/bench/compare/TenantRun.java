@@ -83,10 +83,12 @@ final class TenantRun {
     }
   }
 
-  /// etcd is only compared with our clusters of as many tenants.
+  /// etcd and an archiver are only compared with our clusters of as many tenants.
   private List<Integer> tenantCountsOf(Contender contender) {
     Stream<Integer> fewest =
-        contender.isQuorate() ? Stream.of(setting.workload().fewestTenants()) : Stream.empty();
+        contender.isQuorate() && setting.workload() != TenantWorkload.ARCHIVE
+            ? Stream.of(setting.workload().fewestTenants())
+            : Stream.empty();
     return Stream.concat(fewest, tenantCounts.stream()).distinct().sorted().toList();
   }
 
@@ -105,6 +107,9 @@ final class TenantRun {
         workload == TenantWorkload.STARTS
             ? new TenantStarts(measured, tenants, setting.warmUpUpdates(), say)
             : new ActiveTenants(measured, contender.isQuorate(), tenants, settings, say);
+    if (cluster instanceof ActiveTenants active && contender.side().equals(ArchivedTenants.SIDE)) {
+      cluster = new ArchivedTenants(active, folder.resolve("archiver-" + sides.size()), say);
+    }
     sides.add(new Side(contender.side(), tenants, cluster, say, new ArrayList<>()));
     say.accept("starting");
     long begun = System.nanoTime();

@@ -29,7 +29,7 @@ final class TenantSetup implements AutoCloseable {
   static final int KEYSPACES_MAX = 1000;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Credentials ROOT = new Credentials("root", "password of root");
+  static final Credentials ROOT = new Credentials("root", "password of root");
 
   /// A long run would exceed the default quota.
   private static final KeyspaceOptions NO_QUOTA = KeyspaceOptions.NONE.withQuotaBytes(-1);

@@ -19,6 +19,9 @@ enum TenantWorkload {
       "three nodes, mTLS, 200 updates/s of 6 KB beside one more tenant at full speed",
       Metric.OF_ACTIVE_TENANTS),
 
+  /// See [ArchivedTenants].
+  ARCHIVE(300, "the workload reference, with and without an archiver", Metric.OF_ARCHIVED_TENANTS),
+
   /// See [TenantStarts].
   STARTS(990, "three nodes, mTLS", Metric.OF_TENANT_STARTS);
 
@@ -61,7 +64,12 @@ enum TenantWorkload {
     return this == STARTS ? 0 : 1;
   }
 
+  /// Whether it runs in the reference deployment.
+  boolean isReference() {
+    return this == REFERENCE || this == ARCHIVE;
+  }
+
   int members() {
-    return this == REFERENCE ? 5 : 3;
+    return isReference() ? 5 : 3;
   }
 }

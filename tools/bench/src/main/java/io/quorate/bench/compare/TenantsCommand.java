@@ -29,6 +29,9 @@ import picocli.CommandLine.Option;
       "reference sends the same load to five nodes in three zones. Each tenant has three replicas,"
           + " a bound user, its own connections and a lease. Nodes without a replica forward.",
       "",
+      "archive compares reference with and without 'quorate archive run', and extracts the archive."
+          + " Choose a multiple of its interval of 10 s for --seconds.",
+      "",
       "busy adds a tenant to active that updates as fast as it can. The latency is that of the others.",
       "",
       "starts measures the creation of a keyspace, the crash of a node that leads up to 100 active"
@@ -51,7 +54,7 @@ public final class TenantsCommand extends ComparisonCommand {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "idle, active, reference, busy or starts (default: ${DEFAULT-VALUE}).")
+      description = "idle, active, reference, archive, busy or starts (default: ${DEFAULT-VALUE}).")
   private String workloadName = "idle";
 
   @Option(
@@ -59,8 +62,8 @@ public final class TenantsCommand extends ComparisonCommand {
       paramLabel = "N",
       split = ",",
       description =
-          "Numbers of tenants; only one for idle (default: 100 for idle, 300 for active and"
-              + " reference, 999 for busy, 990 for starts).")
+          "Numbers of tenants; only one for idle (default: 100 for idle, 300 for active,"
+              + " reference and archive, 999 for busy, 990 for starts).")
   private @Nullable List<Integer> tenants;
 
   @Option(
@@ -131,6 +134,7 @@ public final class TenantsCommand extends ComparisonCommand {
     return switch (workload) {
       case IDLE -> List.of("--rounds", "--warm-up", "--memory", "--alone", "--cpu-limit");
       case ACTIVE, REFERENCE, BUSY -> List.of();
+      case ARCHIVE -> List.of("--baseline", "--engines", "--etcd", "--alone", "--cpu-limit");
       case STARTS -> List.of("--seconds", "--etcd", "--cpu-limit");
     };
   }
@@ -197,8 +201,13 @@ public final class TenantsCommand extends ComparisonCommand {
     boolean hasEtcd =
         optionsGiven().contains("--etcd")
             || !(alone || bothAreOurs() || workload == TenantWorkload.STARTS);
-    return Stream.concat(quorates().stream(), hasEtcd ? Stream.of(etcd()) : Stream.empty())
-        .map(contender -> contender.withMemory(memory.equals(NO_BUDGET) ? "" : memory))
+    Contender ours = quorates().getFirst();
+    Stream<Contender> all =
+        workload == TenantWorkload.ARCHIVE
+            ? Stream.of(
+                new Contender(ArchivedTenants.SIDE, true, ours.command(), ours.flags()), ours)
+            : Stream.concat(quorates().stream(), hasEtcd ? Stream.of(etcd()) : Stream.empty());
+    return all.map(contender -> contender.withMemory(memory.equals(NO_BUDGET) ? "" : memory))
         .toList();
   }
 

@@ -214,7 +214,7 @@ public final class KubernetesLoad implements AutoCloseable {
   /// @param ownFlags further flags of each node, by its index
   public static List<Endpoint> secure(
       LocalCluster cluster, Path folder, IntFunction<List<String>> ownFlags) throws IOException {
-    KeyPairFiles files = SelfSigned.in(folder, List.of("127.0.0.1"), 1);
+    KeyPairFiles files = certificateIn(folder);
     Tls tls;
     try {
       tls = ClientTls.load(Optional.of(files.certificate()), Optional.of(files), Trust.VERIFIED);
@@ -244,6 +244,11 @@ public final class KubernetesLoad implements AutoCloseable {
       cluster.withFlags(node, flags.toArray(String[]::new));
     }
     return endpoints;
+  }
+
+  /// The certificate of servers and clients. The first call creates it.
+  public static KeyPairFiles certificateIn(Path folder) throws IOException {
+    return SelfSigned.in(folder, List.of("127.0.0.1"), 1);
   }
 
   private static String securePeerUrl(ServerProcess node) {

@@ -3,20 +3,21 @@ package io.quorate.cli.archive;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.ArchiveLibraries;
 import io.quorate.archive.store.Cipher;
-import java.io.IOException;
 import io.quorate.archive.store.KeyFile;
 import io.quorate.archive.store.Locations;
-import org.jspecify.annotations.Nullable;
 import io.quorate.archive.store.ObjectStore;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.util.Set;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.ParameterException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 /// The options with which a command reaches and decrypts an archive.
 @SuppressWarnings("exports") // the types are exported to the other commands
 public final class ArchiveFlags {
@@ -56,7 +57,8 @@ public final class ArchiveFlags {
     } catch (ArchiveException e) {
       throw new ParameterException(command.commandLine(), e.getMessage());
     }
-    return Locations.open(location, Optional.ofNullable(endpoint).filter(url -> !url.isBlank()).map(this::parse));
+    return Locations.open(
+        location, Optional.ofNullable(endpoint).filter(url -> !url.isBlank()).map(this::parse));
   }
 
   private URI parse(String url) {
@@ -71,6 +73,7 @@ public final class ArchiveFlags {
       // The message below does not repeat the text, which may have a password.
     }
     throw new ParameterException(
-        command.commandLine(), "--s3-endpoint is invalid: expected a URL such as https://minio.example.com:9000");
+        command.commandLine(),
+        "--s3-endpoint is invalid: expected a URL such as https://minio.example.com:9000");
   }
 }

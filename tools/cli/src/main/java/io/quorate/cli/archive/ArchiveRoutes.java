@@ -3,17 +3,18 @@ package io.quorate.cli.archive;
 import io.quorate.api.archive.ArchiveCoverage;
 import io.quorate.api.archive.ArchiveStatus;
 import io.quorate.api.archive.ArchivesGrpc;
-import java.util.ArrayList;
-import java.util.Comparator;
-import io.quorate.client.EtcdClient;
-import io.quorate.cli.JsonRoutes;
-import java.util.List;
 import io.quorate.api.archive.ListArchivesRequest;
 import io.quorate.api.archive.ListArchivesResponse;
+import io.quorate.cli.JsonRoutes;
+import io.quorate.client.EtcdClient;
 import io.quorate.client.ReadLevel;
+import io.quorate.console.Route;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.quorate.console.Route;
+
 /// What archivers have told a cluster, for the web console.
 public final class ArchiveRoutes {
   /// Times are milliseconds since 1970.
@@ -21,7 +22,8 @@ public final class ArchiveRoutes {
 
   record Restorable(String keyspace, List<Period> periods) {}
 
-  record Status(String location, long now, long ageMillis, boolean behind, List<Restorable> keyspaces) {}
+  record Status(
+      String location, long now, long ageMillis, boolean behind, List<Restorable> keyspaces) {}
 
   private ArchiveRoutes() {}
 
@@ -31,8 +33,12 @@ public final class ArchiveRoutes {
         _ -> {
           ListArchivesResponse all =
               cluster.read(
-                  ArchivesGrpc.getListMethod(), ListArchivesRequest.getDefaultInstance(), ReadLevel.LINEARIZABLE);
-          return all.getArchivesList().stream().map(each -> status(each, all.getTimeMillis())).toList();
+                  ArchivesGrpc.getListMethod(),
+                  ListArchivesRequest.getDefaultInstance(),
+                  ReadLevel.LINEARIZABLE);
+          return all.getArchivesList().stream()
+              .map(each -> status(each, all.getTimeMillis()))
+              .toList();
         });
   }
 
@@ -48,12 +54,16 @@ public final class ArchiveRoutes {
                 .add(
                     new Period(
                         span.getFromMillis(),
-                        Math.max(span.getFromMillis(), span.getToMillis() == 0 ? lastPoint : span.getToMillis()))));
+                        Math.max(
+                            span.getFromMillis(),
+                            span.getToMillis() == 0 ? lastPoint : span.getToMillis()))));
     return new Status(
         archive.getLocation(),
         now,
         archive.getAgeMillis(),
         archive.getAgeMillis() > archive.getAgeMaxMillis(),
-        periods.entrySet().stream().map(each -> new Restorable(each.getKey(), each.getValue())).toList());
+        periods.entrySet().stream()
+            .map(each -> new Restorable(each.getKey(), each.getValue()))
+            .toList());
   }
 }

@@ -1,9 +1,10 @@
 package io.quorate.cli.archive;
 
+import io.quorate.cli.StatusLine;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.LongConsumer;
-import java.io.PrintWriter;
-import io.quorate.cli.StatusLine;
+
 /// Shows how many bytes a long step has handled. A short step shows nothing. Thread-safe.
 public final class ByteProgress implements LongConsumer, AutoCloseable {
   private static final Duration ON_TERMINAL = Duration.ofMillis(500);

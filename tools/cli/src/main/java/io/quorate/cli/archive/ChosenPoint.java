@@ -1,9 +1,10 @@
 package io.quorate.cli.archive;
 
+import io.quorate.archive.read.Selection;
+import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import java.io.PrintWriter;
-import io.quorate.archive.read.Selection;
+
 /// What a command has taken from an archive, for output.
 ///
 /// @param time that of the point. For a revision between two points, that of the later one
@@ -36,7 +37,9 @@ public record ChosenPoint(
   public void print(PrintWriter err) {
     err.printf(
         "Chose %s %s the point of %s (number %d of timeline %s).%n",
-        keyspace == null ? "all keyspaces" : "keyspace %s at revision %d,".formatted(keyspace, revision),
+        keyspace == null
+            ? "all keyspaces"
+            : "keyspace %s at revision %d,".formatted(keyspace, revision),
         betweenPoints ? "before" : "from",
         time,
         point,

@@ -1,15 +1,17 @@
 package io.quorate.cli.archive;
 
 import io.quorate.archive.read.Catalog;
+import io.quorate.archive.read.Selection;
 import java.io.IOException;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import io.quorate.archive.read.Selection;
 import java.time.ZoneId;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.ParameterException;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 /// `--at` and `--revision`, which choose what to take from an archive.
 @SuppressWarnings("exports") // the types are exported to the other commands
 public final class PointFlags {
@@ -31,7 +33,7 @@ public final class PointFlags {
   private @Nullable Long revision;
 
   /// "15m ago" refers to the start of the command.
-  private final Instant now = Instant.now();
+  private final Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
 
   public PointFlags() {}
 
@@ -48,16 +50,20 @@ public final class PointFlags {
   /// @throws ParameterException if either option is invalid
   public Instant time() {
     if (at != null && revision != null) {
-      throw new ParameterException(command.commandLine(), "--at cannot be combined with --revision");
+      throw new ParameterException(
+          command.commandLine(), "--at cannot be combined with --revision");
     }
     try {
       return at == null ? Catalog.LATEST : new TimeText(now, ZoneId.systemDefault()).parse(at);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(command.commandLine(), "--at '%s' %s".formatted(at, e.getMessage()));
+      throw new ParameterException(
+          command.commandLine(), "--at '%s' %s".formatted(at, e.getMessage()));
     }
   }
 
   public Selection keyspace(Catalog catalog, String name) throws IOException {
-    return revision == null ? catalog.keyspaceAt(name, time()) : catalog.keyspaceAtRevision(name, revision);
+    return revision == null
+        ? catalog.keyspaceAt(name, time())
+        : catalog.keyspaceAtRevision(name, revision);
   }
 }

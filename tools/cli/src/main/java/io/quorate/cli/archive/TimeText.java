@@ -4,17 +4,18 @@ import io.quorate.archive.read.Catalog;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.regex.Pattern;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /// Reads a time in the past as people type it.
 ///
 /// @param zone of times that name none
@@ -22,7 +23,8 @@ record TimeText(Instant now, ZoneId zone) {
   private static final String FORMS =
       "write 2026-12-30T10:04:00Z, \"2026-12-30 10:04\", 10:04, \"15m ago\" or latest";
 
-  private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?|an?(?= )) *([a-z]+)[ ,]*(?:and )?");
+  private static final Pattern AMOUNT =
+      Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?|an?(?= )) *([a-z]+)[ ,]*(?:and )?");
 
   private static final Pattern CLOCK_TIME =
       Pattern.compile(
@@ -58,7 +60,8 @@ record TimeText(Instant now, ZoneId zone) {
     }
     if (time.isAfter(now.plus(FUTURE_MAX))) {
       throw new IllegalArgumentException(
-          "is %s, which is in the future; check the date and the time zone (here: %s)".formatted(time, zone));
+          "is %s, which is in the future; check the date and the time zone (here: %s)"
+              .formatted(time, zone));
     }
     return time;
   }
@@ -99,7 +102,8 @@ record TimeText(Instant now, ZoneId zone) {
       case "d", "day", "days" -> Duration.ofDays(1);
       case "w", "week", "weeks" -> Duration.ofDays(7);
       default ->
-          throw new IllegalArgumentException("has the unit '%s': use s, m, h, d or w".formatted(word));
+          throw new IllegalArgumentException(
+              "has the unit '%s': use s, m, h, d or w".formatted(word));
     };
   }
 
@@ -142,7 +146,8 @@ record TimeText(Instant now, ZoneId zone) {
       return today.minusDays(1);
     }
     String[] parts = text.split("-", -1);
-    return LocalDate.of(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
+    return LocalDate.of(
+        Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
   }
 
   private static LocalTime timeOf(Matcher text) {

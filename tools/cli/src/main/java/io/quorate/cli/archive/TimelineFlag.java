@@ -3,14 +3,15 @@ package io.quorate.cli.archive;
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.read.Catalog;
 import io.quorate.archive.store.Cipher;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import io.quorate.archive.store.ObjectStore;
+import java.io.IOException;
 import java.util.OptionalLong;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.ParameterException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 /// `--timeline`.
 @SuppressWarnings("exports") // the types are exported to the other commands
 public final class TimelineFlag {
@@ -33,6 +34,8 @@ public final class TimelineFlag {
     }
     return Catalog.of(
         new Archive(store, cipher),
-        timeline == null ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(timeline, 16)));
+        timeline == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(Long.parseUnsignedLong(timeline, 16)));
   }
 }

@@ -1,27 +1,27 @@
 package io.quorate.cli.keyspace;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.archive.read.Extraction;
+import io.quorate.archive.read.Selection;
+import io.quorate.archive.store.Cipher;
+import io.quorate.archive.store.Locations;
+import io.quorate.archive.store.ObjectStore;
+import io.quorate.cli.ClusterCommand;
 import io.quorate.cli.archive.ArchiveFlags;
 import io.quorate.cli.archive.ByteProgress;
 import io.quorate.cli.archive.ChosenPoint;
-import io.quorate.archive.store.Cipher;
-import io.quorate.archive.read.Extraction;
-import java.nio.file.Files;
-import io.quorate.archive.store.Locations;
-import org.jspecify.annotations.Nullable;
-import io.quorate.archive.store.ObjectStore;
 import io.quorate.cli.archive.PointFlags;
-import io.quorate.archive.read.Selection;
 import io.quorate.cli.archive.TimelineFlag;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import picocli.CommandLine.Mixin;
-import io.quorate.cli.ClusterCommand;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
 import io.quorate.server.backup.KeyspaceUpload;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
