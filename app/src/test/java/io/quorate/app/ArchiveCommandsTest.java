@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.archive.format.Archive;
 import io.quorate.archive.read.Catalog;
+import io.quorate.archive.read.Coverage;
 import io.quorate.archive.read.Extraction;
 import io.quorate.archive.store.ArchiveLibraries;
 import io.quorate.archive.store.Cipher;
@@ -14,7 +15,7 @@ import io.quorate.archive.store.KeyFile;
 import io.quorate.archive.store.ObjectStore;
 import io.quorate.bytes.Bytes;
 import io.quorate.client.EtcdClient;
-import io.quorate.runtime.Outcome;
+import io.quorate.client.Outcome;
 import io.quorate.testkit.LocalCluster;
 import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
@@ -81,6 +82,25 @@ class ArchiveCommandsTest {
     server.ask(0, restore + " --json");
     assertThat(server.json().get("revision").asLong()).isGreaterThan(revision);
     assertThat(server.keys("blue")).isEqualTo("owner secret-of-blue");
+  }
+
+  @SlowTest
+  @Test
+  void a_dropped_keyspace_is_found_without_the_object_that_lists_it() throws IOException {
+    server.startArchiver();
+    server.awaitPoint();
+    server.ask(0, "keyspace drop red");
+    server.awaitPoint();
+    server.stopArchivers();
+    Coverage all = catalog(new DirectoryStore(folder.resolve("archive"))).timelines().getFirst();
+    Files.delete(
+        folder
+            .resolve("archive")
+            .resolve(all.timeline().nameOf(all.newest().endedSpans().point())));
+    server.startArchiver();
+    server.awaitPoint();
+    server.ask(0, "keyspace restore red %s --at latest".formatted(ARCHIVE));
+    assertThat(server.keys("red")).isEqualTo("owner red");
   }
 
   @Test
@@ -281,6 +301,11 @@ class ArchiveCommandsTest {
     assertThat(server.keys("blue")).isEqualTo("owner secret-of-blue");
   }
 
+  private Catalog catalog(ObjectStore store) throws IOException {
+    Cipher key = new KeyFile(folder.resolve("key"), ArchiveLibraries.load()).read();
+    return Catalog.of(new Archive(store, key), OptionalLong.empty());
+  }
+
   private long bytesFetchedFor(String keyspace) throws IOException {
     DirectoryStore files = new DirectoryStore(folder.resolve("archive"));
     LongAdder bytes = new LongAdder();
@@ -294,9 +319,7 @@ class ArchiveCommandsTest {
                   bytes.add(result instanceof Bytes read ? read.length() : 0);
                   return result;
                 });
-    Cipher key = new KeyFile(folder.resolve("key"), ArchiveLibraries.load()).read();
-    Catalog catalog = Catalog.of(new Archive(counting, key), OptionalLong.empty());
-    new Extraction(catalog.keyspaceAt(keyspace, Catalog.LATEST), _ -> {})
+    new Extraction(catalog(counting).keyspaceAt(keyspace, Catalog.LATEST), _ -> {})
         .writeKeys(folder.resolve("one.db"));
     return bytes.sum();
   }

@@ -228,14 +228,18 @@ final class RandomArchives {
     startArchiver(ClientRoute.DIRECT);
     Point first = awaitWholePoint(checks);
     advance(CALM, checks);
-    for (Entry entry : checks.newest().orElseThrow().entries()) {
+    // Reads of the others are forwarded, so they may meet another replica, which has kept nothing.
+    for (String name : List.of("default", "single")) {
       GAPLESS.require(
-          entry.chain().orElseThrow().start()
-              == first.entry(entry.name()).flatMap(Entry::chain).orElseThrow().start(),
+          chainStart(checks.newest().orElseThrow(), name) == chainStart(first, name),
           "keyspace %s has begun another chain: %s",
-          entry.name(),
+          name,
           log);
     }
+  }
+
+  private static long chainStart(Point point, String keyspace) {
+    return point.entry(keyspace).flatMap(Entry::chain).orElseThrow().start();
   }
 
   private Point awaitWholePoint(RestoreChecks checks) {
@@ -266,8 +270,27 @@ final class RandomArchives {
           checks.newest().flatMap(point -> point.entry(name)).flatMap(Entry::span).orElseThrow();
       ALONE.require(span.last().time().isAfter(lost), "%s ends with %s: %s", name, span, log);
     }
-    // In some runs it stays down until its last point has left the retention.
-    world.after(random.nextInt(3) == 0 ? Duration.ofSeconds(70).toNanos() : 0, holder::start);
+    if (random.nextInt(3) == 0) {
+      outlastRetention(checks);
+    }
+    holder.start();
+  }
+
+  /// The keyspace stays down until its last point has left the retention. Then it is given up.
+  private void outlastRetention(RestoreChecks checks) {
+    world.advance(OPTIONS.retention());
+    checks.restoreEachSpan();
+    tenants.remove("single").close();
+    cluster.await(
+        cluster.begin(
+            cluster.running().getFirst(),
+            client -> {
+              client.keyspaceAdmin().forceDrop("single");
+              return true;
+            }));
+    world.advance(CALM);
+    checks.restoreLatest("single");
+    checks.verify();
   }
 
   private void injectFault() {

@@ -105,6 +105,10 @@ final class RestoreChecks implements AutoCloseable {
     }
   }
 
+  void restoreLatest(String keyspace) {
+    check(catalog -> restore(catalog.keyspaceAt(keyspace, Catalog.LATEST)));
+  }
+
   void verify() {
     check(catalog -> {
       List<String> problems =

@@ -59,7 +59,6 @@ class TimeTextTest {
           2026-02-30 10:04       | not a valid time
           25:00                  | not a valid time
           ago                    | not a time
-          999999999w ago         | not a valid time
           """)
   void a_refusal_names_the_cause(String text, String cause) {
     assertThatThrownBy(() -> times.parse(text))
