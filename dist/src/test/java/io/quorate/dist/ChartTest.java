@@ -91,7 +91,7 @@ class ChartTest {
   void all_pods_are_restricted_and_the_server_has_no_token() throws IOException {
     Manifests chart = Helm.render(EVERYTHING);
     assertThat(chart.objects().stream().flatMap(each -> each.findParents("containers").stream()))
-        .hasSize(5)
+        .hasSize(6)
         .allSatisfy(pod -> {
           assertThat(pod.get("automountServiceAccountToken")).hasToString("false");
           assertThat(pod.at("/securityContext/runAsNonRoot")).hasToString("true");

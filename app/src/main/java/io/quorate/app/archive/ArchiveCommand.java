@@ -30,7 +30,8 @@ import picocli.CommandLine.Command;
       "Examples:",
       "  quorate archive key archive.key",
       "  quorate archive run --to s3://bucket/prod --key-file archive.key",
-      "  quorate keyspace restore blue s3://bucket/prod --at 10:04 --key-file archive.key --replace"
+      "  quorate keyspace restore blue s3://bucket/prod --at 10:04 --replace \\",
+      "    --key-file archive.key"
     })
 public final class ArchiveCommand extends CommandGroup {
   public static final String NAME = "archive";

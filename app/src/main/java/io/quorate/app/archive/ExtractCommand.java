@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  quorate archive extract s3://bucket/prod --at \"15m ago\" all.db --key-file archive.key",
-      "  quorate archive extract /mnt/backup/prod --keyspace blue --revision 4711 blue.db"
+      "  quorate archive extract s3://bucket/prod all.db --key-file archive.key",
+      "  quorate archive extract backups/prod blue.db --keyspace blue --at \"15m ago\""
     })
 final class ExtractCommand extends ArchiveReading {
   record Report(ChosenPoint chosen, BackupReport backup) {}

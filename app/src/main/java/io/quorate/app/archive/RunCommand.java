@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  quorate archive run --to s3://bucket/prod --key-file archive.key --retention 30d",
-      "  quorate archive run --to /mnt/backup/prod --no-encryption --endpoints n1:2379,n2:2379,n3:2379"
+      "  quorate archive run --to s3://bucket/prod --key-file archive.key",
+      "  quorate archive run --to backups/prod --no-encryption --retention 30d"
     })
 final class RunCommand extends ClusterCommand {
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);

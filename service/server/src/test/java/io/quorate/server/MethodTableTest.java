@@ -81,7 +81,8 @@ class MethodTableTest {
         .filteredOn(
             method -> effect(method, RequestParser.prototype(method.descriptor())).isChange())
         .extracting(ApiMethod::shortName)
-        .containsExactlyInAnyOrder("Lease/LeaseKeepAlive", "Session/Open", "Session/Close");
+        .containsExactlyInAnyOrder(
+            "Lease/LeaseKeepAlive", "Session/Open", "Session/Close", "Archives/Report");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -44,16 +45,40 @@ public final class DurableFiles {
   public static void replace(
       Path file, Path temporary, Content content, FileAttribute<?>... attributes)
       throws IOException {
-    Files.deleteIfExists(temporary);
     try {
-      try (FileChannel channel =
-          FileChannel.open(temporary, Set.of(CREATE_NEW, READ, WRITE), attributes)) {
-        content.writeTo(Channels.newOutputStream(channel));
-        channel.force(true);
-      }
+      write(temporary, content, attributes);
       rename(temporary, file);
     } finally {
       Files.deleteIfExists(temporary);
+    }
+  }
+
+  /// Creates a complete file under a name that is free, with a hard link.
+  ///
+  /// @param temporary as for [#replace(Path, Path, Content, FileAttribute...)]
+  /// @return false if the file exists
+  public static boolean create(
+      Path file, Path temporary, Content content, FileAttribute<?>... attributes)
+      throws IOException {
+    try {
+      write(temporary, content, attributes);
+      Files.createLink(file, temporary);
+      syncFolderOf(file);
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private static void write(Path file, Content content, FileAttribute<?>... attributes)
+      throws IOException {
+    Files.deleteIfExists(file);
+    try (FileChannel channel =
+        FileChannel.open(file, Set.of(CREATE_NEW, READ, WRITE), attributes)) {
+      content.writeTo(Channels.newOutputStream(channel));
+      channel.force(true);
     }
   }
 

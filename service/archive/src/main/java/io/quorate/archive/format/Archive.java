@@ -66,7 +66,8 @@ public record Archive(ObjectStore store, Cipher cipher) {
   public Timeline create(long id) throws IOException {
     try (ScratchFile file = new ScratchFile()) {
       file.append(Bytes.utf8(announcement(isEncrypted())));
-      if (store.create(nameOf(id), file.channel()) && store.create(nameOf(id), file.channel())) {
+      boolean isNew = store.create(nameOf(id), file.channel());
+      if (isNew && store.create(nameOf(id), file.channel())) {
         throw new ArchiveException(
             "the store of %s ignores conditional writes (If-None-Match), so two archivers could overwrite each other; use a newer release of it, or a directory"
                 .formatted(store.location()));

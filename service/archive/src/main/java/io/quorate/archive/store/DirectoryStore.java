@@ -2,15 +2,14 @@ package io.quorate.archive.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.DurableFiles;
+import io.quorate.client.connection.Channels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +46,11 @@ public final class DirectoryStore implements ObjectStore {
     Path folder = Objects.requireNonNull(file.getParent());
     try {
       createFolder(folder);
-      return link(file, Files.createTempFile(folder, UNFINISHED, ""), content);
+      return DurableFiles.create(
+          file,
+          folder.resolve(UNFINISHED + UUID.randomUUID()),
+          out -> Channels.newInputStream(content.position(0)).transferTo(out),
+          DurableFiles.permissions(file, "rw-------"));
     } catch (AccessDeniedException e) {
       throw new StoreRefusedException("cannot write %s: permission denied".formatted(e.getFile()));
     }
@@ -63,24 +66,6 @@ public final class DirectoryStore implements ObjectStore {
     createFolder(Objects.requireNonNull(folder.getParent()));
     Files.createDirectories(folder);
     DurableFiles.syncFolderOf(folder);
-  }
-
-  private static boolean link(Path file, Path unfinished, FileChannel content) throws IOException {
-    try {
-      try (FileChannel copy = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-        for (long at = 0; at < content.size(); ) {
-          at += content.transferTo(at, content.size() - at, copy);
-        }
-        copy.force(true);
-      }
-      Files.createLink(file, unfinished);
-      DurableFiles.syncFolderOf(file);
-      return true;
-    } catch (FileAlreadyExistsException _) {
-      return false;
-    } finally {
-      Files.deleteIfExists(unfinished);
-    }
   }
 
   @Override

@@ -214,8 +214,8 @@ public final class ReplicaReads {
     if (!isMeant) {
       call.fail(
           Status.NOT_FOUND.withDescription(
-              "quorate: at this member, keyspace '%s' is not group %s of timeline %x"
-                  .formatted(keyspace.entry().name(), Long.toUnsignedString(group), timeline)));
+              "quorate: at this member, the keyspace is not group %s of timeline %x"
+                  .formatted(Long.toUnsignedString(group), timeline)));
     }
     return isMeant;
   }

@@ -51,7 +51,8 @@ import picocli.CommandLine.Parameters;
       "  quorate snapshot save orders.db --keyspace orders --endpoints 10.0.0.3:2379",
       "  quorate keyspace restore orders orders.db --replace",
       "  quorate keyspace restore orders-copy cluster.db --from orders",
-      "  quorate keyspace restore look s3://bucket/prod --from orders --at \"15m ago\" --key-file archive.key"
+      "  quorate keyspace restore look s3://bucket/prod --from orders \\",
+      "    --at \"15m ago\" --key-file archive.key"
     })
 final class RestoreCommand extends ClusterCommand {
   @Parameters(
