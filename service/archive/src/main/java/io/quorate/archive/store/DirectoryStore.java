@@ -2,9 +2,9 @@ package io.quorate.archive.store;
 
 import io.quorate.bytes.Bytes;
 import io.quorate.bytes.system.DurableFiles;
-import io.quorate.client.connection.Channels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /// Objects as files. A hard link gives a complete file its name, and fails if the name is taken.
