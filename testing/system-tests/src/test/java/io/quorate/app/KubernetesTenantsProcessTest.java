@@ -167,6 +167,7 @@ class KubernetesTenantsProcessTest {
         () ->
             blue.plane
                 .send("GET", ControlPlaneClients.PATH + "?resourceVersion=0", "")
+                .filter(answer -> answer.statusCode() == 200)
                 .map(answer -> ControlPlane.versions(ControlPlane.JSON.readTree(answer.body())))
                 .filter(listed -> listed.entrySet().containsAll(objects.entrySet())));
     try (Stream<String> resumed = blue.plane.follow(watch)) {

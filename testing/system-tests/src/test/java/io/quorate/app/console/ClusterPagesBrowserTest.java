@@ -9,8 +9,6 @@ import io.quorate.bytes.Bytes;
 import io.quorate.console.ConsoleServer.StartPage;
 import io.quorate.testkit.QuorateServer;
 import io.quorate.testsupport.SystemTest;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -118,7 +116,6 @@ class ClusterPagesBrowserTest {
                     "return [...document.querySelector('td .restorable').children].map(({ style }) => Math.round(parseFloat(style.left) / 25) + '+' + Math.round(parseFloat(style.width) / 25)).join(' ')")
                 .asString())
         .isEqualTo("0+2 3+1");
-    Files.write(Path.of("/tmp/bar.png"), chrome.picture());
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The launcher finds the libraries for S3 and encryption, and only for these commands.
 @SystemTest
-class ArchiveProcessTest {
+class ArchiverProcessTest {
   @TempDir private Path folder;
 
   @Test
@@ -68,7 +68,7 @@ class ArchiveProcessTest {
             .hasLineCount(1);
         try (Stream<Path> open =
             Files.list(Path.of("/proc", Long.toString(cluster.nodes().getLast().pid()), "fd"))) {
-          assertThat(open.map(ArchiveProcessTest::target))
+          assertThat(open.map(ArchiverProcessTest::target))
               .noneMatch(file -> file.contains("/lib/archive/"));
         }
       }
