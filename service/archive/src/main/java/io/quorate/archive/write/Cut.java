@@ -37,7 +37,7 @@ final class Cut {
   /// @param positions by group, of the keyspaces that have answered
   /// @param time after the last of them was read
   /// @param isSettled whether no transaction is in only some of them
-  /// @param isFirstRound whether all reads that settle it were made before [#take]
+  /// @param isFirstRound whether all reads that settle it are those of the last cut
   record Result(
       Map<Long, KeyspacePosition> positions,
       Instant time,
@@ -59,7 +59,8 @@ final class Cut {
   private final Host host;
   private final Source source;
   private final Problems problems;
-  private final Duration roundLimit;
+  private final Duration spread;
+  private final Duration answerLimit;
 
   /// Of the last read of each group.
   private final Map<Long, Mark> marks = new HashMap<>();
@@ -67,18 +68,23 @@ final class Cut {
   /// The groups that have had transactions during the last cut or before it.
   private Set<Long> busy = Set.of();
 
-  /// @param roundLimit a keyspace that takes longer to answer is left out
-  Cut(Host host, Source source, Problems problems, Duration roundLimit) {
+  private boolean hasReadSinceCut;
+
+  /// @param spread the time over which the reads of a round may be spread
+  /// @param answerLimit a keyspace that takes longer to answer is left out
+  Cut(Host host, Source source, Problems problems, Duration spread, Duration answerLimit) {
     this.host = host;
     this.source = source;
     this.problems = problems;
-    this.roundLimit = roundLimit;
+    this.spread = spread;
+    this.answerLimit = answerLimit;
   }
 
   /// Reads some keyspaces once.
   Map<Long, KeyspacePosition> positionsOf(List<Entry> keyspaces)
       throws IOException, InterruptedException {
-    return read(keyspaces, false, roundLimit).positions;
+    hasReadSinceCut |= !keyspaces.isEmpty();
+    return readAll(keyspaces, Set.of()).positions;
   }
 
   Result take(List<Entry> keyspaces) throws IOException, InterruptedException {
@@ -87,9 +93,10 @@ final class Cut {
     Set<Long> held = new HashSet<>(busy);
     List<Entry> answering = keyspaces;
     for (int count = 1; ; count++) {
-      boolean isFirst = count == 1 && held.isEmpty();
+      boolean isFirst = count == 1 && held.isEmpty() && !hasReadSinceCut;
       settle(answering.stream().filter(entry -> held.contains(entry.group())).toList(), before);
-      Round round = read(answering, false, roundLimit);
+      Round round = readAll(answering, held);
+      hasReadSinceCut = false;
       if (count == ROUNDS_MAX || areStuck(round.unsettled, before)) {
         busy =
             round.positions.keySet().stream()
@@ -105,9 +112,9 @@ final class Cut {
   /// A replica begins to hold transactions after the first read, so that one settles nothing.
   private void settle(List<Entry> keyspaces, Map<Long, Mark> before)
       throws IOException, InterruptedException {
-    List<Entry> answering = answering(keyspaces, read(keyspaces, true, HOLDING_READ_LIMIT));
+    List<Entry> answering = answering(keyspaces, hold(keyspaces));
     for (int count = 1; count < HOLDING_READS_MAX; count++) {
-      Round round = read(answering, true, HOLDING_READ_LIMIT);
+      Round round = hold(answering);
       if (areStuck(round.unsettled, before)) {
         return;
       }
@@ -131,18 +138,37 @@ final class Cut {
     return keyspaces.stream().filter(entry -> round.positions.containsKey(entry.group())).toList();
   }
 
-  private Round read(List<Entry> keyspaces, boolean holds, Duration limit)
+  private Round hold(List<Entry> keyspaces) throws IOException, InterruptedException {
+    Map<Long, Answer> answers = new ConcurrentHashMap<>();
+    Host.Work<Entry> ask = keyspace -> ask(keyspace, true, answers);
+    return read(keyspaces, ask, answers, HOLDING_READ_LIMIT);
+  }
+
+  /// Keyspaces whose transactions wait are read at once.
+  private Round readAll(List<Entry> keyspaces, Set<Long> held)
       throws IOException, InterruptedException {
     Map<Long, Answer> answers = new ConcurrentHashMap<>();
+    Host.Work<Entry> atOnce = keyspace -> ask(keyspace, false, answers);
+    Host.Work<Entry> inTurn = host.paced(keyspaces.size(), spread, atOnce);
+    return read(
+        keyspaces,
+        keyspace -> (held.contains(keyspace.group()) ? atOnce : inTurn).run(keyspace),
+        answers,
+        spread.plus(answerLimit));
+  }
+
+  private void ask(Entry keyspace, boolean holds, Map<Long, Answer> answers) {
+    try {
+      answers.put(keyspace.group(), new Answer(source.read(keyspace, holds), host.now()));
+    } catch (EtcdException e) {
+      problems.note(keyspace, e);
+    }
+  }
+
+  private Round read(
+      List<Entry> keyspaces, Host.Work<Entry> ask, Map<Long, Answer> answers, Duration limit)
+      throws IOException, InterruptedException {
     Instant time = host.now();
-    Host.Work<Entry> ask =
-        keyspace -> {
-          try {
-            answers.put(keyspace.group(), new Answer(source.read(keyspace, holds), host.now()));
-          } catch (EtcdException e) {
-            problems.note(keyspace, e);
-          }
-        };
     var _ = host.await(host.forEach(keyspaces, keyspaces.size(), ask), limit);
     Map<Long, KeyspacePosition> positions = new HashMap<>();
     Set<Long> unsettled = new HashSet<>();

@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// All that an archiver gets from its process.
@@ -20,8 +21,10 @@ import java.util.function.Consumer;
 public record Host(
     Environment environment, InstantSource clock, Executor threads, Consumer<String> log) {
 
+  private static final Duration PACE = Duration.ofMillis(20);
+
   interface Work<T> {
-    void run(T item) throws IOException;
+    void run(T item) throws IOException, InterruptedException;
   }
 
   /// Works on items in their order, with some threads. The result is complete when all have ended.
@@ -37,12 +40,28 @@ public record Host(
             work.run(item);
           }
           end.complete(null);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
           end.completeExceptionally(e);
         }
       });
     }
     return CompletableFuture.allOf(ends);
+  }
+
+  /// Spreads the beginnings of work over some time, because requests for hundreds of keyspaces at
+  /// once would delay those of clients.
+  ///
+  /// @param limit after this time, all may begin
+  <T> Work<T> paced(int items, Duration limit, Work<T> work) {
+    long step = Math.min(PACE.toNanos(), limit.toNanos() / Math.max(1, items));
+    AtomicLong nextTurn = new AtomicLong(environment.nanoTime());
+    return item -> {
+      long wait = nextTurn.getAndAdd(step) - environment.nanoTime();
+      if (wait > 0) {
+        environment.sleep(wait);
+      }
+      work.run(item);
+    };
   }
 
   /// Waits for work of [#forEach], and throws what it has thrown.
@@ -56,6 +75,7 @@ public record Host(
     if (work.isCompletedExceptionally()) {
       switch (work.exceptionNow()) {
         case IOException e -> throw e;
+        case InterruptedException e -> throw e;
         case RuntimeException e -> throw e;
         case Throwable e -> throw (Error) e;
       }

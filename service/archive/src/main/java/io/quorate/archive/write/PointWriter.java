@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,7 +93,8 @@ final class PointWriter {
     this.last = last;
     this.endedSpans = last.isPresent() ? readEndedSpans(last.get()) : List.of();
     this.problems = new Problems(host.log());
-    this.cut = new Cut(host, this::position, problems, halfInterval());
+    this.cut =
+        new Cut(host, this::position, problems, options.interval().dividedBy(4), halfInterval());
     this.bases = new Bases(host, members, problems);
     this.retention = new Retention(host, options.retention());
   }
@@ -244,28 +246,42 @@ final class PointWriter {
       throws IOException, InterruptedException {
     long deadline = host.environment().nanoTime() + options.interval().toNanos();
     Map<Long, Chain> chains = new ConcurrentHashMap<>();
+    List<Entry> changed = new ArrayList<>();
+    for (Entry keyspace : keyspaces) {
+      KeyspacePosition position = cut.positions().get(keyspace.group());
+      keyspace.chain().ifPresent(chain -> chains.put(keyspace.group(), chain));
+      if (position != null
+          && keyspace
+              .chain()
+              .filter(chain -> chain.revision() != position.getRevision())
+              .isPresent()) {
+        changed.add(keyspace);
+      }
+    }
+    Host.Work<Entry> copy =
+        keyspace -> {
+          long revision =
+              Objects.requireNonNull(cut.positions().get(keyspace.group())).getRevision();
+          chains.put(keyspace.group(), copy(object, keyspace, revision, deadline));
+        };
     host.await(
         host.forEach(
-            keyspaces,
+            changed,
             COPYING_THREADS,
-            keyspace -> {
-              KeyspacePosition position = cut.positions().get(keyspace.group());
-              if (position != null && keyspace.chain().isPresent()) {
-                Chain chain = copy(object, keyspace, position.getRevision(), deadline);
-                chains.put(keyspace.group(), bases.offerTo(chain, keyspace));
-              }
-            }));
+            host.paced(changed.size(), options.interval().dividedBy(2), copy)));
     return keyspaces.stream()
         .map(entry ->
-            Optional.ofNullable(chains.get(entry.group())).map(entry::withChain).orElse(entry))
+            Optional.ofNullable(chains.get(entry.group()))
+                .map(chain -> entry.withChain(bases.offerTo(chain, entry)))
+                .orElse(entry))
         .toList();
   }
 
   private Chain copy(NewObject object, Entry keyspace, long revision, long deadline)
       throws IOException {
     Chain chain = keyspace.chain().orElseThrow();
-    if (revision <= chain.revision()) {
-      return revision == chain.revision() ? chain : restart(keyspace, revision, "it has gone back");
+    if (revision < chain.revision()) {
+      return restart(keyspace, revision, "it has gone back");
     }
     ReadChangesRequest request =
         ReadChangesRequest.newBuilder()
