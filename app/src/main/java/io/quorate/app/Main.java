@@ -1,5 +1,7 @@
 package io.quorate.app;
 
+import io.quorate.app.archive.ArchiveCommand;
+import io.quorate.app.archive.SmallHeap;
 import io.quorate.check.CheckCommand;
 import io.quorate.cli.Program;
 import io.quorate.cli.StandardOutput;
@@ -46,6 +48,9 @@ public final class Main {
     }
     if (!MANY_CONNECTIONS.contains(EtcdctlSyntax.commandName(arguments))) {
       CommandThread.use();
+    }
+    if (EtcdctlSyntax.commandName(arguments).equals(ArchiveCommand.NAME)) {
+      SmallHeap.keep();
     }
     return QuorateCommand.run(
         Program.named(System.getProperty("quorate.program", "")),

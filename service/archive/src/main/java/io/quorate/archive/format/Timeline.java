@@ -32,7 +32,7 @@ public final class Timeline {
   private static final long NUMBER_MAX = 999_999_999_999L;
 
   private static final Pattern POINT_NAME = Pattern.compile("\\d{12}");
-  private static final int CHUNK_BYTES = 4 << 20;
+  private static final int CHUNK_BYTES = 2 << 20;
 
   /// So often a block is in memory while it is opened.
   private static final int COPIES_OF_BLOCK = 5;
