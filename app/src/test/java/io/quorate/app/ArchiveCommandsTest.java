@@ -33,6 +33,9 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -243,6 +246,45 @@ class ArchiveCommandsTest {
     assertThat(server.keys("red")).isEqualTo("owner red");
     server.logIn("bob:b");
     assertThat(server.ask(0, "get owner --keyspace blue")).contains("secret-of-blue");
+  }
+
+  @SlowTest
+  @Test
+  void znodes_return_with_their_cluster() throws Exception {
+    String address = "127.0.0.1:" + LocalCluster.freePorts(1).getFirst();
+    server.restart("data", () -> {}, "--zookeeper-listen=" + address);
+    server.startArchiver();
+    String before;
+    ZooKeeper writer = new ZooKeeper(address, 30_000, _ -> {});
+    try {
+      server.awaitPoint();
+      writer.create("/app", new byte[] {1}, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+      writer.create("/app/lock", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+      before = server.awaitPoint();
+      writer.delete("/app/lock", -1);
+      writer.setData("/app", new byte[] {2}, -1);
+      server.awaitPoint();
+    } finally {
+      writer.close();
+    }
+    assertThat(
+            server.ask(
+                1, "keyspace restore look %s --from zookeeper --at latest".formatted(ARCHIVE)))
+        .contains("quorate archive extract");
+
+    server.run(0, "archive extract %s @all.db --at %s".formatted(ARCHIVE, before));
+    server.restart(
+        "new",
+        () -> server.run(0, "restore @all.db --data-dir @new --name a"),
+        "--zookeeper-listen=" + address);
+    ZooKeeper reader = new ZooKeeper(address, 30_000, _ -> {});
+    try {
+      assertThat(reader.getData("/app", false, null)).containsExactly(1);
+      assertThat(reader.exists("/app/lock", false).getEphemeralOwner())
+          .isEqualTo(writer.getSessionId());
+    } finally {
+      reader.close();
+    }
   }
 
   @SlowTest

@@ -37,10 +37,10 @@ final class ArchivedServer implements AutoCloseable {
   }
 
   /// Another server takes over the address.
-  void restart(String directory, Runnable meanwhile) {
+  void restart(String directory, Runnable meanwhile, String... flags) {
     server.close();
     meanwhile.run();
-    server = LoneServer.start(folder.resolve(directory), port);
+    server = LoneServer.start(folder.resolve(directory), port, flags);
   }
 
   void logIn(String user) {

@@ -184,16 +184,18 @@ final class Bases {
   /// Gives a chain its new base, if it can use that. A base replaces another one only when an
   /// earlier point has its revision, so that each revision can be restored from the first point
   /// that has it.
-  Chain offerTo(Chain chain, Entry keyspace) {
+  Entry offerTo(Entry keyspace) {
     Stored offer = stored.get(keyspace.group());
-    if (offer == null || offer.begunAt.start() != chain.start()) {
-      return chain;
+    Chain chain = keyspace.chain().orElse(null);
+    if (offer == null || chain == null || offer.begunAt.start() != chain.start()) {
+      return keyspace;
     }
     long reached =
         chain.base().isEmpty() ? chain.revision() : keyspace.span().map(Span::revision).orElse(0L);
-    return reached >= offer.base.revision()
-        ? chain.withBase(offer.base, offer.begunAt.size())
-        : chain;
+    if (reached < offer.base.revision()) {
+      return keyspace;
+    }
+    return keyspace.withChain(chain.withBase(offer.base, offer.begunAt.size()));
   }
 
   /// Forgets the bases that a stored point has taken, or that it has made useless.

@@ -1,10 +1,8 @@
 package io.quorate.archive.write;
 
 import com.google.protobuf.ByteString;
-import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.archive.ClusterDescription;
 import io.quorate.api.archive.KeyspacePosition;
-import io.quorate.api.archive.ReadChangesRequest;
 import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.archive.format.Base;
 import io.quorate.archive.format.Chain;
@@ -20,7 +18,6 @@ import io.quorate.archive.format.Versions;
 import io.quorate.archive.store.ArchiveException;
 import io.quorate.archive.store.Cipher;
 import io.quorate.bytes.Bytes;
-import io.quorate.client.EtcdException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,17 +26,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Continues one timeline of an archive. Its state is the last stored point, so it goes on from
 /// there after any failure.
 final class PointWriter {
-  private static final int COPYING_THREADS = 8;
   private static final Duration ROUND_LIMIT_MIN = Duration.ofSeconds(2);
 
   /// Blocks and chains older than this are written again, so that the retention can delete their
@@ -48,14 +42,6 @@ final class PointWriter {
 
   /// A base without links is written again more rarely, only to end unnoticed damage.
   private static final int IDLE_RENEWAL_AGES = 7;
-
-  /// The failures after which the changes of a keyspace cannot be read.
-  private static final Set<String> LOSSES = Set.of("OUT_OF_RANGE", "DATA_LOSS");
-
-  /// The copy of a keyspace has used up its time.
-  private static final class OverdueException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-  }
 
   private final Host host;
   private final Members members;
@@ -165,7 +151,12 @@ final class PointWriter {
       throw new IOException("the cluster has begun another timeline");
     }
     try (NewObject object = timeline.newPoint(nextNumber())) {
-      return store(object, after, copy(object, follow(keyspaces, after), positions), positions);
+      ChangeCopy changes = new ChangeCopy(host, members, problems, timeline, options.interval());
+      List<Entry> copied =
+          changes.copy(object, follow(keyspaces, after), positions).stream()
+              .map(bases::offerTo)
+              .toList();
+      return store(object, after, copied, positions);
     }
   }
 
@@ -237,94 +228,6 @@ final class PointWriter {
     Duration age = Collections.min(List.of(RENEWAL_AGE_MAX, options.retention()));
     return nextNumber() - point > renewalAges * age.dividedBy(options.interval());
   }
-
-  // ---- changes
-
-  /// Copies the changes up to the cut. A keyspace that takes longer than an interval continues in
-  /// the next point.
-  private List<Entry> copy(NewObject object, List<Entry> keyspaces, Cut.Result cut)
-      throws IOException, InterruptedException {
-    long deadline = host.environment().nanoTime() + options.interval().toNanos();
-    Map<Long, Chain> chains = new ConcurrentHashMap<>();
-    List<Entry> changed = new ArrayList<>();
-    for (Entry keyspace : keyspaces) {
-      KeyspacePosition position = cut.positions().get(keyspace.group());
-      keyspace.chain().ifPresent(chain -> chains.put(keyspace.group(), chain));
-      if (position != null
-          && keyspace
-              .chain()
-              .filter(chain -> chain.revision() != position.getRevision())
-              .isPresent()) {
-        changed.add(keyspace);
-      }
-    }
-    Host.Work<Entry> copy =
-        keyspace -> {
-          long revision =
-              Objects.requireNonNull(cut.positions().get(keyspace.group())).getRevision();
-          chains.put(keyspace.group(), copy(object, keyspace, revision, deadline));
-        };
-    host.await(
-        host.forEach(
-            changed,
-            COPYING_THREADS,
-            host.paced(changed.size(), options.interval().dividedBy(2), copy)));
-    return keyspaces.stream()
-        .map(entry ->
-            Optional.ofNullable(chains.get(entry.group()))
-                .map(chain -> entry.withChain(bases.offerTo(chain, entry)))
-                .orElse(entry))
-        .toList();
-  }
-
-  private Chain copy(NewObject object, Entry keyspace, long revision, long deadline)
-      throws IOException {
-    Chain chain = keyspace.chain().orElseThrow();
-    if (revision < chain.revision()) {
-      return restart(keyspace, revision, "it has gone back");
-    }
-    ReadChangesRequest request =
-        ReadChangesRequest.newBuilder()
-            .setTimeline(timeline.id())
-            .setGroup(keyspace.group())
-            .setArchive(timeline.archive().store().location())
-            .setAfterRevision(chain.revision())
-            .setLastRevision(revision)
-            .build();
-    ChainWriter links = new ChainWriter(object, chain);
-    try {
-      var _ =
-          members.stream(
-              keyspace,
-              ArchivesGrpc.getReadChangesMethod(),
-              request,
-              page -> {
-                links.add(page);
-                if (host.environment().nanoTime() - deadline > 0
-                    && !links.complete().equals(chain)) {
-                  throw new OverdueException();
-                }
-              });
-      links.finish(revision);
-    } catch (OverdueException _) {
-      problems.note(keyspace, "its changes take longer than an interval to copy");
-    } catch (Members.RestartedException e) {
-      problems.note(keyspace, e);
-    } catch (EtcdException e) {
-      if (LOSSES.contains(e.failure().code())) {
-        return restart(keyspace, revision, e.failure().message());
-      }
-      problems.note(keyspace, e);
-    }
-    return links.complete();
-  }
-
-  private Chain restart(Entry keyspace, long revision, String reason) {
-    problems.note(keyspace, reason.replace("quorate: ", "") + "; it gets a new base");
-    return Chain.after(revision);
-  }
-
-  // ---- the point
 
   private boolean store(
       NewObject object, ClusterDescription cluster, List<Entry> keyspaces, Cut.Result cut)

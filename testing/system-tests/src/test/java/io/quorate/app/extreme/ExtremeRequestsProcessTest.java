@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.quorate.api.activity.ActivityGrpc;
+import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.etcd.AuthGrpc;
@@ -84,6 +85,7 @@ class ExtremeRequestsProcessTest {
   private static final List<MethodDescriptor> METHODS =
       Stream.of(
               ActivityGrpc.getServiceDescriptor(),
+              ArchivesGrpc.getServiceDescriptor(),
               AuthGrpc.getServiceDescriptor(),
               ClusterGrpc.getServiceDescriptor(),
               ElectionGrpc.getServiceDescriptor(),

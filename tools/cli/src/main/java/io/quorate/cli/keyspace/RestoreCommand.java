@@ -137,6 +137,10 @@ final class RestoreCommand extends ClusterCommand {
     if (!point.isGiven()) {
       throw usageError("an archive needs --at TIME, --at latest or --revision NUMBER");
     }
+    if (keyspace.equals("default") || keyspace.equals("zookeeper") || source.equals("zookeeper")) {
+      return failed(
+          "keyspace default and znodes return only with their cluster: run 'quorate archive extract', then 'quorate restore'");
+    }
     Cipher cipher = archive.cipher();
     Path file = Files.createTempFile("quorate-restore-", ".db");
     file.toFile().deleteOnExit();
