@@ -71,7 +71,7 @@ class ArchiveCommandsTest {
 
     assertThat(
             server.ask(0, "keyspace restore look %s --from blue --revision 3".formatted(ARCHIVE)))
-        .contains("blue at revision 3, before the point");
+        .contains("Chose keyspace blue at revision 3");
     assertThat(server.keys("look")).isEqualTo("extra 1 owner secret-of-blue");
     String restore = "keyspace restore blue %s --at %s".formatted(ARCHIVE, before);
     assertThat(server.ask(1, restore)).contains("--replace");
@@ -186,11 +186,8 @@ class ArchiveCommandsTest {
     Files.copy(folder.resolve("key"), folder.resolve("old"));
     server.ask(0, "put second 2 --keyspace blue");
     server.run(0, "archive key @key --rotate");
-    server.awaitPoint();
-    server.awaitPoint();
+    server.await("archive verify " + ARCHIVE, "compared with the next base: 3");
     assertThat(server.run(1, "archive list @archive --key-file @old")).contains("lacks");
-    server.run(0, "archive verify --json " + ARCHIVE);
-    assertThat(server.json().at("/0/comparedChains").asInt()).isEqualTo(3);
 
     String rotated = Files.readString(folder.resolve("key"));
     server.run(0, "archive key @other");
@@ -338,7 +335,7 @@ class ArchiveCommandsTest {
     Files.delete(server.objects("timelines").getFirst());
     server.startArchiver();
     server.awaitPoint();
-    server.awaitPoint();
+    server.await("archive extract %s @all.db".formatted(ARCHIVE), "FURTHER KEYSPACE");
     server.ask(0, "keyspace restore blue %s --at latest --replace".formatted(ARCHIVE));
     assertThat(server.keys("blue")).isEqualTo("owner secret-of-blue");
   }

@@ -87,6 +87,15 @@ final class ArchivedServer implements AutoCloseable {
         });
   }
 
+  /// Repeats a command until it succeeds with this text.
+  void await(String line, String text) {
+    LocalCluster.await(
+        text,
+        () ->
+            Optional.of(CommandRun.of(located(line)))
+                .filter(run -> run.code() == 0 && run.out().contains(text)));
+  }
+
   String ask(int exitCode, String line) {
     return run(exitCode, line + connection());
   }
