@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.protocol.EngineName;
 import io.quorate.testsupport.Seeds;
 import io.quorate.testsupport.SlowTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ArchivesUnderFaultsTest {
+  @SlowTest
+  @Test
+  void an_absent_tenant_keeps_its_last_state_beyond_the_retention() {
+    var _ =
+        Seeds.of(1, 1, 5)
+            .forEach(seed -> RandomArchives.simulateAbsentTenant(seed, EngineName.RAFT));
+  }
+
   @SlowTest
   @ParameterizedTest
   @EnumSource

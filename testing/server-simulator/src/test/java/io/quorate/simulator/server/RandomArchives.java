@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -91,29 +92,41 @@ final class RandomArchives {
   ///
   /// @return how many restored keyspaces were compared with the model
   static long simulate(long seed, EngineName engine) {
+    return simulate(seed, engine, RandomArchives::run);
+  }
+
+  /// The same for a keyspace that is down until its last point has left the retention, and is then
+  /// dropped.
+  static long simulateAbsentTenant(long seed, EngineName engine) {
+    return simulate(seed, engine, RandomArchives::outlastRetention);
+  }
+
+  private static long simulate(
+      long seed, EngineName engine, BiConsumer<RandomArchives, RestoreChecks> phases) {
     try (SimulatedCluster cluster =
         new SimulatedCluster(seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false)) {
       cluster.found();
-      return new RandomArchives(cluster).run();
+      RandomArchives run = new RandomArchives(cluster);
+      try (RestoreChecks checks = new RestoreChecks(run.store, run.tenantsByGroup, run.random)) {
+        run.createTenants();
+        run.runCalmly(checks);
+        phases.accept(run, checks);
+        return checks.compared();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private long run() throws IOException {
-    try (RestoreChecks checks = new RestoreChecks(store, tenantsByGroup, random)) {
-      createTenants();
-      runCalmly(checks);
-      loseTenant(checks);
-      hasFaults = true;
-      for (int fault = 0; fault < FAULTS; fault++) {
-        injectFault();
-        advance(Duration.ofMillis(random.nextInt(500, 7000)), checks);
-        checks.restoreEachSpan();
-      }
-      recover(checks);
-      return checks.compared();
+  private void run(RestoreChecks checks) {
+    loseTenant(checks).start();
+    hasFaults = true;
+    for (int fault = 0; fault < FAULTS; fault++) {
+      injectFault();
+      advance(Duration.ofMillis(random.nextInt(500, 7000)), checks);
+      checks.restoreEachSpan();
     }
+    recover(checks);
   }
 
   /// Transactions are in part only for milliseconds, so each new point is looked at.
@@ -257,8 +270,8 @@ final class RandomArchives {
     throw new Rule("ArchiversCatchUp").broken("there is no whole point: " + log);
   }
 
-  /// The only replica of a keyspace is down for a while.
-  private void loseTenant(RestoreChecks checks) {
+  /// Kills the only replica of a keyspace, and returns its machine.
+  private Machine loseTenant(RestoreChecks checks) {
     long group = tenants.get("single").group;
     Machine holder = cluster.leader(group).life().machine();
     holder.kill();
@@ -270,15 +283,14 @@ final class RandomArchives {
           checks.newest().flatMap(point -> point.entry(name)).flatMap(Entry::span).orElseThrow();
       ALONE.require(span.last().time().isAfter(lost), "%s ends with %s: %s", name, span, log);
     }
-    if (random.nextInt(3) == 0) {
-      outlastRetention(checks);
-    }
-    holder.start();
+    return holder;
   }
 
-  /// The keyspace stays down until its last point has left the retention. Then it is given up.
   private void outlastRetention(RestoreChecks checks) {
-    world.advance(OPTIONS.retention());
+    hasTransactions = false;
+    var _ = loseTenant(checks);
+    // For another period, the chains of the other keyspaces need the same point.
+    world.advance(OPTIONS.retention().multipliedBy(2).plus(CALM));
     checks.restoreEachSpan();
     tenants.remove("single").close();
     cluster.await(

@@ -36,8 +36,10 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String FOUNDING = "founding";
 
-  /// The same for [RandomArchives].
+  /// The same for the two runs of [RandomArchives].
   private static final String ARCHIVES = "archives";
+
+  private static final String ABSENT_TENANT = "absent-tenant";
 
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
@@ -83,6 +85,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(ARCHIVES)) {
       return seed -> brokenRule(() -> RandomArchives.simulate(seed, engine));
+    }
+    if (name.equals(ABSENT_TENANT)) {
+      return seed -> brokenRule(() -> RandomArchives.simulateAbsentTenant(seed, engine));
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);
