@@ -30,7 +30,7 @@ public record Point(
   private static final Duration AGE_MAX_MIN = Duration.ofMinutes(1);
   private static final int INTERVALS_OF_GAP = 3;
 
-  /// Who has made a point, and from what.
+  /// The archiver that wrote a point, and the cluster that it read.
   ///
   /// @param archiver a random number for each process
   /// @param archive a random number that all points of the timeline in this store have
