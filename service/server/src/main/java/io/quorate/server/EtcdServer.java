@@ -110,6 +110,7 @@ public final class EtcdServer implements AutoCloseable {
   private final EventLoopGroup clientLoops;
   private final ServerPorts ports;
   private final FileBudget files;
+  private final long extraFiles;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
@@ -140,6 +141,7 @@ public final class EtcdServer implements AutoCloseable {
     this.accounts = accounts;
     this.node = node;
     this.files = new FileBudget(bounds.filesMax());
+    this.extraFiles = ServerLimits.extraFiles(node.handle().openFiles());
     LiveNode live = node.live();
     NodeHandle handle = node.handle();
     long clusterId = node.localMember().cluster();
@@ -232,7 +234,7 @@ public final class EtcdServer implements AutoCloseable {
   private void divideFiles(int loops) {
     int peers = core.membership().knownMembers().size();
     files.divide(
-        node.handle().openFiles() + FILES_PER_LOOP * loops + FILES_PER_PEER * peers,
+        extraFiles + node.handle().openFiles() + FILES_PER_LOOP * loops + FILES_PER_PEER * peers,
         core.keyspaces().count(),
         ports.limit());
   }

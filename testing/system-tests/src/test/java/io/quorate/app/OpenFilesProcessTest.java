@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Connections cannot take the file descriptors that the store needs.
 @SystemTest
@@ -49,9 +51,12 @@ class OpenFilesProcessTest {
     }
   }
 
-  @Test
-  void a_growing_store_takes_descriptors_from_connections() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(folder, 1, command(FILES_MAX), List.of())) {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void a_growing_store_takes_descriptors_from_connections(int inherited) throws Exception {
+    int filesMax = FILES_MAX + inherited;
+    try (LocalCluster cluster =
+        new LocalCluster(folder, 1, command(filesMax, inherited), List.of())) {
       cluster.start();
       ServerProcess server = cluster.nodes().getFirst();
       try (EtcdClient client = EtcdClient.of(List.of(server.endpoint()), Duration.ofSeconds(60))) {
@@ -68,14 +73,15 @@ class OpenFilesProcessTest {
           "a warning", () -> Optional.of(log(server)).filter(text -> text.contains("closing ")));
       assertThat(log(server))
           .contains("refusing client connections", "the data need their file descriptors")
-          .containsPattern("of the 400 files that it may open.* with a limit of \\d+ or more")
+          .containsPattern(
+              "of the " + filesMax + " files that it may open.* with a limit of \\d+ or more")
           .doesNotContain("Too many open files");
     }
   }
 
   @Test
   void a_start_with_too_low_a_limit_says_what_to_do_and_harms_nothing() throws Exception {
-    try (LocalCluster cluster = new LocalCluster(folder, 1, command(4096), List.of())) {
+    try (LocalCluster cluster = new LocalCluster(folder, 1, command(4096, 0), List.of())) {
       cluster.start();
       ServerProcess server = cluster.nodes().getFirst();
       try (EtcdClient client = EtcdClient.of(server.endpoint(), Duration.ofSeconds(60))) {
@@ -85,14 +91,14 @@ class OpenFilesProcessTest {
       }
       server.kill();
 
-      ServerProcess limited = cluster.withCommand(server, command(STATE_FILES));
+      ServerProcess limited = cluster.withCommand(server, command(STATE_FILES, 0));
       limited.start();
       assertThat(limited.exitCode()).isEqualTo(1);
       assertThat(limited.lastLogLines())
           .contains("raise its limit of open files (ulimit -n")
           .doesNotContain("stacktrace", "hosted already");
 
-      ServerProcess raised = cluster.withCommand(limited, command(4096));
+      ServerProcess raised = cluster.withCommand(limited, command(4096, 0));
       cluster.start();
       try (EtcdClient client = EtcdClient.of(raised.endpoint(), Duration.ofSeconds(60))) {
         assertThat(client.get(Bytes.utf8("key0"), ReadLevel.LINEARIZABLE).keyValues()).hasSize(1);
@@ -100,11 +106,17 @@ class OpenFilesProcessTest {
     }
   }
 
-  private static List<String> command(int filesMax) {
+  /// @param inherited how many open descriptors the server gets from its parent
+  private static List<String> command(int filesMax, int inherited) {
+    String script =
+        """
+        ulimit -n %d || exit
+        for ((i = 0; i < %d; i++)); do exec {file}</dev/null; done
+        JAVA_TOOL_OPTIONS=-Dquorate.store.smallFiles=true exec "$0" "$@"
+        """;
     List<String> command =
-        new ArrayList<>(List.of("sh", "-c", "ulimit -n " + filesMax + " && exec \"$0\" \"$@\""));
-    command.addAll(Quorate.java(Main.class.getName(), "-Dquorate.store.smallFiles=true"));
-    command.add(ServerCommand.NAME);
+        new ArrayList<>(List.of("bash", "-c", script.formatted(filesMax, inherited)));
+    command.addAll(Quorate.command(List.of(ServerCommand.NAME)));
     return command;
   }
 

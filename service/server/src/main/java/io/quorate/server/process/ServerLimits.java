@@ -36,7 +36,8 @@ public record ServerLimits(
   /// backups and reports, handshakes of peers, and connections of monitoring.
   public static final long RESERVED_FILES = 256;
 
-  /// What a server without clients has open. If few descriptors are left, clients get half of them.
+  /// What a server without data and clients usually has open. If few descriptors are left, clients
+  /// get half of them.
   private static final long OWN_FILES = 100;
 
   /// Minimum memory of a connection, even if it is idle.
@@ -86,6 +87,16 @@ public record ServerLimits(
         connections(connectionFiles, heapBytes / 4 / SMALL_CONNECTION_BYTES),
         filesMax,
         MemoryTable.ofHeap(heapBytes));
+  }
+
+  /// How many more descriptors the process has open than a server usually has at its start, such as
+  /// inherited ones, or the jars of an agent or of a program that embeds the server.
+  ///
+  /// @param dataFiles the open files of the node
+  public static long extraFiles(long dataFiles) {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+        ? Math.max(0, system.getOpenFileDescriptorCount() - dataFiles - OWN_FILES)
+        : 0;
   }
 
   /// How many of so many file descriptors client connections may take.
