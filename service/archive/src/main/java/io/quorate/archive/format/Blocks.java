@@ -30,7 +30,7 @@ final class Blocks {
 
   static byte[] compress(Bytes content) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    if (content.length() < DEFLATED_BYTES_MIN) {
+    if (content.length() < DEFLATED_BYTES_MIN || looksRandom(content)) {
       out.write(PLAIN);
       out.writeBytes(content.toArray());
       return out.toByteArray();
@@ -45,6 +45,19 @@ final class Blocks {
       }
     }
     return out.toByteArray();
+  }
+
+  /// Encrypted or compressed values do not shrink, and zlib is slowest with them. Two of their
+  /// bytes are equal with a probability of 1/256. It is above 1/255 for other content, also for
+  /// random bytes that keep repeating within zlib's window of 32 KiB.
+  private static boolean looksRandom(Bytes content) {
+    int[] counts = new int[256];
+    long equalPairs = 0;
+    for (ByteBuffer bytes = content.asBuffer(); bytes.hasRemaining(); ) {
+      equalPairs += counts[Byte.toUnsignedInt(bytes.get())]++;
+    }
+    long pairs = content.length() * (content.length() - 1L) / 2;
+    return equalPairs < pairs / 255;
   }
 
   static Bytes seal(Cipher cipher, String object, long offset, byte[] compressed) {
