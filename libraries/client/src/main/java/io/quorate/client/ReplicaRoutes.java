@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.archive.ArchivesGrpc;
 import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.KVGrpc;
@@ -48,7 +49,8 @@ final class ReplicaRoutes implements AutoCloseable {
           WatchGrpc.SERVICE_NAME,
           LeaseGrpc.SERVICE_NAME,
           LockGrpc.SERVICE_NAME,
-          ElectionGrpc.SERVICE_NAME);
+          ElectionGrpc.SERVICE_NAME,
+          ArchivesGrpc.SERVICE_NAME);
 
   /// @param node the given node whose calls take this route. The others remain as alternatives
   private record Route(int node, ManagedChannel replica) {}

@@ -10,6 +10,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.archive.ArchivesGrpc;
+import io.quorate.api.archive.KeyspacePosition;
+import io.quorate.api.archive.ReadPositionRequest;
 import io.quorate.api.etcd.ClusterGrpc;
 import io.quorate.api.etcd.KVGrpc;
 import io.quorate.api.etcd.LeaseGrantRequest;
@@ -66,6 +69,15 @@ class ReplicaRoutesTest {
                     client.onNext(MemberListResponse.newBuilder().setHeader(header).build());
                     client.onCompleted();
                     checked.countDown();
+                  }
+                })
+            .addService(
+                new ArchivesGrpc.ArchivesImplBase() {
+                  @Override
+                  public void readPosition(
+                      ReadPositionRequest request, StreamObserver<KeyspacePosition> client) {
+                    client.onNext(KeyspacePosition.newBuilder().setRevision(number).build());
+                    client.onCompleted();
                   }
                 })
             .addService(new Leases(number))
@@ -154,6 +166,21 @@ class ReplicaRoutesTest {
       awaitRoute(client);
       assertThat(client.inKeyspace("orders").lease(Duration.ofSeconds(4)).id()).isEqualTo(REPLICA);
       assertThat(renewingNode.get()).isEqualTo(GIVEN);
+    }
+  }
+
+  /// Only the replica that was read keeps changes across compactions.
+  @Test
+  void an_archiver_reads_at_the_replica() throws Exception {
+    try (EtcdClient client = clientWithHintTo(start(REPLICA, CLUSTER, ""))) {
+      awaitRoute(client);
+
+      KeyspacePosition position =
+          client
+              .inKeyspace("orders")
+              .call(ArchivesGrpc.getReadPositionMethod(), ReadPositionRequest.getDefaultInstance());
+
+      assertThat(position.getRevision()).isEqualTo(REPLICA);
     }
   }
 

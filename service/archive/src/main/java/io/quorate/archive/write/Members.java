@@ -23,7 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /// The calls of an archiver. Each keyspace is read at the same member until a call fails there,
-/// because only the replica that was read keeps its changes across compactions. Thread-safe.
+/// because only the replica that was read keeps its changes across compactions. If that member has
+/// no replica, its client turns to one, and stays there. Thread-safe.
 final class Members {
   /// Receives the pages of a stream.
   interface Reader {
