@@ -25,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -181,6 +180,7 @@ class ArchiveCommandsTest {
   @SlowTest
   @Test
   void a_rotated_key_is_used_at_once_and_a_replaced_one_never() throws Exception {
+    String lease = server.ask(0, "lease grant 600 --keyspace red").split(" ", -1)[1];
     server.startArchiver();
     String before = server.awaitPoint();
     Files.copy(folder.resolve("key"), folder.resolve("old"));
@@ -192,10 +192,14 @@ class ArchiveCommandsTest {
     String rotated = Files.readString(folder.resolve("key"));
     server.run(0, "archive key @other");
     Files.move(folder.resolve("other"), folder.resolve("key"), StandardCopyOption.REPLACE_EXISTING);
-    Thread.sleep(Duration.ofMillis(1500)); // the archiver must not use the other key meanwhile
+    server.awaitLog("which the key file lacks");
     Files.writeString(folder.resolve("key"), rotated);
     server.awaitPoint();
     server.run(0, "archive verify " + ARCHIVE);
+
+    // Unchanged leases are stored again with the new key.
+    server.ask(0, "keyspace restore look %s --from red --at latest".formatted(ARCHIVE));
+    assertThat(server.ask(0, "lease timetolive --keyspace look " + lease)).contains("TTL(600s)");
 
     String edited = "\ufeff" + Files.readString(folder.resolve("key")).replace("\n", "\r\n");
     Files.writeString(folder.resolve("edited"), edited, StandardCharsets.UTF_16LE);

@@ -2,11 +2,13 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.Program;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +28,7 @@ final class ArchivedServer implements AutoCloseable {
   private final Path folder;
   private final int port = LocalCluster.freePorts(1).getFirst();
   private final List<Thread> archivers = new ArrayList<>();
+  private final StringWriter archiverLog = new StringWriter();
   private EtcdServer server;
   private String login = "";
   private String out = "";
@@ -57,7 +60,15 @@ final class ArchivedServer implements AutoCloseable {
 
   void startArchiver(String target) {
     String line = "archive run --interval 1s --to " + target;
-    archivers.add(Thread.ofPlatform().start(() -> CommandRun.of(located(line + connection()))));
+    archivers.add(
+        Thread.ofPlatform()
+            .start(
+                () -> CommandRun.of(Program.QUORATE, located(line + connection()), archiverLog)));
+  }
+
+  void awaitLog(String text) {
+    LocalCluster.await(
+        text, () -> Optional.of(archiverLog.toString()).filter(log -> log.contains(text)));
   }
 
   void stopArchivers() {

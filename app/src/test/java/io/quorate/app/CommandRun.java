@@ -13,8 +13,12 @@ import java.io.StringWriter;
 record CommandRun(int code, String out, String err) {
   /// @param line words with spaces between them
   static CommandRun of(Program program, String line) {
+    return of(program, line, new StringWriter());
+  }
+
+  /// @param err gets the messages while the command runs
+  static CommandRun of(Program program, String line, StringWriter err) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StringWriter err = new StringWriter();
     int code =
         QuorateCommand.run(
             program,

@@ -10,7 +10,6 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadOptions;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchEvent;
-// a
 import io.quorate.client.WatchOptions;
 import io.quorate.client.WatchResult;
 import io.quorate.client.Written;

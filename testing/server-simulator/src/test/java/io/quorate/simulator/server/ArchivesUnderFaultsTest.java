@@ -19,6 +19,13 @@ class ArchivesUnderFaultsTest {
   }
 
   @SlowTest
+  @Test
+  void a_wrong_clock_neither_dates_points_nor_shortens_the_retention() {
+    var _ =
+        Seeds.of(1, 1, 5).forEach(seed -> RandomArchives.simulateWrongClock(seed, EngineName.RAFT));
+  }
+
+  @SlowTest
   @ParameterizedTest
   @EnumSource
   void restores_match_the_history(EngineName engine) {

@@ -52,6 +52,8 @@ final class RandomArchives {
   private static final Rule GAPLESS = new Rule("CompactionsMakeNoGap");
   private static final Rule ALONE = new Rule("OthersAreArchivedWithoutATenant");
   private static final Rule PRUNED = new Rule("OldPointsAreDeleted");
+  private static final Rule DATED = new Rule("WrongClocksDateNoPoint");
+  private static final Rule RETAINED = new Rule("WrongClocksDeleteNothing");
   private static final Rule REPORTED = new Rule("AStoppedArchiveIsReported");
 
   private static final int MEMBERS = 4;
@@ -76,6 +78,7 @@ final class RandomArchives {
   private final Map<String, ArchivedTenant> tenants = new TreeMap<>();
   private final Queue<Runnable> killsOfArchivers = new ArrayDeque<>();
   private final Deque<String> log = new ArrayDeque<>();
+  private Duration archiverClockAhead = Duration.ZERO;
   private boolean hasFaults;
   private boolean hasTransactions = true;
   private boolean isChangingKeyspace;
@@ -101,21 +104,40 @@ final class RandomArchives {
     return simulate(seed, engine, RandomArchives::outlastRetention);
   }
 
+  /// The same for an archiver whose clock jumps.
+  static long simulateWrongClock(long seed, EngineName engine) {
+    return simulate(seed, engine, RandomArchives::shiftClock);
+  }
+
   private static long simulate(
       long seed, EngineName engine, BiConsumer<RandomArchives, RestoreChecks> phases) {
-    try (SimulatedCluster cluster =
-        new SimulatedCluster(seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false)) {
+    boolean reachesReplicas = seed % 2 != 0;
+    try (SimulatedCluster cluster = newCluster(seed, engine, reachesReplicas)) {
       cluster.found();
       RandomArchives run = new RandomArchives(cluster);
       try (RestoreChecks checks = new RestoreChecks(run.store, run.tenantsByGroup, run.random)) {
         run.createTenants();
-        run.runCalmly(checks);
+        run.runCalmly(checks, reachesReplicas);
         phases.accept(run, checks);
         return checks.compared();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// @param reachesReplicas whether clients can use the addresses that the members advertise
+  private static SimulatedCluster newCluster(
+      long seed, EngineName engine, boolean reachesReplicas) {
+    return new SimulatedCluster(
+        seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false) {
+      @Override
+      List<String> flags(NodeId server) {
+        return reachesReplicas
+            ? List.of("--advertise-client-urls=http://" + SimulatedClientProcess.endpoint(server))
+            : List.of();
+      }
+    };
   }
 
   private void run(RestoreChecks checks) {
@@ -201,7 +223,11 @@ final class RandomArchives {
             .toList();
     Archiver archiver =
         new Archiver(
-            new Host(process, clock, process::startThread, this::log),
+            new Host(
+                process,
+                () -> clock.instant().plus(archiverClockAhead),
+                process::startThread,
+                this::log),
             members,
             connection,
             () -> {
@@ -237,12 +263,13 @@ final class RandomArchives {
 
   // ---- phases
 
-  private void runCalmly(RestoreChecks checks) {
+  private void runCalmly(RestoreChecks checks, boolean reachesReplicas) {
     startArchiver(ClientRoute.DIRECT);
+    // Forwarded reads, such as the first ones, may meet another replica, which has kept nothing.
+    awaitWholePoint(checks);
     Point first = awaitWholePoint(checks);
     advance(CALM, checks);
-    // Reads of the others are forwarded, so they may meet another replica, which has kept nothing.
-    for (String name : List.of("default", "single")) {
+    for (String name : reachesReplicas ? tenants.keySet() : List.of("default", "single")) {
       GAPLESS.require(
           chainStart(checks.newest().orElseThrow(), name) == chainStart(first, name),
           "keyspace %s has begun another chain: %s",
@@ -303,6 +330,37 @@ final class RandomArchives {
     world.advance(CALM);
     checks.restoreLatest("single");
     checks.verify();
+    checks.verifyWithoutBase("single");
+  }
+
+  private void shiftClock(RestoreChecks checks) {
+    hasTransactions = false;
+    archiverClockAhead = Duration.ofSeconds(-random.nextInt(30, 280));
+    world.advance(CALM);
+    Instant newest = checks.newest().orElseThrow().time();
+    DATED.require(
+        newest.isAfter(clock.instant().minus(CALM.dividedBy(2))),
+        "a slow clock has given a point of %s the time %s",
+        clock.instant(),
+        newest);
+
+    archiverClockAhead = Duration.ofDays(random.nextInt(1, 400));
+    world.advance(CALM);
+    newest = checks.newest().orElseThrow().time();
+    DATED.require(
+        newest.isBefore(clock.instant().plusSeconds(1)), "a point has the future time %s", newest);
+
+    // An archiver tolerates this difference, although it is longer than the retention.
+    archiverClockAhead = Duration.ofMinutes(4);
+    world.advance(CALM);
+    Point last = checks.newest().orElseThrow();
+    DATED.require(last.time().isAfter(newest), "the archiver has not gone on: %s", log);
+    RETAINED.require(
+        last.oldest().point() == 1
+            || last.oldest().time().isBefore(clock.instant().minus(OPTIONS.retention())),
+        "at %s, the oldest point is %s",
+        clock.instant(),
+        last.oldest());
   }
 
   private void injectFault() {

@@ -41,6 +41,7 @@ final class RestoreChecks implements AutoCloseable {
     void run(Catalog catalog) throws IOException;
   }
 
+  private final SimulatedStore store;
   private final Archive archive;
   private final Map<Long, ArchivedTenant> tenantsByGroup;
   private final RandomGenerator random;
@@ -50,6 +51,7 @@ final class RestoreChecks implements AutoCloseable {
   RestoreChecks(
       SimulatedStore store, Map<Long, ArchivedTenant> tenantsByGroup, RandomGenerator random)
       throws IOException {
+    this.store = store;
     this.archive = new Archive(store, Cipher.NONE);
     this.tenantsByGroup = tenantsByGroup;
     this.random = random;
@@ -111,12 +113,29 @@ final class RestoreChecks implements AutoCloseable {
 
   void verify() {
     check(catalog -> {
-      List<String> problems =
-          new Verification(catalog.timelines().getFirst(), _ -> {})
-              .run(file.getParent())
-              .problems();
+      List<String> problems = problems(catalog);
       VERIFIED.require(problems.isEmpty(), "%s", problems);
     });
+  }
+
+  /// A verification must name the last base of the keyspace if that is missing.
+  void verifyWithoutBase(String keyspace) {
+    check(catalog -> {
+      Selection latest = catalog.keyspaceAt(keyspace, Catalog.LATEST);
+      String base =
+          latest
+              .timeline()
+              .nameOf(latest.keyspaces().getFirst().entry().base().orElseThrow().name());
+      List<String> problems =
+          problems(Catalog.of(new Archive(store.without(base), Cipher.NONE), OptionalLong.empty()));
+      VERIFIED.require(problems.toString().contains(base), "%s is not in %s", base, problems);
+    });
+  }
+
+  private List<String> problems(Catalog catalog) throws IOException {
+    return new Verification(catalog.timelines().getFirst(), _ -> {})
+        .run(file.getParent())
+        .problems();
   }
 
   private void restoreCluster(Selection selection, Instant time) throws IOException {

@@ -36,10 +36,11 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String FOUNDING = "founding";
 
-  /// The same for the two runs of [RandomArchives].
+  /// The same for the runs of [RandomArchives].
   private static final String ARCHIVES = "archives";
 
   private static final String ABSENT_TENANT = "absent-tenant";
+  private static final String WRONG_CLOCK = "wrong-clock";
 
   /// Precedes the name of an engine if a defect cannot have an effect with the other one.
   private static final String ON = " on ";
@@ -88,6 +89,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(ABSENT_TENANT)) {
       return seed -> brokenRule(() -> RandomArchives.simulateAbsentTenant(seed, engine));
+    }
+    if (name.equals(WRONG_CLOCK)) {
+      return seed -> brokenRule(() -> RandomArchives.simulateWrongClock(seed, engine));
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);

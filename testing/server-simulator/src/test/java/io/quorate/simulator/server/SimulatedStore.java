@@ -25,6 +25,14 @@ final class SimulatedStore implements ObjectStore {
     isDown = down;
   }
 
+  /// A copy that lacks one object.
+  SimulatedStore without(String name) {
+    SimulatedStore copy = new SimulatedStore();
+    copy.objects.putAll(objects);
+    copy.delete(name);
+    return copy;
+  }
+
   @Override
   public String location() {
     return "simulated";
