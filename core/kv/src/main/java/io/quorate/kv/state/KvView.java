@@ -37,6 +37,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a [KvStore] at one moment. Immutable; any thread may read it at any time.
@@ -250,19 +251,7 @@ public final class KvView {
   /// Returns the versions in the log, in the order in which they were written. Some may be
   /// obsolete.
   public Iterator<HistoryEntry> loggedVersions() {
-    Iterator<LoggedChange> logged = log.from(0);
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return logged.hasNext();
-      }
-
-      @Override
-      public HistoryEntry next() {
-        LoggedChange change = logged.next();
-        return new HistoryEntry(change.kv(), change.sub());
-      }
-    };
+    return versions(_ -> true);
   }
 
   /// Whether this is the present version of a key that exists.
@@ -275,6 +264,10 @@ public final class KvView {
 
   /// See [KvSnapshot#history].
   Iterator<HistoryEntry> history() {
+    return versions(change -> change.kv().modRevision() > compactRevision || isStillNeeded(change));
+  }
+
+  private Iterator<HistoryEntry> versions(Predicate<LoggedChange> isWanted) {
     Iterator<LoggedChange> logged = log.from(0);
     return new Iterator<>() {
       private @Nullable HistoryEntry next = advance();
@@ -282,7 +275,7 @@ public final class KvView {
       private @Nullable HistoryEntry advance() {
         while (logged.hasNext()) {
           LoggedChange change = logged.next();
-          if (change.kv().modRevision() > compactRevision || isStillNeeded(change)) {
+          if (isWanted.test(change)) {
             return new HistoryEntry(change.kv(), change.sub());
           }
         }
