@@ -114,7 +114,8 @@
         </executions>
       </plugin>
       <!-- target/lib: every jar that the launcher's class path needs. Emptied first, because a running
-        server has jars open: they must be replaced by new files, not overwritten. -->
+        server has jars open: they must be replaced by new files, not overwritten. The AOT caches go, too,
+        because the JVM would run their classes instead of those in the new jars. -->
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -129,6 +130,12 @@
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}/lib</directory>
+                </fileset>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>*.aot</include>
+                  </includes>
                 </fileset>
               </filesets>
             </configuration>
