@@ -63,9 +63,13 @@ final class ArchiverProcess implements AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
-  /// Waits for a point with all keyspaces after the present time, and returns its time.
+  /// Waits for a point with all keyspaces that has everything written so far, and returns its time.
+  /// The next point may have read a keyspace already.
   Instant awaitPoint() {
-    Instant now = Instant.now();
+    return awaitPointAfter(awaitPointAfter(Instant.now()));
+  }
+
+  private Instant awaitPointAfter(Instant time) {
     return LocalCluster.await(
         "a restore point",
         () -> {
@@ -75,7 +79,7 @@ final class ArchiverProcess implements AutoCloseable {
                 ? Optional.empty()
                 : JsonMapper.shared().readTree(list.output()).findValuesAsString("to").stream()
                     .map(Instant::parse)
-                    .filter(now::isBefore)
+                    .filter(time::isBefore)
                     .findFirst();
           } catch (IOException e) {
             throw new UncheckedIOException(e);

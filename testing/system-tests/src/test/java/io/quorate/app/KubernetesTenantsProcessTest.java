@@ -142,7 +142,6 @@ class KubernetesTenantsProcessTest {
     blue.clients.close();
     archiver.awaitPoint();
     Map<String, Long> objects = ControlPlane.versions(blue.plane.get(ControlPlaneClients.PATH));
-    archiver.awaitPoint();
     Instant before = archiver.awaitPoint();
     blue.plane.call("DELETE", ControlPlaneClients.PATH, "");
     JsonNode emptied = blue.plane.get(ControlPlaneClients.PATH);
