@@ -208,8 +208,8 @@ public final class KubernetesLoad implements AutoCloseable {
     return secure(cluster, folder, _ -> List.of());
   }
 
-  /// As [#secure(LocalCluster, Path)]. These ports are not advertised, so clients stay with their
-  /// member even if it forwards their calls.
+  /// As [#secure(LocalCluster, Path)]. Clients that name their keyspace turn to its replicas at
+  /// these ports. Bound tenants name none, so they stay with a member that forwards their calls.
   ///
   /// @param ownFlags further flags of each node, by its index
   public static List<Endpoint> secure(
@@ -231,7 +231,9 @@ public final class KubernetesLoad implements AutoCloseable {
           new Endpoint("127.0.0.1", LocalCluster.freePorts(1).getFirst()).withTls(tls);
       List<String> flags = new ArrayList<>(ownFlags.apply(endpoints.size()));
       endpoints.add(secure);
-      flags.add("--listen-client-urls=http://%s,%s".formatted(node.endpoint(), secure));
+      String clientUrls = "http://%s,%s".formatted(node.endpoint(), secure);
+      flags.add("--listen-client-urls=" + clientUrls);
+      flags.add("--advertise-client-urls=" + clientUrls);
       flags.add("--listen-peer-urls=" + securePeerUrl(node));
       flags.add("--initial-advertise-peer-urls=" + securePeerUrl(node));
       flags.add("--initial-cluster=" + members);
