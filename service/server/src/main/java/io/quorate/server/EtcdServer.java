@@ -94,10 +94,10 @@ public final class EtcdServer implements AutoCloseable {
   private static final Duration FILE_COUNT_INTERVAL = Duration.ofMillis(250);
 
   /// A selector, its wake-up and its timer.
-  private static final int FILES_PER_LOOP = 3;
+  private static final long FILES_PER_LOOP = 3;
 
   /// One connection in each direction.
-  private static final int FILES_PER_PEER = 2;
+  private static final long FILES_PER_PEER = 2;
 
   private final ServerOptions options;
   private final MemoryAccounts accounts;
