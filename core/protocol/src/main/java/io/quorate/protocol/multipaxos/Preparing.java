@@ -39,6 +39,15 @@ final class Preparing extends CampaignRole<MultiPaxosMessage> implements Propose
     long configurationIndex;
     boolean complete;
 
+    /// Whether an earlier part has reached as far. Answering each copy of a part would multiply the
+    /// copies of all later ones.
+    boolean has(Promise part) {
+      return complete
+          || (part.more()
+              && !accepted.isEmpty()
+              && part.accepted().getLast().slot() <= accepted.getLast().slot());
+    }
+
     void add(Promise promise) {
       accepted.addAll(promise.accepted());
       chosen = Math.max(chosen, promise.chosen());
@@ -90,7 +99,7 @@ final class Preparing extends CampaignRole<MultiPaxosMessage> implements Propose
 
   private void promised(NodeId from, Promise promise) {
     Promised known = promises.computeIfAbsent(from, _ -> new Promised());
-    if (known.complete) {
+    if (known.has(promise)) {
       return;
     }
     known.add(promise);

@@ -47,8 +47,10 @@ class PreparingTest {
   void each_part_of_a_long_promise_restarts_the_election_timer() {
     Ballot ballot = prepare();
     Accepted accepted = new Accepted(1, new Ballot(1, TWO), value(1));
-    assertThat(receive(new Promise(ballot, 0, 0, List.of(accepted), true)))
+    Promise part = new Promise(ballot, 0, 0, List.of(accepted), true);
+    assertThat(receive(part))
         .contains(new Effect.Send(TWO, new Prepare(ballot, 2, false)), electionTimeout());
+    assertThat(receive(part)).as("a duplicate is no progress").isEmpty();
   }
 
   private Ballot prepare() {

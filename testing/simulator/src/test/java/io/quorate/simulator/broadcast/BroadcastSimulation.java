@@ -11,6 +11,7 @@ import io.quorate.simulator.event.Link;
 import io.quorate.simulator.event.LinkState;
 import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.Transport;
+import io.quorate.simulator.world.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -32,6 +33,11 @@ public final class BroadcastSimulation {
   private static final int DELAY_MICROS_MAX = 500_000;
   private static final int WRITE_MICROS_MAX = 500_000;
   private static final int DOUBLINGS = 10;
+
+  /// Far above what a run needs. Without a limit, messages that multiply would never let it end.
+  private static final long MESSAGES_MAX = 5_000_000;
+
+  private static final Rule BOUNDED = new Rule("MessagesDoNotMultiply");
 
   /// A condition that a run takes to an extreme.
   public enum Focus {
@@ -60,6 +66,7 @@ public final class BroadcastSimulation {
   private final int writeMicrosMax;
   private final Focus focus;
   private long values;
+  private long messages;
   private long lastEpoch;
   private List<LinkState> aroundPrimary = List.of();
 
@@ -194,6 +201,7 @@ public final class BroadcastSimulation {
 
   /// What a process sends to itself always arrives, unless it crashes.
   void send(NodeId from, NodeId to, Message message) {
+    BOUNDED.require(++messages < MESSAGES_MAX, "the last of too many messages is %s", message);
     BroadcastProcess receiver = processes.get(Math.toIntExact(to.value() - 1));
     Runnable arrive = () -> receiver.receive(new Input.Deliver(from, message));
     if (from.equals(to)) {

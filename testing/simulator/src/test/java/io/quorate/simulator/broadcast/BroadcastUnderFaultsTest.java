@@ -51,6 +51,15 @@ class BroadcastUnderFaultsTest {
         .containsExactly(LOCAL_PRIMARY_ORDER, PRIMARY_INTEGRITY);
   }
 
+  /// With this seed, the parts of a long promise are duplicated.
+  @Test
+  void copies_of_a_promise_do_not_multiply() {
+    assertThat(
+            BroadcastSimulation.run(MultiPaxosProtocol.INSTANCE, ONE_VALUE_A_MESSAGE, 760718172)
+                .converged())
+        .isTrue();
+  }
+
   @Test
   void the_same_seed_gives_the_same_run() {
     assertThat(BroadcastSimulation.run(ZabProtocol.INSTANCE, List.of(), 7))
