@@ -1,5 +1,6 @@
 package io.quorate.protocol;
 
+import static org.apiguardian.api.API.Status.INTERNAL;
 import static org.apiguardian.api.API.Status.STABLE;
 
 import java.util.Arrays;
@@ -130,6 +131,12 @@ public record Configuration(List<NodeId> voters, List<NodeId> outgoing, List<Nod
   /// the outgoing ones.
   public boolean isQuorum(Predicate<NodeId> agrees) {
     return isMajority(voters, agrees) && (!isJoint() || isMajority(outgoing, agrees));
+  }
+
+  /// Whether this node is a quorum by itself, and so decides without any other.
+  @API(status = INTERNAL)
+  public boolean isSoleVoter(NodeId node) {
+    return isQuorum(node::equals);
   }
 
   private static boolean isMajority(List<NodeId> nodes, Predicate<NodeId> agrees) {

@@ -44,6 +44,11 @@ public interface Engine {
     return Collections.emptySet();
   }
 
+  /// The silent members without which this node has become quiescent as the leader, in order.
+  default List<NodeId> leftBehind() {
+    return List.of();
+  }
+
   /// Whether the members that satisfy `agrees` can commit an entry.
   default boolean isQuorum(Predicate<NodeId> agrees) {
     return status().configuration().isQuorum(agrees);

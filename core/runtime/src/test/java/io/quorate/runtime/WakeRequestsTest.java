@@ -5,13 +5,21 @@ import static io.quorate.runtime.TestNode.THREE;
 import static io.quorate.runtime.TestNode.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Content;
 import io.quorate.protocol.NodeId;
+import io.quorate.protocol.RequestId;
 import io.quorate.protocol.raft.EntryId;
+import io.quorate.protocol.raft.RaftMessage.Heartbeat;
 import io.quorate.protocol.raft.RaftMessage.RequestPreVote;
 import io.quorate.protocol.raft.RaftMessage.RequestVote;
 import io.quorate.protocol.raft.RaftMessage.Vote;
+import io.quorate.runtime.codec.PeerMessage;
 import io.quorate.runtime.codec.PeerMessage.WakeRequest;
+import io.quorate.runtime.version.ClusterVersion;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A replica without a leader wakes a quiescent one, even if its configuration lacks that node.
@@ -60,6 +68,51 @@ class WakeRequestsTest {
     assertThat(node.raftSentTo(TWO, Vote.class)).hasSize(1);
     node.receive(new NodeId(9), REQUEST).pass(TIMEOUT.minusMillis(1));
     assertThat(node.raftSentTo(THREE, RequestPreVote.class)).isEmpty();
+  }
+
+  @Test
+  void a_removed_replica_asks_only_after_a_request() {
+    TestNode node = removed(ClusterVersion.LATEST);
+    for (int i = 0; i < 3; i++) {
+      assertThat(node.pass(TIMEOUT).sentTo(TWO)).doesNotContain(REQUEST);
+    }
+
+    assertThat(node.receive(TWO, REQUEST).sentTo(TWO)).containsOnlyOnce(REQUEST);
+    assertThat(node.receive(THREE, REQUEST).sentTo(THREE)).as("an echo").doesNotContain(REQUEST);
+    assertThat(node.pass(TIMEOUT).sentTo(TWO)).doesNotContain(REQUEST);
+  }
+
+  @Test
+  void a_removed_replica_goes_on_asking_while_its_leader_may_be_of_an_earlier_release() {
+    TestNode node = removed(ClusterVersion.parse("0.5"));
+    assertThat(node.pass(TIMEOUT).sentTo(TWO)).contains(REQUEST);
+  }
+
+  @Test
+  void a_quiescent_leader_asks_the_members_that_it_has_left_behind() {
+    TestNode node = withPeers(TestNode.of(3)).asLeader();
+    Duration tick = NodeOptions.DEFAULT.engineOptions().heartbeatInterval();
+    int requests = 0;
+    for (long round = 0; round < TIMEOUT.multipliedBy(6).dividedBy(tick); round++) {
+      requests += Collections.frequency(node.pass(tick).sentTo(THREE), REQUEST);
+      assertThat(node.sentTo(TWO)).doesNotContain(REQUEST);
+      if (node.raftSentTo(TWO, Heartbeat.class).isEmpty()) {
+        node.receive(TWO, new PeerMessage.NodeHeartbeat());
+      } else {
+        node.confirm(TWO);
+      }
+      requests += Collections.frequency(node.sentTo(THREE), REQUEST);
+    }
+    assertThat(requests).isBetween(3, 6);
+  }
+
+  /// A replica that has lost its leader after its removal.
+  private static TestNode removed(ClusterVersion version) {
+    TestNode node = withPeers(TestNode.of(3));
+    assertThat(node.node().followClusterVersion(version)).isEmpty();
+    node.replicate(
+        TWO, 1, new Content.Membership(RequestId.NONE, Configuration.of(List.of(TWO, THREE))));
+    return node.pass(TIMEOUT.multipliedBy(3)).pass(TIMEOUT);
   }
 
   private static TestNode withPeers(TestNode node) {

@@ -50,6 +50,11 @@ public interface EngineRole<M extends Message> {
     return List.of();
   }
 
+  /// See [io.quorate.protocol.Engine#leftBehind].
+  default List<NodeId> leftBehind() {
+    return List.of();
+  }
+
   /// See [io.quorate.protocol.Engine#hasCatchingUpFollower].
   default boolean hasCatchingUpFollower() {
     return false;

@@ -312,6 +312,11 @@ public abstract class LeaderRole<M extends Message, P extends FollowerProgress>
     return quiescent ? Collections.unmodifiableSet(peers.keySet()) : Collections.emptySet();
   }
 
+  @Override
+  public final List<NodeId> leftBehind() {
+    return quiescent ? liveness.silent() : List.of();
+  }
+
   /// A member that was away may have missed something.
   @Override
   public void connected(NodeId peer) {

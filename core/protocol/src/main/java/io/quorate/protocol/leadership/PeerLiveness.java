@@ -2,6 +2,8 @@ package io.quorate.protocol.leadership;
 
 import io.quorate.protocol.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +73,17 @@ final class PeerLiveness {
   /// the leader itself.
   boolean isAlive(NodeId member) {
     return isAliveByNode(member) || clock.getAsLong() - of(member).heardAt <= electionTimeoutNanos;
+  }
+
+  /// The members that are not alive, in order.
+  List<NodeId> silent() {
+    List<NodeId> silent = new ArrayList<>();
+    for (NodeId member : others) {
+      if (!isAlive(member)) {
+        silent.add(member);
+      }
+    }
+    return silent;
   }
 
   /// Stricter than [#isAlive], for decisions that can wait: the member must also be connected. A

@@ -166,6 +166,11 @@ public final class MultiPaxos implements Engine {
   }
 
   @Override
+  public List<NodeId> leftBehind() {
+    return proposer.leftBehind();
+  }
+
+  @Override
   public boolean hasCatchingUpFollower() {
     return proposer.hasCatchingUpFollower();
   }
@@ -217,8 +222,7 @@ public final class MultiPaxos implements Engine {
         chosen >= settledIndex
             && learner.configurations().possible(Math.max(settledIndex, chosen - 1)).stream()
                 .anyMatch(each -> each.isMember(self));
-    if (isMember
-        || (mayLead() && configuration().isQuorum(self::equals) && slots.last() <= chosen)) {
+    if (isMember || (mayLead() && configuration().isSoleVoter(self) && slots.last() <= chosen)) {
       return Optional.empty();
     }
     long lastSlot = Math.max(forgottenSlot, Math.max(settledIndex, chosen));

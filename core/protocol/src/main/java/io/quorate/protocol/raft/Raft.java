@@ -165,6 +165,11 @@ public final class Raft implements Engine {
   }
 
   @Override
+  public List<NodeId> leftBehind() {
+    return role.leftBehind();
+  }
+
+  @Override
   public boolean hasCatchingUpFollower() {
     return role.hasCatchingUpFollower();
   }
@@ -228,7 +233,7 @@ public final class Raft implements Engine {
         log.commit() >= settledIndex
             && log.configurations().possible(log.commit()).stream()
                 .anyMatch(each -> each.isMember(self));
-    if (isMember || (mayStartElection() && configuration().isQuorum(self::equals))) {
+    if (isMember || (mayStartElection() && configuration().isSoleVoter(self))) {
       return Optional.empty();
     }
     EntryId last = lastForVotes();

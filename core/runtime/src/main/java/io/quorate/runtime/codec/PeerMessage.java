@@ -189,6 +189,9 @@ public sealed interface PeerMessage {
     /// The first version with [CopyCheckRequest].
     public static final int COPY_CHECKS = 15;
 
+    /// The first version whose leaders send a [WakeRequest] to the members that they leave behind.
+    public static final int WAKE_BY_LEADER = 15;
+
     public Version {
       if (version < 0 || version > 255) {
         throw new IllegalArgumentException("the version must be from 0 to 255, not " + version);
@@ -235,7 +238,8 @@ public sealed interface PeerMessage {
   }
 
   /// The sender hosts the group, knows no leader, and sends no pre-vote to the receiver. The leader
-  /// may be quiescent; this message makes it contact the sender.
+  /// may be quiescent; this message makes it contact the sender. A quiescent leader also sends it
+  /// to its silent members, because a replica that takes itself for removed asks only then.
   record WakeRequest(long group) implements OfGroup {}
 
   /// How well the sender is suited to lead any group. It only influences which node a leader

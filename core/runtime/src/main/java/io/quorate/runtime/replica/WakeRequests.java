@@ -20,7 +20,11 @@ import io.quorate.runtime.port.NodeContext;
 /// the member knows as voters, and its configuration may be empty or outdated.
 ///
 /// The request is repeated after each election timeout. It may be lost, or arrive just before the
-/// leader becomes quiescent. A removed replica asks, too, because it may be added again.
+/// leader becomes quiescent.
+///
+/// A removed replica does not repeat it, because no leader would ever respond. But it may be added
+/// again and miss that. So a leader sends the same request to the members that it has left behind,
+/// and a removed replica answers it with requests of its own.
 ///
 /// Owned by the node's thread.
 final class WakeRequests {
@@ -32,6 +36,9 @@ final class WakeRequests {
   private final Mailbox mailbox;
   private final KnownLeader leader;
   private long nextAt;
+
+  /// Whether the replica asks once more, even if it is removed.
+  private boolean isPrompted;
 
   WakeRequests(NodeContext context, Peers peers, GroupState state) {
     this.context = context;
@@ -50,31 +57,52 @@ final class WakeRequests {
     }
     Configuration known = engine.status().configuration();
     if (!known.isVoter(context.self()) || !known.isVoter(peer)) {
-      outbox.send(peer, new PeerMessage.WakeRequest(group));
+      send(peer);
     }
+  }
+
+  private void send(NodeId peer) {
+    outbox.send(peer, new PeerMessage.WakeRequest(group));
   }
 
   /// Only a leader passes a request to its engine. Any other role would take it for a new
   /// connection and shorten its election timeout.
+  ///
+  /// A request that closely follows this replica's own is ignored. Otherwise two removed replicas
+  /// would answer each other for ever.
   void received(NodeId from) {
     if (leader.isSelf()) {
       mailbox.add(new Input.Connected(from));
+    } else if (!leader.isKnown() && nextAt <= context.now()) {
+      isPrompted = true;
     }
   }
 
   /// Makes the next requests due at once.
   void restart() {
     nextAt = 0;
+    isPrompted = true;
   }
 
   void due(long now) {
     if (nextDeadline() <= now) {
       nextAt = now + context.electionTimeoutNanos();
+      isPrompted = false;
       knownPeers.contacted().forEach(this::ask);
+      engine.leftBehind().forEach(this::send);
     }
   }
 
   long nextDeadline() {
-    return leader.isKnown() ? Long.MAX_VALUE : nextAt;
+    boolean asks = leader.isKnown() ? !engine.leftBehind().isEmpty() : isPrompted || !isRemoved();
+    return asks ? nextAt : Long.MAX_VALUE;
+  }
+
+  /// A leader of an earlier release does not ask the members that it has left behind.
+  private boolean isRemoved() {
+    Configuration known = engine.status().configuration();
+    return !known.equals(Configuration.UNKNOWN)
+        && !known.isMember(context.self())
+        && knownPeers.areAtLeast(PeerMessage.Version.WAKE_BY_LEADER, known.voters());
   }
 }
