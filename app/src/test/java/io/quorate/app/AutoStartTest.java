@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -162,6 +163,27 @@ class AutoStartTest {
     start(2);
     servers.get(2).get();
     assertThat(run(2, "get tea --consistency s").err()).contains("has not enabled authentication");
+  }
+
+  @Test
+  void commands_wait_for_a_member_that_is_still_starting() throws Exception {
+    useCertificates();
+    flags.add("--initial-cluster-state=new");
+    start(2);
+    servers.get(2).get();
+    List<Future<CommandRun>> commands =
+        Stream.of("user bindings", "put tea green", "snapshot save " + folder.resolve("saved.db"))
+            .map(command -> starters.submit(() -> run(2, command)))
+            .toList();
+    assertThat(run(2, "user list --command-timeout 2s").err()).contains("still starting");
+    assertThat(commands).noneMatch(Future::isDone);
+
+    start(1, 3);
+
+    for (Future<CommandRun> command : commands) {
+      assertThat(command.get().err()).doesNotContain("still starting");
+      assertThat(command.get().code()).isZero();
+    }
   }
 
   /// One certificate is the authority, that of all servers, and root's login.

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches a backup from the first node that sends one, and prefers nodes that have a leader.
@@ -20,6 +22,7 @@ final class BackupDownload {
   private final OutputStream out;
   private boolean hasBegun;
   private boolean lacksLeader;
+  private boolean isNodeStarting;
   private @Nullable EtcdException refusal;
 
   private BackupDownload(OutputStream out) {
@@ -27,14 +30,25 @@ final class BackupDownload {
   }
 
   static void run(UnaryCalls calls, OutputStream out) throws IOException {
-    BackupDownload download = new BackupDownload(out);
-    boolean hasChoice = calls.nodes().count() > 1;
-    if (hasChoice && download.tryEachNode(calls.with(Channels.requireLeader()))) {
-      return;
+    Deadline end = calls.deadline();
+    while (true) {
+      BackupDownload download = new BackupDownload(out);
+      if (download.tryAll(calls)) {
+        return;
+      }
+      CompletableFuture<Boolean> pause = new CompletableFuture<>();
+      if (!download.isNodeStarting || !calls.repeatBefore(end, () -> pause.complete(true))) {
+        throw Objects.requireNonNull(download.refusal);
+      }
+      var unused = calls.await(pause);
     }
-    if ((hasChoice && !download.lacksLeader) || !download.tryEachNode(calls)) {
-      throw Objects.requireNonNull(download.refusal);
+  }
+
+  private boolean tryAll(UnaryCalls calls) throws IOException {
+    if (calls.nodes().count() == 1) {
+      return tryEachNode(calls);
     }
+    return tryEachNode(calls.with(Channels.requireLeader())) || (lacksLeader && tryEachNode(calls));
   }
 
   private boolean tryEachNode(UnaryCalls calls) throws IOException {
@@ -51,6 +65,7 @@ final class BackupDownload {
           throw failure;
         }
         lacksLeader |= failure.reason() == Failure.Reason.NO_LEADER;
+        isNodeStarting |= Nodes.isStarting(status);
         // What a server has said tells more than that another one is down.
         if (refusal == null || status.getCause() == null) {
           refusal = failure;

@@ -30,9 +30,12 @@ import org.jspecify.annotations.Nullable;
 /// Sends requests with one response each to the nodes of a cluster.
 ///
 /// Each node gets a request at most once, apart from a first attempt at a replica
-/// ([ReplicaRoutes]). A write goes to another node only if it has certainly had no effect.
+/// ([ReplicaRoutes]). A write goes to another node only if it has certainly had no effect. If all
+/// nodes fail and one of them is still starting, they are asked again until the time is up.
 final class UnaryCalls {
   static final Backoff BACKOFF = Backoff.constant(Duration.ofMillis(100));
+
+  private static final Duration START_POLL = Duration.ofMillis(250);
 
   private final Nodes nodes;
   private final IntFunction<Channel> newChannel;
@@ -78,7 +81,7 @@ final class UnaryCalls {
     return new UnaryCalls(nodes, this::channelTo, timeout, deadline());
   }
 
-  private Deadline deadline() {
+  Deadline deadline() {
     return deadline == null ? environment().deadlineAfter(timeout.toNanos()) : deadline;
   }
 
@@ -226,6 +229,17 @@ final class UnaryCalls {
     var unused = future.whenComplete((result, failure) -> timer.cancel(false));
   }
 
+  /// Begins another round of attempts after a pause.
+  ///
+  /// @return false if the round would have too little time to get a response
+  boolean repeatBefore(Deadline end, Runnable round) {
+    boolean hasTime = end.timeRemaining(TimeUnit.NANOSECONDS) > START_POLL.toNanos() * 2;
+    if (hasTime) {
+      environment().schedule(START_POLL, round);
+    }
+    return hasTime;
+  }
+
   /// The outcome of a write, and the node that decided it.
   private record Answer<T>(Endpoint endpoint, Outcome<T> outcome) {
     T valueOrThrow() {
@@ -248,6 +262,7 @@ final class UnaryCalls {
     private final int first = nodes.preferred();
     private final int attempts = nodes.attempts(first);
     private int tried;
+    private boolean isNodeStarting;
 
     Write(MethodDescriptor<Q, R> method, Q request, Function<R, T> value) {
       this.method = method;
@@ -285,11 +300,19 @@ final class UnaryCalls {
         nodes.leave(node);
       }
       Outcome<T> outcome = tracer.of(status);
-      if (faulty && outcome instanceof Outcome.Failed<T> && tried < attempts && !end.isExpired()) {
+      boolean mayRepeat = faulty && outcome instanceof Outcome.Failed<T>;
+      isNodeStarting |= Nodes.isStarting(status);
+      if (mayRepeat && tried < attempts && !end.isExpired()) {
         sendToNext();
-      } else {
+      } else if (!(mayRepeat && isNodeStarting && repeatBefore(end, this::beginRound))) {
         end(node, outcome);
       }
+    }
+
+    private void beginRound() {
+      tried = 0;
+      isNodeStarting = false;
+      sendToNext();
     }
 
     private void end(int node, Outcome<T> outcome) {
@@ -310,6 +333,7 @@ final class UnaryCalls {
     // Guarded by this object's lock.
     private int asked;
     private int failed;
+    private boolean isNodeStarting;
 
     Read(MethodDescriptor<Q, R> method, Q request, Function<R, T> value) {
       this.method = method;
@@ -344,18 +368,33 @@ final class UnaryCalls {
     private void failed(int node, Status status) {
       boolean faulty = Nodes.isFaultOfNode(status);
       boolean last;
+      boolean mayRepeat;
       synchronized (this) {
         failed++;
         last = failed == attempts;
+        isNodeStarting |= Nodes.isStarting(status);
+        mayRepeat = faulty && last && isNodeStarting;
       }
       if (faulty) {
         nodes.leave(node);
+      }
+      if (mayRepeat && repeatBefore(end, this::beginRound)) {
+        return;
       }
       if (!faulty || last) {
         result.completeExceptionally(new EtcdException(nodes.endpoint(node), Failure.of(status)));
       } else {
         askNext();
       }
+    }
+
+    private void beginRound() {
+      synchronized (this) {
+        asked = 0;
+        failed = 0;
+        isNodeStarting = false;
+      }
+      askNext();
     }
   }
 
