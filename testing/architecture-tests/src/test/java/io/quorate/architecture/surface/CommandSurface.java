@@ -1,5 +1,6 @@
 package io.quorate.architecture.surface;
 
+import io.quorate.cli.Unstable;
 import io.quorate.server.ServerCommandLine;
 import io.quorate.server.flags.EtcdFlag;
 import java.lang.reflect.Field;
@@ -11,7 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The command `quorate` and all below it, with their options and exit codes. Hidden commands and
-/// options count only if the file lists them: these are former names, which stay valid.
+/// options count only if the file lists them: these are former names, which stay valid. What is
+/// [Unstable] does not count, so nothing that a release has promised can get that mark.
 final class CommandSurface {
   private static final Pattern EXIT_CODES = Pattern.compile("Exit codes?:([^.]*)");
   private static final Pattern EXIT_CODE = Pattern.compile("(?<![\\w-])\\d{1,2}(?![\\w-])");
@@ -49,14 +51,15 @@ final class CommandSurface {
 
   private void add(String thing, CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
-    if (spec.usageMessage().hidden() && !known.things().contains(thing)) {
+    if (Unstable.marks(spec.usageMessage().header())
+        || (spec.usageMessage().hidden() && !known.things().contains(thing))) {
       return;
     }
     listing.add(thing);
     for (OptionSpec option : spec.options()) {
       for (String name : option.names()) {
         String part = option.arity().max() == 0 ? name : name + " " + option.paramLabel();
-        if (!option.hidden() || known.has(thing, part)) {
+        if (!Unstable.marks(option.description()) && (!option.hidden() || known.has(thing, part))) {
           listing.add(thing, part);
         }
       }

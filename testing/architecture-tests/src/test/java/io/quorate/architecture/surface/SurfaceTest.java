@@ -56,6 +56,15 @@ class SurfaceTest {
   }
 
   @Test
+  void unstable_commands_and_options_are_not_promised() {
+    Listing built = CommandSurface.list(new Listing());
+
+    assertThat(built.things()).noneMatch(thing -> thing.startsWith("quorate kubernetes"));
+    assertThat(built.has("quorate bench tenants", "--tenants N")).isTrue();
+    assertThat(built.has("quorate bench tenants", "--cpu-limit RATIO")).isFalse();
+  }
+
+  @Test
   void protocol_buffers_of_the_api() throws IOException {
     compare("protos.txt", "Services, messages and enums of the gRPC API.", ProtoSurface.list());
   }

@@ -235,10 +235,7 @@ final class ActiveTenants implements TenantCluster {
   private long reportFailures() {
     long failed = 0;
     for (KubernetesLoad each : loads()) {
-      for (Map.Entry<String, Long> reason : each.takeFailures().entrySet()) {
-        progress.accept("failed requests: %,d %s".formatted(reason.getValue(), reason.getKey()));
-        failed += reason.getValue();
-      }
+      failed += each.reportFailures("tenants", progress);
     }
     return failed;
   }

@@ -2,6 +2,7 @@ package io.quorate.bench.compare;
 
 import io.quorate.bench.load.LoadProcess;
 import io.quorate.bench.load.ProgressDisplay;
+import io.quorate.cli.Unstable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,6 +147,11 @@ public final class CompareCommand extends ComparisonCommand {
               + " workload whose verdict is in doubt.")
   private boolean failOnRegression;
 
+  @Option(
+      names = "--single-node",
+      description = Unstable.MARK + "start one node of each instead of three.")
+  private boolean isSingleNode;
+
   private List<Workload> toMeasure = List.of();
 
   @Override
@@ -171,6 +177,9 @@ public final class CompareCommand extends ComparisonCommand {
           "--zookeeper and %s cannot be combined"
               .formatted(hasBaseline() ? "--baseline" : "--fail-on-regression"));
     }
+    if (zooKeeper != null && isSingleNode) {
+      throw usageError("--zookeeper and --single-node cannot be combined");
+    }
     if (failOnRegression) {
       checkForVerdict();
     }
@@ -189,6 +198,11 @@ public final class CompareCommand extends ComparisonCommand {
                 .formatted(workload.name()));
       }
     }
+  }
+
+  @Override
+  int nodes() {
+    return isSingleNode ? 1 : USUAL_NODES;
   }
 
   @Override
@@ -240,7 +254,11 @@ public final class CompareCommand extends ComparisonCommand {
               KubernetesWorkload.warmUpGenerator(
                   theirs, KubernetesWorkload.GENERATOR_WARM_UP_UPDATES);
               theirs.stop();
-              yield compareNew(workload, ours, theirs, KubernetesWorkload::measure);
+              yield compareNew(
+                  workload,
+                  ours,
+                  theirs,
+                  cluster -> KubernetesWorkload.measure(cluster, err()::println));
             }
             case Workload.NODE_LEASES ->
                 compareNew(workload, ours, theirs, NodeLeaseWorkload::measure);
@@ -345,6 +363,7 @@ public final class CompareCommand extends ComparisonCommand {
     return new Comparison.Setting(
         ours,
         theirs,
+        nodes(),
         Runtime.getRuntime().availableProcessors(),
         rounds,
         requests,

@@ -22,6 +22,7 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
   record Setting(
       ComparedServer ours,
       ComparedServer theirs,
+      int nodes,
       int processors,
       int rounds,
       long requestsPerRound,
@@ -102,15 +103,16 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
 
   @Override
   public void print(PrintWriter out) {
+    String nodes = setting.nodes() == 1 ? "one node" : "three nodes";
     out.printf(
-        "%s and %s, three nodes each on the same %d processors and the same disk.%n",
-        setting.ours(), setting.theirs(), setting.processors());
+        "%s and %s, %s each on the same %d processors and the same disk.%n",
+        setting.ours(), setting.theirs(), nodes, setting.processors());
     out.printf(
         "Medians of %d rounds unless stated, with the lowest and the highest; ratios are %s's to"
             + " %s's.%n",
         setting.rounds(), setting.ours().name(), setting.theirs().name());
     out.println(warmUp());
-    Table start = ComparedServer.table("three nodes until ready", setting.ours(), setting.theirs());
+    Table start = ComparedServer.table(nodes + " until ready", setting.ours(), setting.theirs());
     start.row(
         "seconds",
         Rounds.text(startUp.ours(), "%.2f"::formatted),
@@ -146,7 +148,7 @@ record Comparison(Setting setting, StartUp startUp, List<Result> results, List<V
       case Workload.NODE_LEASES ->
           print(
               result,
-              "node-leases, three watchers, mTLS, rounds: " + result.rounds(),
+              "node-leases, a watcher at each node, mTLS, rounds: " + result.rounds(),
               Metric.OF_NODE_LEASES,
               out);
       default -> print(result, loadTitle(result), Metric.OF_LOAD, out);

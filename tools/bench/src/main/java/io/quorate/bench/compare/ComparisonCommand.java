@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /// with Raft. It deletes all data and stops all processes at the end, also after an interrupt.
 abstract sealed class ComparisonCommand extends Subcommand
     permits CompareCommand, FailoverCommand, TenantsCommand {
-  private static final int NODES = 3;
+  static final int USUAL_NODES = 3;
 
   @Option(
       names = "--baseline",
@@ -57,6 +57,11 @@ abstract sealed class ComparisonCommand extends Subcommand
     return List.of("--baseline", "--engines", "--etcd");
   }
 
+  /// The size of both clusters.
+  int nodes() {
+    return USUAL_NODES;
+  }
+
   /// Flags of all nodes of both clusters.
   abstract List<String> flags();
 
@@ -93,8 +98,8 @@ abstract sealed class ComparisonCommand extends Subcommand
     List<Contender> quorates = quorates();
     Contender theirs = bothAreOurs() ? quorates.getLast() : etcd();
     return compare(
-        quorates.getFirst().cluster(folder.resolve("ours"), NODES),
-        theirs.cluster(folder.resolve("theirs"), NODES));
+        quorates.getFirst().cluster(folder.resolve("ours"), nodes()),
+        theirs.cluster(folder.resolve("theirs"), nodes()));
   }
 
   /// This build, followed by the other build or engine if one was chosen.

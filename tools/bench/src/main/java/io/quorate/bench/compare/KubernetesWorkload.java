@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// The workload `kubernetes`: a [KubernetesLoad] at the rate of a usual cluster, on servers that
 /// have just started, again when their code is compiled, and while one of them restarts.
@@ -31,13 +32,18 @@ final class KubernetesWorkload {
     }
   }
 
-  static Map<Metric, Double> measure(MeasuredCluster cluster) throws InterruptedException {
+  /// @param progress gets the phase and the reason of failed requests
+  static Map<Metric, Double> measure(MeasuredCluster cluster, Consumer<String> progress)
+      throws InterruptedException {
+    String side = cluster.side().name();
     Map<Metric, Double> sample = new EnumMap<>(Metric.class);
     List<Endpoint> endpoints = cluster.startAfreshWithTls();
     try (KubernetesLoad load = new KubernetesLoad(endpoints)) {
       long failed = measure(cluster, load, sample, Metric.coldCpuMicros, Metric.coldP99Millis);
       cluster.peakMegabytes().ifPresent(peak -> sample.put(Metric.coldPeakMegabytes, peak));
+      load.reportFailures(side + " in the first window", progress);
       load.warmUp(WARM_UP_UPDATES);
+      load.reportFailures(side + " in the warm-up", progress);
       cluster.awaitIdleDisks();
       List<ServerProcess> nodes = cluster.cluster().nodes();
       ThreadTime before = ThreadTime.of(ThreadTime.Kind.NODE, nodes);
@@ -45,7 +51,11 @@ final class KubernetesWorkload {
       ThreadTime.of(ThreadTime.Kind.NODE, nodes)
           .putCostSince(before, WINDOW_UPDATES, Metric.warmNodeThreadsCpuMicros, sample);
       sample.putAll(cluster.memory());
-      failed += measureRestart(cluster, load, endpoints, sample);
+      load.reportFailures(side + " in the warm window", progress);
+      if (nodes.size() > 1) {
+        failed += measureRestart(cluster, load, endpoints, sample);
+        load.reportFailures(side + " during the restart", progress);
+      }
       sample.put(Metric.failedRequests, (double) failed);
     }
     return sample;

@@ -1,5 +1,6 @@
 package io.quorate.bench.compare;
 
+import io.quorate.cli.Unstable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +55,9 @@ public final class TenantsCommand extends ComparisonCommand {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "idle, active, reference, archive, busy or starts (default: ${DEFAULT-VALUE}).")
+      description =
+          Unstable.MARK
+              + "idle, active, reference, archive, busy or starts (default: ${DEFAULT-VALUE}).")
   private String workloadName = "idle";
 
   @Option(
@@ -80,30 +83,35 @@ public final class TenantsCommand extends ComparisonCommand {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Rounds for each cluster (default: ${DEFAULT-VALUE}).")
+      description = Unstable.MARK + "rounds for each cluster (default: ${DEFAULT-VALUE}).")
   private int rounds = 4;
 
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description = "Unmeasured updates of each cluster (default: ${DEFAULT-VALUE}).")
+      description =
+          Unstable.MARK + "unmeasured updates of each cluster (default: ${DEFAULT-VALUE}).")
   private int warmUp = 30_000;
 
   @Option(
       names = "--memory",
       paramLabel = "SIZE",
       description =
-          "QUORATE_MEMORY of the servers, or " + NO_BUDGET + " (default: ${DEFAULT-VALUE}).")
+          Unstable.MARK
+              + "QUORATE_MEMORY of the servers, or "
+              + NO_BUDGET
+              + " (default: ${DEFAULT-VALUE}).")
   private String memory = "1g";
 
-  @Option(names = "--alone", description = "Do not compare with etcd.")
+  @Option(names = "--alone", description = Unstable.MARK + "do not compare with etcd.")
   private boolean alone;
 
   @Option(
       names = "--cpu-limit",
       paramLabel = "RATIO",
       description =
-          "Exit with 1 if a number of tenants takes more than RATIO times the CPU per update of one"
+          Unstable.MARK
+              + "exit with 1 if a number of tenants takes more than RATIO times the CPU per update of one"
               + " tenant, over all rounds, or if a request to this build failed after the warm-up.")
   private @Nullable Double cpuLimit;
 

@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -154,18 +155,24 @@ public final class KubernetesLoad implements AutoCloseable {
     return endedWatches.sum();
   }
 
-  /// Returns how many requests have failed since the last call, by request and reason.
-  public Map<String, Long> takeFailures() {
+  /// Reports the requests that have failed since the last call, with a line for each kind of
+  /// request and reason.
+  ///
+  /// @param phase of the benchmark
+  /// @return their number
+  public long reportFailures(String phase, Consumer<String> lines) {
     Map<String, Long> taken = new TreeMap<>();
     failures.keySet().forEach(reason -> taken.put(reason, failures.remove(reason)));
-    return taken;
+    taken.forEach((reason, count) ->
+        lines.accept("failed requests of %s: %,d %s".formatted(phase, count, reason)));
+    return taken.values().stream().mapToLong(count -> count).sum();
   }
 
   /// Counts a failure.
   private boolean succeeded(String request, @Nullable Throwable failure) {
     if (failure != null) {
       Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      Object reason = cause instanceof EtcdException known ? known.reason() : cause;
+      Object reason = cause instanceof EtcdException known ? known.failure() : cause;
       failures.merge(request + " " + reason, 1L, Long::sum);
     }
     return failure == null;

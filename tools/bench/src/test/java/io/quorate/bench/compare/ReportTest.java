@@ -21,6 +21,7 @@ class ReportTest {
       new Comparison.Setting(
           new ComparedServer("Quorate", "0.1"),
           new ComparedServer("etcd", "3.6"),
+          3,
           2,
           3,
           1000,

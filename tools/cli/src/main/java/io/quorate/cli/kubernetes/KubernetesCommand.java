@@ -2,6 +2,7 @@ package io.quorate.cli.kubernetes;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Subcommand;
+import io.quorate.cli.Unstable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /// `quorate kubernetes`.
 @Command(
     name = "kubernetes",
-    header = "Calls Kubernetes from a pod of the Helm chart.",
+    header = Unstable.MARK + "calls Kubernetes from a pod of the Helm chart.",
     subcommands = {KubernetesCommand.Zone.class, KubernetesCommand.DeleteClaims.class},
     footer = {
       "",
