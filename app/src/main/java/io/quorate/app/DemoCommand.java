@@ -28,15 +28,19 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `quorate demo`: writes to a cluster of real processes whose leader crashes.
+/// `quorate demo`: writes to a cluster of real processes whose leader crashes, and then runs the
+/// [RestoreDemo].
 @Command(
     name = "demo",
-    header = "Starts a cluster, kills its leader, and checks the data.",
+    header = "Shows a failover, and one tenant's restore to a time.",
     description = {
       "",
       "Starts three nodes on free ports of this machine and writes through all of them. Kills the"
           + " leader with SIGKILL, writes again, and restarts it. Then checks that each node has"
-          + " all acknowledged writes, and deletes the data. This takes about ten seconds."
+          + " all acknowledged writes.",
+      "",
+      "After that, one of two tenants deletes its keys and is restored to the time before, from a"
+          + " continuous backup. The demo takes about twenty seconds, and deletes its data."
     })
 final class DemoCommand extends Subcommand {
   private static final int WRITES = 200;
@@ -64,9 +68,18 @@ final class DemoCommand extends Subcommand {
     boolean held = false;
     try {
       show(cluster, folder, connectString);
-      held = true;
       say("");
       say("No acknowledged write was lost.");
+      say("");
+      new RestoreDemo(
+              client(cluster.leader()),
+              cluster.endpoints(),
+              folder,
+              (name, text) -> step(name, "%s", text))
+          .run();
+      held = true;
+      say("");
+      say("One tenant went back in time, and the other one kept its writes.");
       if (keep) {
         say("The cluster runs until Ctrl-C. Its data and logs are in %s. Try:", folder);
         say("  quorate get --prefix demo/ --endpoints %s", cluster.endpoints());

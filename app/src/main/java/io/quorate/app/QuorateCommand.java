@@ -134,7 +134,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footer = {
       "",
       "Examples:",
-      "  quorate demo                 start three nodes and crash the leader",
+      "  quorate demo                 crash a leader, and restore a tenant",
       "  quorate server               start one node on etcd's ports",
       "  quorate put key value        write a key; get and del read and delete it",
       "  quorate COMMAND --help       show the options and examples of a command"

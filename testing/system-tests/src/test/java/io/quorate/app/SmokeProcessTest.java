@@ -30,8 +30,9 @@ class SmokeProcessTest {
 
   @SystemTest
   @Test
-  void the_demo_loses_nothing_when_the_leader_is_killed() throws Exception {
-    assertThat(run("demo")).contains("No acknowledged write was lost.");
+  void the_demo_loses_nothing_with_its_leader_and_restores_a_tenant() throws Exception {
+    assertThat(run("demo"))
+        .contains("No acknowledged write was lost.", "blue has its 20 orders again");
   }
 
   private static String run(String... arguments) throws Exception {
