@@ -227,7 +227,8 @@ public final class Simulation {
       Duration atMost,
       List<GroupUnderTest> trials,
       Predicate<ReplicatedGroup> condition) {
-    world.await(what, atMost, () -> trials.stream().map(GroupUnderTest::group).allMatch(condition));
+    List<ReplicatedGroup> all = trials.stream().map(GroupUnderTest::group).toList();
+    world.awaitTransfers(what, atMost, all, () -> all.stream().allMatch(condition));
   }
 
   private void requireAllServe(

@@ -43,7 +43,7 @@ final class Follower extends FollowerRole<RaftMessage> implements Role {
   }
 
   static Follower atStart(Raft raft) {
-    boolean isAlone = raft.configuration().isQuorum(raft.self()::equals);
+    boolean isAlone = raft.configuration().isSoleVoter(raft.self());
     return new Follower(raft, Optional.empty(), timeoutAtStart(raft.timeouts(), isAlone));
   }
 

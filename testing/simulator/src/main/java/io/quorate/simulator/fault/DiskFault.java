@@ -60,7 +60,7 @@ public sealed interface DiskFault extends Fault {
       if (starting) {
         world.machine(node).kill();
       }
-      world.machine(node).failNextRead();
+      world.machine(node).faults().failNextRead();
       world.machine(node).start();
     }
 
@@ -93,7 +93,7 @@ public sealed interface DiskFault extends Fault {
     public void begin(World world) {
       if (!sparing || world.canDecideWithout(world.machine(node))) {
         world.machine(node).losePower();
-        world.machine(node).damageDisk();
+        world.machine(node).faults().damageDisk();
       }
     }
 
@@ -111,7 +111,7 @@ public sealed interface DiskFault extends Fault {
     @Override
     public void begin(World world) {
       if (world.hasIntactCopyWithout(world.machine(node))) {
-        world.machine(node).damageValue();
+        world.machine(node).faults().damageValue();
       }
     }
 

@@ -49,7 +49,7 @@ public sealed interface ProcessFault extends Fault {
   record KillAfterWork(int node) implements ProcessFault {
     @Override
     public void begin(World world) {
-      world.machine(node).killAfterBackgroundTasks(1);
+      world.machine(node).faults().killAfterBackgroundTasks(1);
     }
 
     @Override
@@ -120,9 +120,9 @@ public sealed interface ProcessFault extends Fault {
 
     private void planKill(Machine machine) {
       if (works == 0) {
-        machine.killBeforeInstalling();
+        machine.faults().killBeforeInstalling();
       } else {
-        machine.killAfterBackgroundTasks(works);
+        machine.faults().killAfterBackgroundTasks(works);
       }
     }
 
@@ -156,7 +156,7 @@ public sealed interface ProcessFault extends Fault {
         world.after(CHECK_NANOS, () -> check(world, links, left - 1));
       } else {
         links.forEach(world.network()::restore);
-        world.machine(node).losePowerAfterInstalling(micros * 1000L);
+        world.machine(node).faults().losePowerAfterInstalling(micros * 1000L);
       }
     }
   }
@@ -174,7 +174,7 @@ public sealed interface ProcessFault extends Fault {
 
     private void losePower(World world, int times) {
       if (!world.isHealed()) {
-        world.machine(node).losePowerInNextWrite();
+        world.machine(node).faults().losePowerInNextWrite();
         world.after(OUTAGE_NANOS, () -> start(world, times - 1));
       }
     }
@@ -193,12 +193,12 @@ public sealed interface ProcessFault extends Fault {
   record LongCommands(int node) implements ProcessFault {
     @Override
     public void begin(World world) {
-      world.machine(node).setLongCommands(true);
+      world.machine(node).faults().setLongCommands(true);
     }
 
     @Override
     public void end(World world) {
-      world.machine(node).setLongCommands(false);
+      world.machine(node).faults().setLongCommands(false);
     }
   }
 
@@ -206,12 +206,12 @@ public sealed interface ProcessFault extends Fault {
   record FailingSnapshots(int node) implements ProcessFault {
     @Override
     public void begin(World world) {
-      world.machine(node).setFailingSnapshots(true);
+      world.machine(node).faults().setFailingSnapshots(true);
     }
 
     @Override
     public void end(World world) {
-      world.machine(node).setFailingSnapshots(false);
+      world.machine(node).faults().setFailingSnapshots(false);
     }
   }
 
@@ -222,7 +222,7 @@ public sealed interface ProcessFault extends Fault {
     @Override
     public void begin(World world) {
       if (writing) {
-        world.machine(node).losePowerInNextWrite();
+        world.machine(node).faults().losePowerInNextWrite();
       } else {
         world.machine(node).losePower();
       }

@@ -189,7 +189,7 @@ final class BackgroundWork implements Ports.Background {
               if (process != null && result.value != null) {
                 T value = result.value;
                 machine.schedule(process, () -> done.accept(value));
-                machine.backgroundTaskDone();
+                machine.faults().backgroundTaskDone();
               }
             });
     nodeTasks.add(task[0]);

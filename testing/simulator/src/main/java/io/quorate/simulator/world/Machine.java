@@ -7,17 +7,15 @@ import io.quorate.simulator.event.TraceEvent.Kind;
 import io.quorate.wal.DamagedLogException;
 import io.quorate.wal.DiskFailureException;
 import io.quorate.wal.memory.MemoryDisk;
-import io.quorate.wal.memory.Operation;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// A machine with a disk and clocks. It runs one process after another. Faults take away its power,
-/// its disk or its speed. For observers it also records what its disk holds.
+/// A machine with a disk and clocks. It starts and ends one process after another, and checks that
+/// they start and exit only as their disk allows. [MachineFaults] injects its faults.
 public final class Machine {
   /// Starts a process with the present content of the disk.
   interface Starter {
@@ -45,6 +43,7 @@ public final class Machine {
   private final Pace pace;
   private final Memberships memberships = new Memberships();
   private final FaultyDisk disk;
+  private final MachineFaults faults;
   private final StoredStates states = new StoredStates();
 
   /// The background tasks of the present or the last process.
@@ -67,24 +66,6 @@ public final class Machine {
   private boolean hasRebuiltDisk;
   private int priority;
   private long startedAt;
-  private boolean longCommands;
-  private boolean failingSnapshots;
-  private PlannedCrash planned = new PlannedCrash();
-
-  /// The crash of a process that waits for a certain moment.
-  private static final class PlannedCrash {
-    /// Whether the power is cut after the next write and before its sync.
-    private boolean inNextWrite;
-
-    /// The time from the installation of a peer's snapshot until the power is cut.
-    private Optional<Long> afterInstalling = Optional.empty();
-
-    /// Whether the process is killed before its log refers to a snapshot of a peer.
-    private boolean beforeInstalling;
-
-    /// The number of background tasks after which the process is killed; 0 for never.
-    private int tasksLeft;
-  }
 
   Machine(
       NodeId id,
@@ -103,6 +84,7 @@ public final class Machine {
     this.observer = observer;
     this.pace = new Pace(queue, random);
     this.disk = new FaultyDisk(random);
+    this.faults = new MachineFaults(this, queue, trace);
     this.work = new BackgroundWork(this, disk.content(), random);
   }
 
@@ -184,6 +166,11 @@ public final class Machine {
   /// How fast it works.
   public Pace pace() {
     return pace;
+  }
+
+  /// Its faults besides an immediate crash.
+  public MachineFaults faults() {
+    return faults;
   }
 
   // ---- the groups
@@ -321,8 +308,12 @@ public final class Machine {
         "node %s finds the same damage again and again",
         id);
     if (disk.mayLackState()) {
-      queue.after(random.nextLong(RESTART_NANOS_MAX), this::start);
+      startSoon();
     }
+  }
+
+  void startSoon() {
+    queue.after(random.nextLong(RESTART_NANOS_MAX), this::start);
   }
 
   /// Ends the process in an orderly way.
@@ -360,7 +351,7 @@ public final class Machine {
   }
 
   /// @param operations how many disk operations of the current batch succeed
-  private void kill(IntSupplier operations) {
+  void kill(IntSupplier operations) {
     cancelRebuild("is killed");
     node.ifPresent(ending -> {
       trace.add(Kind.NODE, id.value(), "is killed");
@@ -370,64 +361,12 @@ public final class Machine {
     });
   }
 
-  /// Kills the process when this number of background tasks has completed.
-  public void killAfterBackgroundTasks(int works) {
-    planned.tasksLeft = node.isPresent() ? works : 0;
-  }
-
-  /// Kills the process when it has stored a peer's snapshot, before its log refers to it. The next
-  /// one starts at once.
-  public void killBeforeInstalling() {
-    planned.beforeInstalling = node.isPresent();
-  }
-
-  /// The node has submitted the record that refers to a peer's snapshot.
-  void installsSnapshot() {
-    PlannedCrash then = planned;
-    if (then.beforeInstalling) {
-      queue.after(
-          0,
-          () -> {
-            if (planned == then) {
-              kill(() -> 0);
-              start();
-            }
-          });
-    }
-  }
-
   /// Cuts the power. Writes that were not synced may be lost.
   public void losePower() {
     losePower(random.nextInt(3));
   }
 
-  /// Cuts the power after the next write and before its sync.
-  public void losePowerInNextWrite() {
-    planned.inNextWrite = node.isPresent();
-  }
-
-  /// Cuts the power for a moment, this long after the log refers to a peer's snapshot.
-  public void losePowerAfterInstalling(long nanos) {
-    planned.afterInstalling = node.map(_ -> nanos);
-  }
-
-  /// The log refers to a peer's snapshot.
-  void snapshotInstalled() {
-    PlannedCrash then = planned;
-    then.afterInstalling.ifPresent(nanos -> {
-      then.afterInstalling = Optional.empty();
-      queue.after(nanos, () -> losePowerForMoment(then));
-    });
-  }
-
-  private void losePowerForMoment(PlannedCrash then) {
-    if (planned == then) {
-      losePower();
-      queue.after(random.nextLong(RESTART_NANOS_MAX), this::start);
-    }
-  }
-
-  private void losePower(int operations) {
+  void losePower(int operations) {
     rebuild.ifPresent(ending -> {
       trace.add(Kind.NODE, id.value(), "loses power while it rebuilds its disk");
       endRebuild(ending);
@@ -459,7 +398,7 @@ public final class Machine {
   private void end(boolean orderly) {
     NodeProcess ended = node.orElseThrow();
     node = Optional.empty();
-    planned = new PlannedCrash();
+    faults.processEnded();
     ended.exit(orderly);
     memberships.all().forEach(member -> member.onExit(orderly));
   }
@@ -478,42 +417,6 @@ public final class Machine {
   /// The disk with its faults.
   public FaultyDisk disk() {
     return disk;
-  }
-
-  /// Fails the next read. For a running node the second attempt fails as well, so that it has to do
-  /// without the data. A starting node would take that for damage. A node that is a quorum by
-  /// itself would take the value for lost, which no workload expects.
-  public void failNextRead() {
-    boolean isRunning = node.isPresent();
-    disk.failNext(
-        Operation.Kind.READ,
-        () ->
-            isRunning
-                && !isQuorumOfAnyGroup()
-                && groups().stream().noneMatch(group -> group.isVerifiedAsLastCopy(this)));
-  }
-
-  private boolean isQuorumOfAnyGroup() {
-    return groups().stream()
-        .flatMap(group -> group.member(this).status().stream())
-        .anyMatch(status -> status.configuration().isQuorum(id::equals));
-  }
-
-  /// Alters a random byte of a state file, which may have values that are still needed.
-  public void damageValue() {
-    disk.damageValue().ifPresent(what -> trace.add(Kind.FAULT, id.value(), what));
-  }
-
-  /// Alters a random byte of a state file if the text around it satisfies a condition.
-  public void damageValue(Predicate<String> around) {
-    disk.damageValue(around).ifPresent(what -> trace.add(Kind.FAULT, id.value(), what));
-  }
-
-  /// Alters a random byte of the log or a snapshot if no process runs.
-  public void damageDisk() {
-    if (process().isEmpty()) {
-      disk.damage().ifPresent(what -> trace.add(Kind.FAULT, id.value(), what));
-    }
   }
 
   /// Replaces the disk by an empty one if no process runs.
@@ -543,29 +446,9 @@ public final class Machine {
     trace.add(Kind.FAULT, id.value(), how);
   }
 
-  /// Whether its state machines execute some commands on another thread from now on.
-  public void setLongCommands(boolean areLong) {
-    longCommands = areLong;
-  }
-
-  boolean hasLongCommands() {
-    return longCommands;
-  }
-
-  /// Whether its state machines fail at the end of each snapshot from now on.
-  public void setFailingSnapshots(boolean fail) {
-    failingSnapshots = fail;
-  }
-
-  boolean hasFailingSnapshots() {
-    return failingSnapshots;
-  }
-
   /// Ends all faults of this machine.
   void heal() {
-    failingSnapshots = false;
-    longCommands = false;
-    planned = new PlannedCrash();
+    faults.heal();
     disk.heal();
     pace.heal();
   }
@@ -603,29 +486,13 @@ public final class Machine {
   /// Runs an action when a sync has completed. Does nothing if the process was killed in the step
   /// that writes.
   void afterSync(Runnable action) {
-    PlannedCrash then = planned;
-    boolean mayLosePower = then.inNextWrite;
-    Runnable end =
-        () -> {
-          if (mayLosePower && planned == then) {
-            losePower(1);
-          } else {
-            action.run();
-          }
-        };
+    Runnable end = faults.unlessPowerFails(action);
     node.ifPresent(process -> pace.afterSync(() -> runIfAlive(process, end)));
   }
 
   /// Runs a background task after a random delay.
   void inBackground(SimulatedProcess process, Runnable work) {
     pace.inBackground(() -> runIfAlive(process, work));
-  }
-
-  /// Called when a background task has completed.
-  void backgroundTaskDone() {
-    if (planned.tasksLeft > 0 && --planned.tasksLeft == 0) {
-      kill();
-    }
   }
 
   /// Ends all tasks when the simulation is over.

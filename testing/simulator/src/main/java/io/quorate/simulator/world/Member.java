@@ -131,7 +131,7 @@ public final class Member {
       submitted.add(record);
       trackRelease(record);
       if (installsSnapshot(record)) {
-        machine.installsSnapshot();
+        machine.faults().installsSnapshot();
       }
     }
     pending.add(record);
@@ -149,7 +149,7 @@ public final class Member {
       durable.add(record);
       trackApplied();
       if (installsSnapshot(record)) {
-        machine.snapshotInstalled();
+        machine.faults().snapshotInstalled();
       }
     }
   }

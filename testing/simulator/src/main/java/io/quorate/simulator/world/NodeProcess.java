@@ -294,6 +294,11 @@ public final class NodeProcess implements SimulatedProcess, GroupHost {
   }
 
   @Override
+  public OptionalLong firstDropped() {
+    return node.firstDropped();
+  }
+
+  @Override
   public void locate(NodeId peer, List<HostPort> addresses) {
     node.locate(peer, addresses);
   }

@@ -51,7 +51,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public boolean isSlow(Bytes command) {
-    return member.machine().hasLongCommands() && command.crc32c() % 8 == 0;
+    return member.machine().faults().hasLongCommands() && command.crc32c() % 8 == 0;
   }
 
   @Override
@@ -83,7 +83,7 @@ final class ObservedKeys implements KvStateMachine.Listener {
 
   @Override
   public void onSaved() throws IOException {
-    if (member.machine().hasFailingSnapshots()) {
+    if (member.machine().faults().hasFailingSnapshots()) {
       throw new IOException("simulated failure of the state machine");
     }
   }

@@ -288,9 +288,32 @@ public final class World {
   /// @param missing says what has not happened, when the time is up
   public void await(
       String what, Duration atMost, BooleanSupplier condition, Supplier<String> missing) {
+    await(what, atMost, condition, missing, () -> false);
+  }
+
+  /// As [#await(String, Duration, BooleanSupplier)], for a condition that may need snapshots. Their
+  /// time grows with their size, so the limit begins anew whenever a transfer advances.
+  public void awaitTransfers(
+      String what, Duration atMost, List<ReplicatedGroup> groups, BooleanSupplier condition) {
+    await(
+        what,
+        atMost,
+        condition,
+        () -> "the condition did not hold, and no snapshot advanced, within " + atMost,
+        new TransferProgress(groups));
+  }
+
+  private void await(
+      String what,
+      Duration atMost,
+      BooleanSupplier condition,
+      Supplier<String> missing,
+      BooleanSupplier hasAdvanced) {
     long deadline = queue.now() + atMost.toNanos();
     while (!condition.getAsBoolean()) {
-      if (queue.now() >= deadline) {
+      if (hasAdvanced.getAsBoolean()) {
+        deadline = queue.now() + atMost.toNanos();
+      } else if (queue.now() >= deadline) {
         throw new Rule(what).broken(missing.get());
       }
       advance(Duration.ofMillis(1));

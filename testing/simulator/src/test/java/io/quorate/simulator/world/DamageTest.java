@@ -32,7 +32,7 @@ class DamageTest {
     Machine machine = world.machine(1);
     machine.stop();
     for (int i = 0; i < 300; i++) {
-      machine.damageDisk();
+      machine.faults().damageDisk();
     }
     List<String> damaged =
         world.trace().events().stream()
@@ -47,7 +47,7 @@ class DamageTest {
     World world = withValues();
     Machine machine = world.machine(1);
     for (int i = 0; i < 5; i++) {
-      machine.damageValue();
+      machine.faults().damageValue();
       machine.disk().failNextSync();
       while (machine.node().isPresent()) {
         Puts.put(world, "key", "value");
@@ -76,7 +76,7 @@ class DamageTest {
     world.advance(Duration.ofSeconds(1));
     Machine machine = world.machine(1);
     machine.stop();
-    machine.damageDisk();
+    machine.faults().damageDisk();
     world.network().setConditions(new NetworkConditions(1, 0, 0, 0, 50, 300, true));
     machine.start();
     assertThat(machine.isRebuilding()).isTrue();
@@ -155,8 +155,8 @@ class DamageTest {
       Puts.put(world, "key " + i % 100, "value " + i);
     }
     for (int i = 0; i < 20; i++) {
-      world.machine(1).damageValue();
-      world.machine(2).damageValue();
+      world.machine(1).faults().damageValue();
+      world.machine(2).faults().damageValue();
     }
     assertThat(world.group().isIntact()).isFalse();
     world.await(
@@ -249,7 +249,7 @@ class DamageTest {
   private static void damageMostValues(World world, int... machines) {
     for (int machine : machines) {
       for (int i = 0; i < 300; i++) {
-        world.machine(machine).damageValue();
+        world.machine(machine).faults().damageValue();
       }
     }
   }
@@ -286,7 +286,7 @@ class DamageTest {
     Machine leader = world.leader().orElseThrow();
     leader.losePower();
     for (int i = 0; i < 5; i++) {
-      leader.damageDisk();
+      leader.faults().damageDisk();
     }
     leader.start();
     assertThat(leader.isRebuilding()).isTrue();

@@ -15,8 +15,8 @@ public final class LastCopyIsKept implements Observer.OnRun {
   public void onRun(Member member, ReplicaStatus before, ReplicaStatus after) {
     Configuration former = before.engine().configuration();
     Configuration present = after.engine().configuration();
-    if (present.isQuorum(member.id()::equals)
-        && !former.isQuorum(member.id()::equals)
+    if (present.isSoleVoter(member.id())
+        && !former.isSoleVoter(member.id())
         && member.machine().disk().hasDamagedValues()) {
       member.machine().pace().afterWakeUp(() -> requireReadable(member)); // not on its thread
     }

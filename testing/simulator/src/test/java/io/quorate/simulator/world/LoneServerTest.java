@@ -42,7 +42,7 @@ class LoneServerTest {
     for (int start = 1; start <= 15; start++) {
       execute(world, random, random.nextInt(10));
       machine.losePower();
-      machine.damageValue();
+      machine.faults().damageValue();
       machine.start();
       assertThat(machine.node()).as("start %d", start).isPresent();
       world.advance(FILES_ARE_CHECKED);

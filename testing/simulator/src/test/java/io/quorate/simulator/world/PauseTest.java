@@ -30,7 +30,7 @@ class PauseTest {
     world.await("all have applied everything", SOON, world::isConverged);
     for (Machine machine : world.machines()) {
       machine.pace().stallDisk(LONG_NANOS);
-      machine.losePowerInNextWrite();
+      machine.faults().losePowerInNextWrite();
     }
     world.machine(1).kill();
     world.advance(SOON);

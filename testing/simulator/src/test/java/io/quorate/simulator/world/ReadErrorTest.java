@@ -32,7 +32,7 @@ class ReadErrorTest {
     List<Optional<NodeProcess>> lives = givers.stream().map(Machine::node).toList();
     late.start();
     for (int i = 0; i < 1000 && !probes.reached().containsKey(Probe.SNAPSHOT_UNAVAILABLE); i++) {
-      givers.forEach(Machine::failNextRead); // it may hit a page of the keys
+      givers.forEach(giver -> giver.faults().failNextRead()); // it may hit a page of the keys
       world.advance(Duration.ofMillis(1));
     }
     world.await("ReplicasCatchUp", SOON, world::isConverged);
@@ -52,7 +52,7 @@ class ReadErrorTest {
     }
     Machine voter = world.machines().getFirst();
     KvView view = voter.node().orElseThrow().group().replica().store().view();
-    voter.failNextRead();
+    voter.faults().failNextRead();
     assertThat(view.changes(2, view.revision())).hasSize(300);
     assertThat(voter.disk().hasFailed()).isTrue();
   }
