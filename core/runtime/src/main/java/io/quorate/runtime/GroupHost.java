@@ -50,6 +50,9 @@ public interface GroupHost {
   /// See [io.quorate.runtime.node.Node#hasDropped].
   boolean hasDropped(long group);
 
+  /// See [io.quorate.runtime.node.Node#firstDropped].
+  OptionalLong firstDropped();
+
   /// See [io.quorate.runtime.peer.KnownPeers#locate].
   void locate(NodeId node, List<HostPort> addresses);
 

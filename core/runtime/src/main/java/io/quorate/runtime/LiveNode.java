@@ -379,6 +379,12 @@ public final class LiveNode implements GroupHost, AutoCloseable {
     return loop.call(() -> node.hasDropped(group));
   }
 
+  @Override
+  @API(status = INTERNAL)
+  public OptionalLong firstDropped() {
+    return loop.call(node::firstDropped);
+  }
+
   /// Makes this node an acceptor of a group of write-once registers, with all nodes of the cluster;
   /// to be called before [#start], with the same groups and limits on every node.
   ///

@@ -267,7 +267,9 @@ public final class ServerCore {
     this.planning =
         new PlacementRounds(
             state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
-    this.users = new AuthStore(state, cluster, scheduler, withoutLeaderMax());
+    this.users =
+        new AuthStore(
+            state, cluster, scheduler, withoutLeaderMax(), !founders.equals(Configuration.UNKNOWN));
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
             TransactionOptions.DEFAULT.participantsMax(),

@@ -71,6 +71,7 @@ class DamagedValueTest {
       assertThat(hits).as("attempts to find the value").hasSizeLessThan(1000);
       world
           .machine(1)
+          .faults()
           .damageValue(around -> {
             hits.add(VALUE.contains(around));
             return hits.getLast();

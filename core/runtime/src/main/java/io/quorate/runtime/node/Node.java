@@ -365,6 +365,11 @@ public final class Node {
     return recovery.dropped().contains(group);
   }
 
+  /// The lowest group that this node has dropped.
+  public OptionalLong firstDropped() {
+    return recovery.dropped().stream().mapToLong(group -> group).findFirst();
+  }
+
   /// The snapshots of a hosted group are deleted by [ReleasedFiles].
   private void deleteSnapshotsOfDroppedGroups() {
     List<Snapshot> snapshots = recovery.takeDroppedSnapshots();

@@ -235,7 +235,7 @@ public final class StoppedNode implements AutoCloseable {
     SortedSet<Long> alone = new TreeSet<>();
     groups()
         .forEach((group, extent) -> {
-          if (extent.members().isQuorum(self::equals)) {
+          if (extent.members().isSoleVoter(self)) {
             alone.add(group);
           }
         });

@@ -568,7 +568,7 @@ public final class Replica<S extends StateMachine<R>, R> {
   }
 
   private boolean isAlone() {
-    return status().engine().configuration().isQuorum(context.self()::equals);
+    return status().engine().configuration().isSoleVoter(context.self());
   }
 
   // ---- its share of the node's log, memory and disk; see LogRetention and Snapshots

@@ -52,6 +52,7 @@ public final class AuthStore {
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final Scheduler scheduler;
   private final Duration isolationMax;
+  private final boolean isFounder;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private final UserSnapshots snapshots = new UserSnapshots();
 
@@ -81,11 +82,13 @@ public final class AuthStore {
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       Scheduler scheduler,
-      Duration isolationMax) {
+      Duration isolationMax,
+      boolean isFounder) {
     this.state = state;
     this.cluster = cluster;
     this.scheduler = scheduler;
     this.isolationMax = isolationMax;
+    this.isFounder = isFounder;
     this.authorization = new Authorization(state.auth());
   }
 
@@ -127,6 +130,16 @@ public final class AuthStore {
   /// Whether this server has ever received the cluster state.
   public boolean hasState() {
     return !state.members().isEmpty();
+  }
+
+  /// Whether this server has joined, and its replica has not reached that entry yet. The replica
+  /// may then be from before the first user, while the keyspaces are up to date.
+  public boolean predatesJoin() {
+    if (isFounder) {
+      return false;
+    }
+    long self = cluster.status().engine().self().value();
+    return state.members().stream().noneMatch(member -> member.id() == self);
   }
 
   /// Whether this server knows a leader of the users.

@@ -5,9 +5,12 @@ import io.quorate.server.cluster.KeyspaceAnswer.Refusal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 /// All keyspaces except the default one at one point of the log, and the rules for changing them.
 /// Immutable.
@@ -52,6 +55,23 @@ public record Catalogue(SortedMap<String, KeyspaceEntry> byName, long lastGroup)
   /// Whether this is the group of a dropped keyspace.
   public boolean hasDropped(long group) {
     return group > EMPTY.lastGroup && group <= lastGroup && ofGroup(group).isEmpty();
+  }
+
+  /// The groups that were dropped after an earlier catalogue, even if that did not list them yet.
+  ///
+  /// @param knownDrop a group of this cluster that was dropped. A catalogue does not store its
+  ///   first number, which is a multiple of 1,000, so that is derived from the lowest known group
+  public LongStream droppedSince(Catalogue earlier, OptionalLong knownDrop) {
+    TreeSet<Long> present = new TreeSet<>();
+    byName.values().forEach(entry -> present.add(entry.group()));
+    long lowest =
+        Math.min(
+            present.isEmpty() ? lastGroup + 1 : present.first(), knownDrop.orElse(lastGroup + 1));
+    long first = Math.max(lowest - lowest % NUMBERS_OF_A_RESTORE, earlier.lastGroup + 1);
+    return LongStream.concat(
+            earlier.byName.values().stream().mapToLong(KeyspaceEntry::group),
+            LongStream.rangeClosed(first, lastGroup))
+        .filter(group -> !present.contains(group));
   }
 
   /// The refusal of a command, or the keyspace as the command creates, changes or drops it.

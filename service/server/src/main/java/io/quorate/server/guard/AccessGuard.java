@@ -209,6 +209,9 @@ public final class AccessGuard {
     }
 
     private Optional<Status> tryWithOldUsers() {
+      if (work.effect() != Effect.LOCAL_REPORT && users.predatesJoin()) {
+        return Optional.of(Errors.withoutEffect(Errors.AWAITS_USERS));
+      }
       Authorization known = users.latest();
       if (work.effect() == Effect.FOLLOW) {
         users.endUnlessConfirmed(known.state(), stream.end());
@@ -231,8 +234,8 @@ public final class AccessGuard {
         return Optional.empty();
       }
       if (state.needsSecret()) {
-        return Optional.of(
-            Errors.NO_TOKENS_YET); // a certificate would suffice, but not for sessions
+        // A certificate would suffice, but not for sessions.
+        return Optional.of(Errors.withoutEffect(Errors.NO_TOKENS_YET));
       }
       Optional<Caller> caller = caller(state);
       if (caller.isEmpty()) {

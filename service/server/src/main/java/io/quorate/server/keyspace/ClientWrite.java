@@ -146,6 +146,6 @@ public final class ClientWrite implements Consumer<KvResponse> {
   /// only if a value is damaged on all of them and all are restarted.
   private boolean isAlone() {
     Engine.Status engine = keyspace.status().engine();
-    return engine.configuration().isQuorum(engine.self()::equals);
+    return engine.configuration().isSoleVoter(engine.self());
   }
 }

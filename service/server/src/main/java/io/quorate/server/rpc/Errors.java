@@ -58,7 +58,8 @@ public final class Errors {
   public static final Status PERMISSION_DENIED =
       etcd(Code.PERMISSION_DENIED, "etcdserver: permission denied");
 
-  /// See [io.quorate.server.auth.AuthState#needsSecret].
+  /// See [io.quorate.server.auth.AuthState#needsSecret]. The client library recognizes this error
+  /// and the next two by the beginning of their texts.
   public static final Status NO_TOKENS_YET =
       Status.UNAVAILABLE.withDescription(
           "quorate: this cluster was restored and is still starting; try again");
@@ -66,6 +67,10 @@ public final class Errors {
   public static final Status AWAITS_AUTH =
       Status.UNAVAILABLE.withDescription(
           "quorate: this member is still starting, and has not enabled authentication yet; try again");
+
+  public static final Status AWAITS_USERS =
+      Status.UNAVAILABLE.withDescription(
+          "quorate: this member is still starting, and has not received the users yet; try again");
 
   public static final Status INVALID_AUTH_TOKEN =
       etcd(Code.UNAUTHENTICATED, "etcdserver: invalid auth token");

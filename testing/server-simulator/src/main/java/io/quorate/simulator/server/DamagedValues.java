@@ -57,7 +57,7 @@ final class DamagedValues {
     int member = world.random().nextInt(members.size());
     if (members.size() > 1) {
       Machine damaged = members.get(member);
-      damaged.damageValue(text -> belongsTo(member, members.size(), text));
+      damaged.faults().damageValue(text -> belongsTo(member, members.size(), text));
       if (world.random().nextInt(POWER_LOSSES) == 0) {
         world.after(POWER_LOSS_MILLIS_MAX, () -> losePower(damaged));
       }

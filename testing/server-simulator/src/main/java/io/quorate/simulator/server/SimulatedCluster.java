@@ -1,5 +1,6 @@
 package io.quorate.simulator.server;
 
+import io.grpc.Attributes;
 import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.client.EtcdException;
@@ -8,6 +9,7 @@ import io.quorate.protocol.Engine;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.runtime.StateMachine;
+import io.quorate.server.ServerCore;
 import io.quorate.server.flags.ServerOptions;
 import io.quorate.simulator.event.Link;
 import io.quorate.simulator.invariant.Invariants;
@@ -41,6 +43,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
   final Configuration founders;
   private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
   private final SimulatedClientProcess clientProcess;
+  private Attributes usualLogin = Attributes.EMPTY;
 
   /// @param founders the number of first members; the other machines may join later
   /// @param complete whether to describe all events in the trace
@@ -136,6 +139,16 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
 
   Configuration founders() {
     return founders;
+  }
+
+  /// From now on, clients whose route names no user have the certificate of this one.
+  final void logInAs(String user) {
+    usualLogin = ServerCore.connectionOf(user);
+  }
+
+  /// What a server knows of a connection on this route.
+  final Attributes attributes(ClientRoute route) {
+    return route.attributes().equals(Attributes.EMPTY) ? usualLogin : route.attributes();
   }
 
   /// A new client of one server.
@@ -253,7 +266,7 @@ class SimulatedCluster implements Application, Cluster<Machine>, AutoCloseable {
 
   @Override
   public String damage(Machine node) {
-    node.damageDisk();
+    node.faults().damageDisk();
     return "has a wrong byte in its log or a snapshot";
   }
 

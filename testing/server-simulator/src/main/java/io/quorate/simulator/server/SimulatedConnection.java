@@ -183,7 +183,9 @@ final class SimulatedConnection extends ManagedChannel {
       toServer(() ->
           served =
               Optional.of(
-                  called.services().open(method, headers, route.attributes(), new Answers())));
+                  called
+                      .services()
+                      .open(method, headers, cluster.attributes(route), new Answers())));
       scheduleEnd();
     }
 

@@ -26,12 +26,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /// The workload `placement`: keyspaces of three replicas on members in three zones, their clients,
-/// and an operator who changes the numbers of replicas and pauses moves.
+/// and an operator who changes the numbers of replicas and pauses moves. Three of four runs have
+/// [BoundTenants], as the reference deployment does.
 ///
 /// Nine machines have 30 keyspaces and all workloads. Fewer machines have one keyspace each, and
 /// the workloads that the seed chooses.
@@ -62,6 +64,7 @@ final class Tenants {
   /// In half of the longer runs, members count as lost after seconds instead of minutes.
   private final boolean replacesMembersSoon;
 
+  private final Optional<BoundTenants> logins;
   private boolean isOperatorDone;
 
   Tenants(ServerWorld world, Scenario scenario) {
@@ -76,6 +79,9 @@ final class Tenants {
             .toList();
     this.replacesMembersSoon =
         random.nextBoolean() && scenario.durationMillis() > REPLACE_AFTER_MILLIS_MAX;
+    this.logins =
+        Optional.of(new BoundTenants(world, keyspaces, world.world().newRandom("logins")))
+            .filter(_ -> random.nextInt(4) > 0);
   }
 
   /// One or two machines join later.
@@ -131,7 +137,7 @@ final class Tenants {
         isLarge
             ? library
             : library.subList(0, Math.min(keyspaces.size(), WORKLOADS_OF_SMALL_RUN))) {
-      ClientRoute route = ClientRoute.FAULTY.withKeyspace(keyspaces.get(all.size()));
+      ClientRoute route = routeOf(kind, keyspaces.get(all.size()));
       all.add(new LibraryWorkloads(world, List.of(kind), endpointsFor(kind), route));
     }
     List<List<WorkloadKind>> others =
@@ -145,6 +151,15 @@ final class Tenants {
         .flatMap(List::stream)
         .forEach(kind -> all.add(new LibraryWorkloads(world, List.of(kind), world.endpoints())));
     return all.stream().limit(countMax).toList();
+  }
+
+  /// A bound tenant names no keyspace, so it depends on forwarding. Only `root` can use several.
+  private ClientRoute routeOf(WorkloadKind kind, String keyspace) {
+    boolean usesOneKeyspace =
+        !List.of(WorkloadKind.TRANSACTIONS, WorkloadKind.TRANSFERS).contains(kind);
+    return logins.isPresent() && usesOneKeyspace
+        ? ClientRoute.FAULTY.withUser(keyspace)
+        : ClientRoute.FAULTY.withKeyspace(keyspace);
   }
 
   /// A watcher has to get all events from its member in the end, so that member must stay.
@@ -181,6 +196,7 @@ final class Tenants {
                 world.begin(world.anyServer().orElseThrow(), client -> client.createKeyspace(name)))
             .toList();
     creations.forEach(world::await);
+    logins.ifPresent(BoundTenants::start);
     world.clientProcess().startThread(this::operate);
   }
 

@@ -30,7 +30,7 @@ class ArchivesUnderFaultsTest {
   @EnumSource
   void restores_match_the_history(EngineName engine) {
     var _ =
-        Seeds.of(1, 1, 15)
+        Seeds.of(1, 2, 15)
             .forEach(seed -> assertThat(RandomArchives.simulate(seed, engine)).isGreaterThan(100));
   }
 }

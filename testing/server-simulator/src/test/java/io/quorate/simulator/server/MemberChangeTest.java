@@ -140,7 +140,7 @@ class MemberChangeTest {
       // Not every damage hits what a start reads.
       for (int i = 0; i < 100 && !damaged.isRebuilding(); i++) {
         damaged.kill();
-        damaged.damageDisk();
+        damaged.faults().damageDisk();
         damaged.start();
       }
       assertThat(damaged.isRebuilding()).isTrue();

@@ -41,6 +41,11 @@ final class PlacedKeyspace implements AutoCloseable {
   final World world;
 
   PlacedKeyspace(long seed, EngineName engine) {
+    this(seed, engine, ids(3, 4, 5));
+  }
+
+  /// The same with other holders.
+  PlacedKeyspace(long seed, EngineName engine, List<NodeId> ids) {
     cluster =
         new SimulatedCluster(seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false);
     world = cluster.world;
@@ -48,7 +53,6 @@ final class PlacedKeyspace implements AutoCloseable {
     submit(
         new PlacementCommand.Configure(
             Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty()));
-    List<NodeId> ids = ids(3, 4, 5);
     submit(
         new KeyspaceCommand.Create(
             NAME,
@@ -58,7 +62,7 @@ final class PlacedKeyspace implements AutoCloseable {
             10,
             true,
             KeyspaceLimits.NONE,
-            Placement.of(3, ids)));
+            Placement.of(ids.size(), ids)));
     var _ = cluster.await(at(1, client -> client.leases()));
   }
 
@@ -70,7 +74,7 @@ final class PlacedKeyspace implements AutoCloseable {
     return cluster.server(1).core().groups().getLast();
   }
 
-  private void submit(ClusterCommand command) {
+  void submit(ClusterCommand command) {
     var _ = cluster.await(clusterGroup().submit(command.encode())).orElseThrow();
   }
 

@@ -17,6 +17,7 @@ import io.quorate.client.Transactions;
 import io.quorate.protocol.EngineName;
 import io.quorate.protocol.NodeId;
 import io.quorate.simulator.event.Link;
+import io.quorate.simulator.server.placement.Zones;
 import io.quorate.simulator.world.Machine;
 import io.quorate.simulator.world.Rule;
 import io.quorate.simulator.world.Settings;
@@ -42,7 +43,7 @@ import java.util.random.RandomGenerator;
 
 /// Archivers copy four servers while members, links, archivers and the store fail, and keyspaces
 /// are compacted, moved, dropped and created again. Random times and revisions are restored
-/// meanwhile. The run outlasts the retention.
+/// meanwhile. The run outlasts the retention. The servers are in three zones, and clients log in.
 final class RandomArchives {
   static final long LEASE_SECONDS = 20;
 
@@ -114,6 +115,7 @@ final class RandomArchives {
     boolean reachesReplicas = seed % 2 != 0;
     try (SimulatedCluster cluster = newCluster(seed, engine, reachesReplicas)) {
       cluster.found();
+      BoundTenants.enableLogins(cluster);
       RandomArchives run = new RandomArchives(cluster);
       try (RestoreChecks checks = new RestoreChecks(run.store, run.tenantsByGroup, run.random)) {
         run.createTenants();
@@ -133,9 +135,11 @@ final class RandomArchives {
         seed, MEMBERS, MEMBERS, Settings.ORDINARY.withEngine(engine), false) {
       @Override
       List<String> flags(NodeId server) {
+        String zone = "--zone=" + Zones.of(server);
         return reachesReplicas
-            ? List.of("--advertise-client-urls=http://" + SimulatedClientProcess.endpoint(server))
-            : List.of();
+            ? List.of(
+                zone, "--advertise-client-urls=http://" + SimulatedClientProcess.endpoint(server))
+            : List.of(zone);
       }
     };
   }

@@ -31,6 +31,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [RandomOutages].
   private static final String OUTAGES = "outages";
 
+  /// The same for [JoiningMemberTest].
+  private static final String STRANGER = "stranger";
+
   /// The same for [RandomJoins], and for its first phase.
   private static final String JOINS = "joins";
 
@@ -92,6 +95,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(WRONG_CLOCK)) {
       return seed -> brokenRule(() -> RandomArchives.simulateWrongClock(seed, engine));
+    }
+    if (name.equals(STRANGER)) {
+      return seed -> JoiningMemberTest.brokenRule(seed, engine);
     }
     if (name.equals(FLOOD)) {
       return seed -> FloodedKeyspace.brokenRule(seed, engine);

@@ -57,6 +57,8 @@ final class ServerTotals {
           "members removed",
           "members died",
           "replicas returned",
+          "reads of bound tenants",
+          "user changes: OK",
           "creations: OK",
           "drops: OK",
           "keyspace restores: OK",

@@ -386,18 +386,9 @@ public final class HostedKeyspaces implements Keyspaces {
         now.ofGroup(group).ifPresent(this::tryRelease);
       }
     }
-    recordDrops(now);
+    // Every member records the end of a keyspace, because all of its holders may be down.
+    now.droppedSince(seen, node.firstDropped()).forEach(node::recordDrop);
     seen = now; // last, so that a failure repeats on the next call, which stops the server
-  }
-
-  /// Every member records the end of a keyspace, because all of its holders may be down.
-  private void recordDrops(Catalogue now) {
-    for (KeyspaceEntry former : seen.entries()) {
-      KeyspaceEntry present = now.byName().get(former.name());
-      if (present == null || present.group() != former.group()) {
-        node.recordDrop(former.group());
-      }
-    }
   }
 
   private boolean isHolder(KeyspaceEntry entry) {

@@ -1,0 +1,61 @@
+package io.quorate.simulator.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.bytes.Bytes;
+import io.quorate.client.Found;
+import io.quorate.client.ReadLevel;
+import io.quorate.protocol.EngineName;
+import io.quorate.simulator.world.Rule;
+import io.quorate.simulator.world.Settings;
+import io.quorate.simulator.world.Violation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// A member joins a cluster with authentication. Its keyspaces may arrive before the users.
+class JoiningMemberTest {
+  private static final Rule REFUSED = new Rule("StrangersAreRefused");
+  private static final int READS = 100;
+
+  @Test
+  void a_member_that_joins_shows_no_keys_to_a_stranger() {
+    assertThat(brokenRule(1, EngineName.RAFT)).isEmpty();
+  }
+
+  /// Returns the rule that the simulation of a seed breaks; empty if there is none.
+  static String brokenRule(long seed, EngineName engine) {
+    try (SimulatedCluster cluster =
+        new SimulatedCluster(seed, 4, Settings.ORDINARY.withEngine(engine))) {
+      cluster.found();
+      Bytes key = Bytes.utf8("secret");
+      var _ =
+          cluster.await(
+              cluster.begin(cluster.server(1), client -> client.put(key, key).orElseThrow()));
+      BoundTenants.enableLogins(cluster);
+      var _ =
+          cluster.await(
+              cluster.begin(
+                  cluster.server(1), client -> client.addMember(List.of(SimulatedServer.url(4)))));
+      cluster.world.machine(4).join();
+      List<CompletableFuture<Found>> reads = new ArrayList<>();
+      for (int read = 0; read < READS; read++) {
+        reads.add(
+            cluster.begin(
+                ClientRoute.DIRECT.withUser("stranger"),
+                cluster.server(4),
+                client -> client.get(key, ReadLevel.SERIALIZABLE)));
+        cluster.world.advance(Duration.ofMillis(2));
+      }
+      cluster.world.advance(SimulatedCluster.ANSWER_TIME_MAX);
+      REFUSED.require(
+          reads.stream().allMatch(CompletableFuture::isCompletedExceptionally),
+          "a read without rights was answered");
+      return "";
+    } catch (Violation violation) {
+      return violation.rule();
+    }
+  }
+}
