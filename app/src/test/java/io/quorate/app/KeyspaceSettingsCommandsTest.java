@@ -9,6 +9,7 @@ import io.quorate.client.Endpoint;
 import io.quorate.client.EtcdClient;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -143,6 +144,7 @@ class KeyspaceSettingsCommandsTest {
     }
   }
 
+  @SlowTest
   @Test
   void a_cluster_that_may_step_back_stores_nothing_new() {
     try (EtcdServer _ = LoneServer.start(folder, port, "--cluster-version=0.4")) {

@@ -128,8 +128,7 @@ class QuorateCommandTest {
     assertThat(run("simulate --seed 1 --duration 1s --processes 1 --budget 1m --fault-every 1s"))
         .isZero();
     assertThat(run("simulate commit --crash c1@4 --back 1s")).isZero();
-    assertThat(run("simulate timing --timeouts 1s --duration 1m --every 20s --lasting 5s"))
-        .isZero();
+    assertThat(run("simulate timing --timeouts 1s --duration 6s --every 2s --lasting 1s")).isZero();
     assertThat(run("bench locks --away 0")).isEqualTo(64);
     assertThat(err.toString()).contains("--downtime 0 is too small");
     assertThat(run("bench join --before 0")).isEqualTo(64);

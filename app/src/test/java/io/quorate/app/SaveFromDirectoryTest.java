@@ -9,6 +9,7 @@ import io.quorate.kv.KeyValue;
 import io.quorate.protocol.EngineName;
 import io.quorate.server.EtcdServer;
 import io.quorate.testkit.LocalCluster;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ class SaveFromDirectoryTest {
     }
   }
 
+  @SlowTest
   @ParameterizedTest
   @MethodSource("io.quorate.app.StoredDataTest#builds")
   void the_directory_of_an_earlier_release_gives_what_its_server_saves(

@@ -32,16 +32,19 @@ class StoredDataTest {
 
   @TempDir private Path folder;
 
-  /// The previous release first, which is all that a quick build opens.
+  /// The previous release with Raft first, which is all that a quick build opens.
   static Stream<Arguments> builds() {
     List<String> builds =
         Stream.concat(
                 ListedRelease.all().reversed().stream().map(ListedRelease::number),
                 BETWEEN_RELEASES.stream())
             .toList();
-    return Effort.cases(1, builds).stream()
-        .flatMap(
-            build -> Stream.of(EngineName.values()).map(engine -> Arguments.of(build, engine)));
+    List<Arguments> all =
+        builds.stream()
+            .flatMap(
+                build -> Stream.of(EngineName.values()).map(engine -> Arguments.of(build, engine)))
+            .toList();
+    return Effort.cases(1, all).stream();
   }
 
   @Test

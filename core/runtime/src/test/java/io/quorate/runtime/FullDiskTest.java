@@ -22,6 +22,7 @@ import io.quorate.runtime.codec.PeerMessage.NodeHealth;
 import io.quorate.runtime.codec.PeerMessage.NodeHealth.LogSpace;
 import io.quorate.runtime.peer.LeaderPlacement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -144,7 +145,13 @@ class FullDiskTest {
     TestNode follower = TestNode.of(3).asFollowerOf(TWO, 4).full(true);
     follower.replicate(TWO, 4, NOTE).full(false).asFollowerOf(TWO, 4);
     assertThat(follower.sentTo(TWO, NodeHealth.class)).containsExactly(NodeHealth.DEFAULT);
-    follower.pass(TIMEOUT.multipliedBy(LeaderPlacement.REPORT_TIMEOUTS)).asFollowerOf(TWO, 4);
+    List<NodeHealth> later = new ArrayList<>();
+    for (int half = 1; half < 2 * LeaderPlacement.REPORT_TIMEOUTS; half++) {
+      follower.pass(TIMEOUT.dividedBy(2)).asFollowerOf(TWO, 4);
+      later.addAll(follower.sentTo(TWO, NodeHealth.class));
+    }
+    assertThat(later).containsOnly(NodeHealth.DEFAULT).hasSize(LeaderPlacement.REPORT_TIMEOUTS - 1);
+    follower.pass(TIMEOUT.dividedBy(2)).asFollowerOf(TWO, 4);
     assertThat(follower.sentTo(TWO, NodeHealth.class)).isEmpty();
   }
 

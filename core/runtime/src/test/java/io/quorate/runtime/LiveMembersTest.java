@@ -21,6 +21,7 @@ import io.quorate.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -228,10 +229,10 @@ class LiveMembersTest {
   private void start(int id, boolean joins, NodeOptions options) {
     NodeId self = new NodeId(id);
     List<HostPort> at = places.computeIfAbsent(self, _ -> List.of(freePort()));
-    LiveNode node =
-        LiveNode.open(
-            new LiveNode.Settings(
-                folder.resolve("node" + id), 7, self, Map.of(self, at), at, Tls.none(), options));
+    Path directory = folder.resolve("node" + id);
+    LiveNode.Settings settings =
+        new LiveNode.Settings(directory, 7, self, Map.of(self, at), at, Tls.none(), options);
+    LiveNode node = Files.exists(directory) ? LiveNode.open(settings) : LiveNode.found(settings);
     nodes.put(self, node);
     groups.put(self, joins ? node.join(GROUP, new Notes()) : node.host(GROUP, new Notes()));
     node.start();

@@ -148,7 +148,7 @@ class LiveNodeTest {
 
   @Test
   void a_callback_may_close_the_node() throws Exception {
-    LiveNode node = LiveNode.open(settings(CLUSTER, SELF));
+    LiveNode node = LiveNode.found(settings(CLUSTER, SELF));
     Group<Notes, Integer> group = node.host(GROUP, new Notes());
     node.start();
     group.submit(Bytes.utf8("foo")).thenRun(node::close).join();
@@ -404,7 +404,7 @@ class LiveNodeTest {
 
   @Test
   void a_single_node_with_a_damaged_disk_fails_with_instructions() throws IOException {
-    try (LiveNode node = LiveNode.open(settings(CLUSTER, SELF))) {
+    try (LiveNode node = LiveNode.found(settings(CLUSTER, SELF))) {
       Group<Notes, Integer> group = node.host(GROUP, new Notes());
       node.start();
       assertThat(group.submit(Bytes.utf8("foo")).join()).isInstanceOf(Done.class);
@@ -472,7 +472,7 @@ class LiveNodeTest {
   /// Requests that are submitted while the node closes end, too.
   @Test
   void every_request_ends_when_the_node_is_closed() throws InterruptedException {
-    LiveNode node = LiveNode.open(settings(CLUSTER, SELF));
+    LiveNode node = LiveNode.found(settings(CLUSTER, SELF));
     Group<Notes, Integer> group = node.host(GROUP, new Notes());
     node.start();
     assertThat(group.submit(Bytes.utf8("foo")).join()).isInstanceOf(Done.class);

@@ -29,6 +29,7 @@ import io.quorate.runtime.codec.PeerMessage.StatePart;
 import io.quorate.runtime.codec.PeerMessage.StatePartRequest;
 import io.quorate.runtime.codec.PeerMessage.Version;
 import io.quorate.runtime.snapshot.StateParts;
+import io.quorate.testsupport.SlowTest;
 import io.quorate.wal.memory.FaultPlan;
 import io.quorate.wal.memory.Operation;
 import io.quorate.wal.snapshot.FileReference;
@@ -135,6 +136,7 @@ class StateFilesTest {
   }
 
   /// Background work ends in any order.
+  @SlowTest
   @Test
   void files_are_deleted_when_neither_the_state_nor_a_snapshot_needs_them() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {

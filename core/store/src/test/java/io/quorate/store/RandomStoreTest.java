@@ -13,6 +13,7 @@ import io.quorate.kv.state.KvStore;
 import io.quorate.kv.state.KvView;
 import io.quorate.kv.tree.Identity;
 import io.quorate.runtime.StateMachine;
+import io.quorate.testsupport.Effort;
 import io.quorate.wal.memory.MemoryDisk;
 import io.quorate.wal.snapshot.StateFile;
 import java.io.ByteArrayInputStream;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random commands, each applied to a store with tiny files and to one in memory. They must agree,
@@ -75,7 +77,7 @@ class RandomStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seedsOfTrees")
   void a_tree_with_files_answers_as_one_in_memory(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     RandomTreeCommands commands = new RandomTreeCommands(random.split());
@@ -95,6 +97,10 @@ class RandomStoreTest {
           assertThat(old.stored.nodes().children(path, identities))
               .isEqualTo(old.expected.nodes().children(path, identities));
         });
+  }
+
+  static List<Long> seedsOfTrees() {
+    return Effort.cases(1, List.of(1L, 2L, 3L, 4L, 5L));
   }
 
   private KvResult apply(Command command) {

@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +80,7 @@ class LeaseTest {
     }
   }
 
+  @SlowTest
   @Test
   void the_next_node_renews_if_one_does_not_answer_in_time() {
     Lease lease = client.lease(LONG_TTL);

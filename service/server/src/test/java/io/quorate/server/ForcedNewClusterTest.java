@@ -9,6 +9,7 @@ import io.quorate.api.etcd.MemberListRequest;
 import io.quorate.api.etcd.RangeRequest;
 import io.quorate.server.flags.FlagException;
 import io.quorate.testsupport.FreePorts;
+import io.quorate.testsupport.SlowTest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ class ForcedNewClusterTest {
         .getMembersCount();
   }
 
+  @SlowTest
   @Test
   void the_flag_acts_once_until_a_start_without_it() {
     try (TestServer a = member(0);

@@ -197,6 +197,7 @@ class ReadMetadataTest {
   }
 
   /// A member that is disconnected from all others.
+  @SlowTest
   @Test
   void without_a_quorum_only_reads_that_may_be_stale_succeed() {
     try (TestServer server = TestServer.withoutQuorum(folder, TestServer.TIGHT)) {

@@ -220,6 +220,7 @@ class ReadReservationsTest {
     assertThat(commits.size()).as("commits meanwhile").isGreaterThan(before);
   }
 
+  @SlowTest
   @Test
   void a_transaction_of_two_seconds_commits_at_the_second_attempt() {
     for (int client = 0; client < CLIENTS; client++) {

@@ -51,11 +51,17 @@ class CommitCommandTest {
 
   @Test
   void the_same_seed_produces_the_same_diagram() {
-    run("--seed", "5");
-    String first = out.toString();
+    String first = diagram(5);
+
+    assertThat(first.lines()).hasSizeGreaterThan(10);
+    assertThat(diagram(5)).isEqualTo(first);
+    assertThat(diagram(6)).isNotEqualTo(first);
+  }
+
+  private String diagram(int seed) {
     out.getBuffer().setLength(0);
-    run("--seed", "5");
-    assertThat(out.toString()).isEqualTo(first);
+    assertThat(run("--seed", String.valueOf(seed))).isZero();
+    return out.toString();
   }
 
   @Test

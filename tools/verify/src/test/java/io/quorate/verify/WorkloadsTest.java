@@ -57,6 +57,7 @@ class WorkloadsTest {
     SERVER.reset();
   }
 
+  @SlowTest
   @Test
   void a_server_keeps_all_promises_and_its_other_keys() throws Exception {
     EtcdClient client = SERVER.client();

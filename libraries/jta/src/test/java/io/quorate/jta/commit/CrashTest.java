@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.jta.commit.Faults.Fault;
+import io.quorate.testsupport.Effort;
 import io.quorate.testsupport.SlowTest;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Faults at every step of a commit and of the recovery after it, one by one and in pairs.
@@ -54,7 +57,7 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "2, false", "2, true"})
+  @MethodSource("fewDatabases")
   void two_faults_leave_no_transaction_half_done(int databases, boolean knowsWriters) {
     enumerate(databases, knowsWriters, new TreeMap<>(), 0, 2);
 
@@ -83,6 +86,11 @@ class CrashTest {
             world::toString);
       }
     }
+  }
+
+  static List<Arguments> fewDatabases() {
+    return Effort.cases(
+        1, List.of(Arguments.of(1, false), Arguments.of(2, false), Arguments.of(2, true)));
   }
 
   /// Each fault at each step from `first` on, and then further faults after it.

@@ -7,6 +7,7 @@ import io.quorate.server.cluster.Placement;
 import io.quorate.server.placement.MemberState.Liveness;
 import io.quorate.server.placement.Planner.Move;
 import io.quorate.server.placement.Planner.Reason;
+import io.quorate.testsupport.SlowTest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,7 @@ class PlannerTest {
     }
   }
 
+  @SlowTest
   @Test
   void random_clusters_come_to_rest_with_all_replicas_in_different_zones() {
     for (int seed = 0; seed < 150; seed++) {

@@ -7,6 +7,7 @@ import io.quorate.api.usage.UsageSummary;
 import io.quorate.bytes.Bytes;
 import io.quorate.kv.state.KeyUsage;
 import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.SlowTest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,7 @@ class UsageAggregatorTest {
         .forEach(child -> assertMatches(child, all, depth - 1, limit));
   }
 
+  @SlowTest
   @Test
   void a_million_prefixes_leave_a_bounded_tree_with_the_largest_one() {
     UsageAggregator aggregator = aggregator("", UsageQuery.DEPTH_MAX, UsageQuery.LIMIT_MAX);

@@ -8,6 +8,7 @@ import io.quorate.client.EtcdClient;
 import io.quorate.client.KeyspaceOptions;
 import io.quorate.client.PlacementOptions;
 import io.quorate.protocol.EngineName;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -69,6 +70,7 @@ class LastCopyOnServersTest {
   }
 
   /// The successor cannot fetch the damaged files, so the move never gets as far as the guard.
+  @SlowTest
   @Test
   void a_drain_to_another_member_is_held_and_can_be_forced() {
     cluster = new ServersWithFiles(EngineName.RAFT, 4);

@@ -10,6 +10,7 @@ import io.quorate.server.cluster.PlacementCommand;
 import io.quorate.server.keyspace.Keyspaces;
 import io.quorate.simulator.world.Observer;
 import io.quorate.simulator.world.Settings;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,7 @@ class PeriodicWorkTest {
     assertThat(visits() - before).isBetween(3L, 6L);
   }
 
+  @SlowTest
   @Test
   void at_rest_each_member_reports_once_in_thirty_rounds_and_no_leaders_are_announced() {
     lists = 0;
@@ -88,6 +90,7 @@ class PeriodicWorkTest {
   }
 
   /// Without an announcement, a member gives no leadership away.
+  @SlowTest
   @Test
   void leaders_are_spread_again_after_a_restart() {
     long planner = cluster.leader(Keyspaces.CLUSTER_GROUP).life().id().value();

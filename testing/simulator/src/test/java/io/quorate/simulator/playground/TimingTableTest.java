@@ -9,6 +9,7 @@ import io.quorate.simulator.timing.ElectionTimeoutExperiment;
 import io.quorate.simulator.timing.FaultLoad;
 import io.quorate.testsupport.Checkout;
 import io.quorate.testsupport.RewriteTask;
+import io.quorate.testsupport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,7 @@ class TimingTableTest {
   }
 
   /// The tolerance lets the engine change in ways that only shift the random events of a run.
+  @SlowTest
   @Test
   void the_table_agrees_with_the_experiment() {
     assertThat(measure(50, 1500, 2000).served())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
 import io.quorate.simulator.timing.FaultLoad.Failure;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class TimingTest {
     assertThat(short_.served()).isLessThan(0.5);
   }
 
+  @SlowTest
   @ParameterizedTest
   @EnumSource
   void a_timeout_near_the_time_between_failures_lowers_availability(EngineName engine) {

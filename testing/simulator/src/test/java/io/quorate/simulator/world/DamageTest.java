@@ -10,6 +10,7 @@ import io.quorate.protocol.EngineName;
 import io.quorate.simulator.event.NetworkConditions;
 import io.quorate.simulator.event.TraceEvent;
 import io.quorate.store.KvGroup;
+import io.quorate.testsupport.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,6 +204,7 @@ class DamageTest {
   }
 
   /// Meanwhile the others ask less and less often.
+  @SlowTest
   @Test
   void a_command_gets_the_value_of_a_member_that_was_away_for_long() {
     World world = worldWithValues();

@@ -95,7 +95,7 @@ class HostedKeyspacesTest {
 
   @Test
   void removed_members_do_not_become_founders_of_a_keyspace() throws Exception {
-    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+    try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       HostedKeyspaces keyspaces = hostedBy(node, state);
       Member other = Member.added(2, List.of("http://b:1"), false);
@@ -112,7 +112,7 @@ class HostedKeyspacesTest {
   /// Between the check and the drop, another client drops the keyspace and creates it again.
   @Test
   void a_late_drop_does_not_drop_a_new_keyspace_with_the_same_name() throws Exception {
-    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+    try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       Member self = Member.added(SELF.value(), List.of("http://a:1"), false);
       state.apply(1, new MemberCommand.FoundCluster(List.of(self)).encode());
@@ -199,7 +199,7 @@ class HostedKeyspacesTest {
   @Test
   @Timeout(60)
   void a_new_keyspace_does_not_make_its_founders_unready() throws Exception {
-    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+    try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       HostedKeyspaces keyspaces = hostedBy(node, state);
       assertThat(keyspaces.readiness().missingData())
@@ -232,7 +232,7 @@ class HostedKeyspacesTest {
   @Test
   void a_registered_server_hosts_a_new_keyspace_without_waiting_for_the_periodic_call()
       throws Exception {
-    try (LiveNode node = LiveNode.open(LoneNode.settings(folder))) {
+    try (LiveNode node = LiveNode.found(LoneNode.settings(folder))) {
       ClusterState state = new ClusterState();
       HostedKeyspaces keyspaces = hostedBy(node, state);
       node.start();

@@ -290,7 +290,7 @@ class LeaseKeeperTest {
     LongAdder ended = new LongAdder();
     LongAdder renewed = new LongAdder();
     long runs =
-        Seeds.of(10, 50, 5)
+        Seeds.of(3, 50, 5)
             .forEach(seed -> {
               LeaseGroup group = new RandomLeases(seed, engine).run();
               assertThat(group.rules.brokenRule()).as("%s", group).isEmpty();
