@@ -83,6 +83,12 @@ class WakeRequestsTest {
   }
 
   @Test
+  void a_removed_replica_asks_a_node_that_sends_it_heartbeats() {
+    TestNode node = removed(ClusterVersion.LATEST);
+    assertThat(node.receive(TWO, new PeerMessage.NodeHeartbeat()).sentTo(TWO)).contains(REQUEST);
+  }
+
+  @Test
   void a_removed_replica_goes_on_asking_while_its_leader_may_be_of_an_earlier_release() {
     TestNode node = removed(ClusterVersion.parse("0.5"));
     assertThat(node.pass(TIMEOUT).sentTo(TWO)).contains(REQUEST);
@@ -101,6 +107,8 @@ class WakeRequestsTest {
       } else {
         node.confirm(TWO);
       }
+      requests += Collections.frequency(node.sentTo(THREE), REQUEST);
+      node.receive(THREE, new PeerMessage.NodeHeartbeat()); // of another group
       requests += Collections.frequency(node.sentTo(THREE), REQUEST);
     }
     assertThat(requests).isBetween(3, 6);

@@ -22,6 +22,7 @@ import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
 import io.quorate.runtime.recovery.RecoveredState;
 import io.quorate.runtime.recovery.WriteFilter;
+import io.quorate.runtime.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,10 +146,18 @@ final class Inbox {
       case PeerMessage.Incarnations(var byMember) ->
           knownPeers.incarnationsReceived(from, byMember);
       case PeerMessage.ForcedRemoval removal -> forcedRemovals.received(removal);
-      case PeerMessage.NodeHeartbeat _ -> {} // every frame is a heartbeat
+      case PeerMessage.NodeHeartbeat _ -> heartbeatReceived(from);
       case PeerMessage.DiskRebuildResponse _,
           PeerMessage.InventoryResponse _,
           PeerMessage.Addresses _ -> {} // of a finished rebuild
+    }
+  }
+
+  /// Every frame is a heartbeat. This one also says that a quiescent group of the peer counts this
+  /// node as a member. If no group here is quiescent with that peer, a replica was left behind.
+  private void heartbeatReceived(NodeId from) {
+    if (!heartbeats.isWatched(from)) {
+      replicas.all().forEach(Replica::mayBeLeftBehind);
     }
   }
 

@@ -74,6 +74,18 @@ public final class NodeHeartbeats {
     hasHeard = true;
   }
 
+  /// Whether some group depends on this peer, so that it gets heartbeats.
+  public boolean isWatched(NodeId peer) {
+    PeerLiveness known = peers.get(peer);
+    return known != null && !known.dependents.isEmpty();
+  }
+
+  /// Whether a watched peer has sent nothing for an election timeout.
+  public boolean isSilent(NodeId peer) {
+    PeerLiveness known = peers.get(peer);
+    return known != null && known.silent;
+  }
+
   /// When something was last heard of a peer on which some group depends.
   public long heardAt(NodeId peer) {
     return Optional.ofNullable(peers.get(peer)).orElseThrow().heardAt;

@@ -332,6 +332,13 @@ public final class Replica<S extends StateMachine<R>, R> {
     wakeRequests.ask(peer);
   }
 
+  /// A quiescent leader may count this node as a member, although the replica does not know it.
+  public void mayBeLeftBehind() {
+    if (!isWaiting && wakeRequests.prompt()) {
+      mailbox.activate();
+    }
+  }
+
   /// These forwarded commands were certainly not sent.
   public void notSent(List<RequestId> commands) {
     requests.commands().notTaken(commands);

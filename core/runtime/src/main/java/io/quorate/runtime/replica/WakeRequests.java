@@ -9,9 +9,11 @@ import io.quorate.runtime.group.GroupState;
 import io.quorate.runtime.group.KnownLeader;
 import io.quorate.runtime.group.Mailbox;
 import io.quorate.runtime.peer.KnownPeers;
+import io.quorate.runtime.peer.NodeHeartbeats;
 import io.quorate.runtime.peer.Outbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import java.util.List;
 
 /// Asks other nodes for heartbeats while a replica knows no leader.
 ///
@@ -23,14 +25,16 @@ import io.quorate.runtime.port.NodeContext;
 /// leader becomes quiescent.
 ///
 /// A removed replica does not repeat it, because no leader would ever respond. But it may be added
-/// again and miss that. So a leader sends the same request to the members that it has left behind,
-/// and a removed replica answers it with requests of its own.
+/// again and miss that. So it asks once more whenever it is [prompted][#prompt]: a quiescent leader
+/// sends the same request to the members that it has left behind. A silent node gets only its node
+/// heartbeats, so that a member that is down costs nothing for each group.
 ///
 /// Owned by the node's thread.
 final class WakeRequests {
   private final NodeContext context;
   private final KnownPeers knownPeers;
   private final Outbox outbox;
+  private final NodeHeartbeats heartbeats;
   private final long group;
   private final Engine engine;
   private final Mailbox mailbox;
@@ -44,6 +48,7 @@ final class WakeRequests {
     this.context = context;
     this.knownPeers = peers.knownPeers();
     this.outbox = peers.outbox();
+    this.heartbeats = peers.heartbeats();
     this.group = state.group();
     this.engine = state.engine();
     this.mailbox = state.mailbox();
@@ -67,15 +72,22 @@ final class WakeRequests {
 
   /// Only a leader passes a request to its engine. Any other role would take it for a new
   /// connection and shorten its election timeout.
-  ///
-  /// A request that closely follows this replica's own is ignored. Otherwise two removed replicas
-  /// would answer each other for ever.
   void received(NodeId from) {
     if (leader.isSelf()) {
       mailbox.add(new Input.Connected(from));
-    } else if (!leader.isKnown() && nextAt <= context.now()) {
-      isPrompted = true;
+    } else {
+      var _ = prompt();
     }
+  }
+
+  /// Lets a removed replica ask once more, unless it has just done so: two removed replicas would
+  /// answer each other for ever.
+  ///
+  /// @return whether requests have become due
+  boolean prompt() {
+    boolean isNew = !isPrompted && !leader.isKnown() && nextAt <= context.now();
+    isPrompted |= isNew;
+    return isNew;
   }
 
   /// Makes the next requests due at once.
@@ -89,13 +101,18 @@ final class WakeRequests {
       nextAt = now + context.electionTimeoutNanos();
       isPrompted = false;
       knownPeers.contacted().forEach(this::ask);
-      engine.leftBehind().forEach(this::send);
+      leftBehind().forEach(this::send);
     }
   }
 
   long nextDeadline() {
-    boolean asks = leader.isKnown() ? !engine.leftBehind().isEmpty() : isPrompted || !isRemoved();
+    boolean asks = leader.isKnown() ? !leftBehind().isEmpty() : isPrompted || !isRemoved();
     return asks ? nextAt : Long.MAX_VALUE;
+  }
+
+  private List<NodeId> leftBehind() {
+    List<NodeId> all = engine.leftBehind();
+    return all.isEmpty() ? all : all.stream().filter(peer -> !heartbeats.isSilent(peer)).toList();
   }
 
   /// A leader of an earlier release does not ask the members that it has left behind.
