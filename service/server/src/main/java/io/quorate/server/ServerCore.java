@@ -267,9 +267,7 @@ public final class ServerCore {
     this.planning =
         new PlacementRounds(
             state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
-    this.users =
-        new AuthStore(
-            state, cluster, scheduler, withoutLeaderMax(), !founders.equals(Configuration.UNKNOWN));
+    this.users = new AuthStore(state, cluster, scheduler, withoutLeaderMax());
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
             TransactionOptions.DEFAULT.participantsMax(),

@@ -5,12 +5,14 @@ import io.quorate.runtime.Group;
 import io.quorate.runtime.Outcome;
 import io.quorate.server.cluster.ClusterAnswer;
 import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.Member;
 import io.quorate.transaction.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,7 +54,10 @@ public final class AuthStore {
   private final Group<ClusterState, ClusterAnswer> cluster;
   private final Scheduler scheduler;
   private final Duration isolationMax;
-  private final boolean isFounder;
+
+  /// Whether the stored state knew this server, as that of a restored member does.
+  private final boolean wasListedAtStart;
+
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private final UserSnapshots snapshots = new UserSnapshots();
 
@@ -82,13 +87,12 @@ public final class AuthStore {
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       Scheduler scheduler,
-      Duration isolationMax,
-      boolean isFounder) {
+      Duration isolationMax) {
     this.state = state;
     this.cluster = cluster;
     this.scheduler = scheduler;
     this.isolationMax = isolationMax;
-    this.isFounder = isFounder;
+    this.wasListedAtStart = self().isPresent();
     this.authorization = new Authorization(state.auth());
   }
 
@@ -132,14 +136,16 @@ public final class AuthStore {
     return !state.members().isEmpty();
   }
 
-  /// Whether this server has joined, and its replica has not reached that entry yet. The replica
-  /// may then be from before the first user, while the keyspaces are up to date.
-  public boolean predatesJoin() {
-    if (isFounder) {
-      return false;
-    }
+  /// Whether this server began without the cluster state, and its replica has not reached its own
+  /// registration yet. The replica may then be from before the first user, while the keyspaces are
+  /// up to date.
+  public boolean predatesFirstStart() {
+    return !wasListedAtStart && self().filter(Member::hasStarted).isEmpty();
+  }
+
+  private Optional<Member> self() {
     long self = cluster.status().engine().self().value();
-    return state.members().stream().noneMatch(member -> member.id() == self);
+    return state.members().stream().filter(member -> member.id() == self).findFirst();
   }
 
   /// Whether this server knows a leader of the users.

@@ -209,7 +209,7 @@ public final class AccessGuard {
     }
 
     private Optional<Status> tryWithOldUsers() {
-      if (work.effect() != Effect.LOCAL_REPORT && users.predatesJoin()) {
+      if (work.effect() != Effect.LOCAL_REPORT && users.predatesFirstStart()) {
         return Optional.of(Errors.withoutEffect(Errors.AWAITS_USERS));
       }
       Authorization known = users.latest();

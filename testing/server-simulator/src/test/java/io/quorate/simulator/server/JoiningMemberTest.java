@@ -15,14 +15,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// A member joins a cluster with authentication. Its keyspaces may arrive before the users.
+/// A member starts for the first time in a cluster with authentication. Its keyspaces may arrive
+/// before the users.
 class JoiningMemberTest {
   private static final Rule REFUSED = new Rule("StrangersAreRefused");
   private static final int READS = 100;
+  private static final Bytes KEY = Bytes.utf8("secret");
 
   @Test
   void a_member_that_joins_shows_no_keys_to_a_stranger() {
     assertThat(brokenRule(1, EngineName.RAFT)).isEmpty();
+  }
+
+  @Test
+  void a_founder_that_starts_late_shows_no_keys_to_a_stranger() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1, 3, Settings.ORDINARY)) {
+      cluster.world.machine(3).leave();
+      cluster.found();
+      protectKey(cluster);
+      startAndRead(cluster, 3);
+    }
   }
 
   /// Returns the rule that the simulation of a seed breaks; empty if there is none.
@@ -30,32 +42,37 @@ class JoiningMemberTest {
     try (SimulatedCluster cluster =
         new SimulatedCluster(seed, 4, Settings.ORDINARY.withEngine(engine))) {
       cluster.found();
-      Bytes key = Bytes.utf8("secret");
-      var _ =
-          cluster.await(
-              cluster.begin(cluster.server(1), client -> client.put(key, key).orElseThrow()));
-      BoundTenants.enableLogins(cluster);
-      var _ =
-          cluster.await(
-              cluster.begin(
-                  cluster.server(1), client -> client.addMember(List.of(SimulatedServer.url(4)))));
-      cluster.world.machine(4).join();
-      List<CompletableFuture<Found>> reads = new ArrayList<>();
-      for (int read = 0; read < READS; read++) {
-        reads.add(
-            cluster.begin(
-                ClientRoute.DIRECT.withUser("stranger"),
-                cluster.server(4),
-                client -> client.get(key, ReadLevel.SERIALIZABLE)));
-        cluster.world.advance(Duration.ofMillis(2));
-      }
-      cluster.world.advance(SimulatedCluster.ANSWER_TIME_MAX);
-      REFUSED.require(
-          reads.stream().allMatch(CompletableFuture::isCompletedExceptionally),
-          "a read without rights was answered");
+      protectKey(cluster);
+      List<String> urls = List.of(SimulatedServer.url(4));
+      var _ = cluster.await(cluster.begin(cluster.server(1), client -> client.addMember(urls)));
+      startAndRead(cluster, 4);
       return "";
     } catch (Violation violation) {
       return violation.rule();
     }
+  }
+
+  private static void protectKey(SimulatedCluster cluster) {
+    var _ =
+        cluster.await(
+            cluster.begin(cluster.server(1), client -> client.put(KEY, KEY).orElseThrow()));
+    BoundTenants.enableLogins(cluster);
+  }
+
+  private static void startAndRead(SimulatedCluster cluster, int member) {
+    cluster.world.machine(member).join();
+    List<CompletableFuture<Found>> reads = new ArrayList<>();
+    for (int read = 0; read < READS; read++) {
+      reads.add(
+          cluster.begin(
+              ClientRoute.DIRECT.withUser("stranger"),
+              cluster.server(member),
+              client -> client.get(KEY, ReadLevel.SERIALIZABLE)));
+      cluster.world.advance(Duration.ofMillis(2));
+    }
+    cluster.world.advance(SimulatedCluster.ANSWER_TIME_MAX);
+    REFUSED.require(
+        reads.stream().allMatch(CompletableFuture::isCompletedExceptionally),
+        "a read without rights was answered");
   }
 }
