@@ -13,6 +13,7 @@ import io.quorate.runtime.group.GroupState;
 import io.quorate.runtime.group.Mailbox;
 import io.quorate.runtime.peer.Peers;
 import io.quorate.runtime.port.NodeContext;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps a leader from taking away the last good copy of a value. A member leaves only when one of
 /// the remaining voters has just confirmed that its copy is intact. A voter that will be the only
-/// one reads all its files for that, because nobody could repair them later.
+/// one reads all its files for that, because nobody could repair them later. So does a voter beside
+/// a damaged one: it may have the same damage unnoticed, or have forgotten it in a restart.
 ///
 /// No answer is kept: each check and each change asks anew, so damage that is found between the two
 /// holds the change. A voter that does not answer confirms nothing.
@@ -39,12 +41,17 @@ public final class CopyGuard {
   /// A change counts as held for so long after its last refusal. Its driver tries more often.
   private static final int HELD_ELECTION_TIMEOUTS = 2;
 
-  private record Poll(
+  /// @param fullDepth at which a voter reads all its files for this change
+  private record Check(
       Configuration current,
       Configuration target,
-      Set<NodeId> unanswered,
+      Depth fullDepth,
       long until,
       Consumer<Optional<Reason>> reply) {}
+
+  /// The answers of the voters to one request.
+  private record Poll(
+      Check check, Depth depth, Set<NodeId> unanswered, Set<NodeId> intact, Set<NodeId> damaged) {}
 
   private final NodeContext context;
   private final Peers peers;
@@ -92,8 +99,8 @@ public final class CopyGuard {
   /// Asks the remaining voters. The reply is the objection, if any. It comes within half of an
   /// election timeout, so that it can still reach another node that has asked.
   ///
-  /// @param ofOnlyVoter how a voter checks its copy if no other one remains
-  void check(Configuration target, Depth ofOnlyVoter, Consumer<Optional<Reason>> reply) {
+  /// @param fullDepth how a voter checks its copy if no other one could repair it
+  void check(Configuration target, Depth fullDepth, Consumer<Optional<Reason>> reply) {
     Engine.Status status = engine.status();
     Configuration current = status.configuration();
     boolean leavesOneVoter = target.voters().size() == 1;
@@ -103,13 +110,18 @@ public final class CopyGuard {
       reply.accept(leavesOneVoter ? Optional.of(Reason.LEARNER_BEHIND) : Optional.empty());
       return;
     }
-    long number = nextNumber++;
     long until = context.now() + context.electionTimeoutNanos() / 2;
-    polls.put(number, new Poll(current, target, new TreeSet<>(voters), until, reply));
+    Check check = new Check(current, target, fullDepth, until, reply);
+    poll(check, leavesOneVoter ? fullDepth : Depth.KNOWN, voters);
+  }
+
+  private void poll(Check check, Depth depth, Collection<NodeId> voters) {
+    long number = nextNumber++;
+    polls.put(
+        number, new Poll(check, depth, new TreeSet<>(voters), new TreeSet<>(), new TreeSet<>()));
     mailbox.activate();
     CopyCheckRequest request =
-        new CopyCheckRequest(
-            group, number, status.commitIndex(), leavesOneVoter ? ofOnlyVoter : Depth.KNOWN);
+        new CopyCheckRequest(group, number, engine.status().commitIndex(), depth);
     if (voters.contains(context.self())) {
       ownCopy.accept(request, response -> answered(context.self(), response));
     }
@@ -130,14 +142,22 @@ public final class CopyGuard {
   }
 
   public void answered(NodeId from, CopyCheckResponse response) {
-    Poll poll = polls.get(response.number());
+    long number = response.number();
+    Poll poll = polls.get(number);
     if (poll == null || !poll.unanswered.remove(from)) {
       return;
     }
-    if (response.isIntact()) {
-      end(response.number(), Optional.empty());
-    } else if (poll.unanswered.isEmpty()) {
-      end(response.number(), Optional.of(true));
+    (response.isIntact() ? poll.intact : poll.damaged).add(from);
+    if (poll.intact.isEmpty()) {
+      if (poll.unanswered.isEmpty()) {
+        end(number, Optional.of(true));
+      }
+    } else if (poll.depth == Depth.KNOWN && !poll.damaged.isEmpty()) {
+      polls.remove(number);
+      poll.intact.addAll(poll.unanswered);
+      poll(poll.check, poll.check.fullDepth, poll.intact);
+    } else if (poll.depth != Depth.KNOWN || poll.unanswered.isEmpty()) {
+      end(number, Optional.empty());
     }
   }
 
@@ -147,12 +167,14 @@ public final class CopyGuard {
     if (poll == null) {
       return;
     }
-    Optional<HeldChange> change = isDamaged.map(it -> HeldChange.of(poll.current, poll.target, it));
+    Check check = poll.check;
+    Optional<HeldChange> change =
+        isDamaged.map(it -> HeldChange.of(check.current, check.target, it));
     if (change.isPresent() && !change.equals(held())) {
       LOG.warn("{}", change.get().describe(context.names().of(group), context.names()::of));
     }
     hold(change);
-    poll.reply.accept(change.map(_ -> Reason.QUORUM_AT_RISK));
+    check.reply.accept(change.map(_ -> Reason.QUORUM_AT_RISK));
   }
 
   /// Tells a node that has asked about a change why it gets this objection, if that is the reason.
@@ -184,20 +206,26 @@ public final class CopyGuard {
   }
 
   public long nextDeadline() {
-    return polls.isEmpty()
-        ? heldUntil
-        : Math.min(heldUntil, polls.values().iterator().next().until);
+    if (polls.isEmpty()) {
+      return heldUntil;
+    }
+    long first = heldUntil;
+    for (Poll poll : polls.values()) {
+      first = Math.min(first, poll.check.until);
+    }
+    return first;
   }
 
   public void due(long now) {
     if (nextDeadline() > now) {
       return;
     }
-    polls.entrySet().stream()
-        .filter(each -> each.getValue().until <= now)
-        .map(Map.Entry::getKey)
-        .toList()
-        .forEach(number -> end(number, Optional.of(false)));
+    new LinkedHashMap<>(polls)
+        .forEach((number, poll) -> {
+          if (poll.check.until <= now) {
+            end(number, poll.intact.isEmpty() ? Optional.of(false) : Optional.empty());
+          }
+        });
     if (heldUntil <= now) {
       hold(Optional.empty());
     }

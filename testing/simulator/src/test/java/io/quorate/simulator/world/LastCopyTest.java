@@ -93,11 +93,36 @@ class LastCopyTest {
   }
 
   @Test
-  void one_intact_voter_is_enough_and_reads_nothing_if_another_one_remains() {
-    damageBeyondRepair(second);
-
+  void two_voters_that_know_of_no_damage_read_nothing() {
     assertThat(change(second, third)).isEmpty();
     assertThat(replica(third).anyGroup().isVerifyingCopy()).isFalse();
+  }
+
+  @Test
+  void one_intact_voter_is_enough() {
+    damageBeyondRepair(second);
+
+    await(() -> change(second, third).isEmpty());
+  }
+
+  @Test
+  void a_silent_voter_does_not_hold_a_change_that_another_one_confirms() {
+    second.kill();
+
+    assertThat(objection(leader, second)).isEmpty();
+  }
+
+  /// The leader may have found the damage before a restart.
+  @Test
+  void a_voter_beside_a_damaged_one_reads_its_files_before_the_last_good_copy_leaves() {
+    damageBeyondRepair(second);
+    var _ = leader.disk().damageText(VALUE);
+
+    assertThat(change(leader, second)).contains(DAMAGED);
+
+    await(() -> change(leader, second).isEmpty());
+    third.kill();
+    assertThat(replica(leader).isReadable()).isTrue();
   }
 
   @Test
