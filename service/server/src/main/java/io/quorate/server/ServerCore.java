@@ -267,7 +267,15 @@ public final class ServerCore {
     this.planning =
         new PlacementRounds(
             state, cluster, poll, leaders, scheduler, options.timing().electionTimeout(), names);
-    this.users = new AuthStore(state, cluster, scheduler, withoutLeaderMax());
+    boolean isFounder = !founders.equals(Configuration.UNKNOWN);
+    Group<?, ?> ofDefault = keyspaces.find(Keyspaces.DEFAULT).orElseThrow().keys().group();
+    this.users =
+        new AuthStore(
+            state,
+            cluster,
+            scheduler,
+            withoutLeaderMax(),
+            () -> isFounder && ofDefault.status().engine().lastIndex() == 0);
     TransactionOptions bounds =
         TransactionOptions.DEFAULT.withSizes(
             TransactionOptions.DEFAULT.participantsMax(),

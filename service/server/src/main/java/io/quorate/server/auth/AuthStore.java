@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Reads and changes the users and roles in [ClusterState], for the requests that this server
@@ -58,6 +59,8 @@ public final class AuthStore {
   /// Whether the stored state knew this server, as that of a restored member does.
   private final boolean wasListedAtStart;
 
+  private final BooleanSupplier isEmptyFounder;
+
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private final UserSnapshots snapshots = new UserSnapshots();
 
@@ -83,15 +86,18 @@ public final class AuthStore {
   /// @param state the state of the group `cluster`
   /// @param isolationMax how long this server may be without a leader before it no longer relies on
   ///   its knowledge that there are no users
+  /// @param isEmptyFounder whether this server is a founder whose default keyspace has no entries
   public AuthStore(
       ClusterState state,
       Group<ClusterState, ClusterAnswer> cluster,
       Scheduler scheduler,
-      Duration isolationMax) {
+      Duration isolationMax,
+      BooleanSupplier isEmptyFounder) {
     this.state = state;
     this.cluster = cluster;
     this.scheduler = scheduler;
     this.isolationMax = isolationMax;
+    this.isEmptyFounder = isEmptyFounder;
     this.wasListedAtStart = self().isPresent();
     this.authorization = new Authorization(state.auth());
   }
@@ -138,9 +144,11 @@ public final class AuthStore {
 
   /// Whether this server began without the cluster state, and its replica has not reached its own
   /// registration yet. The replica may then be from before the first user, while the keyspaces are
-  /// up to date.
+  /// up to date. A founder that has received nothing has nothing to hide.
   public boolean predatesFirstStart() {
-    return !wasListedAtStart && self().filter(Member::hasStarted).isEmpty();
+    return !wasListedAtStart
+        && self().filter(Member::hasStarted).isEmpty()
+        && (hasState() || !isEmptyFounder.getAsBoolean());
   }
 
   private Optional<Member> self() {
