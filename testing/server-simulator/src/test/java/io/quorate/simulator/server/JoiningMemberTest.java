@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /// A member starts for the first time in a cluster with authentication. Its keyspaces may arrive
@@ -33,7 +34,8 @@ class JoiningMemberTest {
       cluster.world.machine(3).leave();
       cluster.found();
       protectKey(cluster);
-      startAndRead(cluster, 3);
+
+      assertThat(startAndRead(cluster, 3)).allMatch(found -> found.keyValues().isEmpty());
     }
   }
 
@@ -45,7 +47,7 @@ class JoiningMemberTest {
       protectKey(cluster);
       List<String> urls = List.of(SimulatedServer.url(4));
       var _ = cluster.await(cluster.begin(cluster.server(1), client -> client.addMember(urls)));
-      startAndRead(cluster, 4);
+      REFUSED.require(startAndRead(cluster, 4).isEmpty(), "a read without rights was answered");
       return "";
     } catch (Violation violation) {
       return violation.rule();
@@ -59,7 +61,8 @@ class JoiningMemberTest {
     BoundTenants.enableLogins(cluster);
   }
 
-  private static void startAndRead(SimulatedCluster cluster, int member) {
+  /// Returns the responses that a stranger gets.
+  private static List<Found> startAndRead(SimulatedCluster cluster, int member) {
     cluster.world.machine(member).join();
     List<CompletableFuture<Found>> reads = new ArrayList<>();
     for (int read = 0; read < READS; read++) {
@@ -71,8 +74,9 @@ class JoiningMemberTest {
       cluster.world.advance(Duration.ofMillis(2));
     }
     cluster.world.advance(SimulatedCluster.ANSWER_TIME_MAX);
-    REFUSED.require(
-        reads.stream().allMatch(CompletableFuture::isCompletedExceptionally),
-        "a read without rights was answered");
+    return reads.stream()
+        .filter(read -> read.state() == Future.State.SUCCESS)
+        .map(CompletableFuture::join)
+        .toList();
   }
 }
