@@ -14,6 +14,7 @@ import io.quorate.client.Outcome;
 import io.quorate.client.ReadLevel;
 import io.quorate.simulator.world.Rule;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// The logins of the reference deployment. Authentication is enabled, and each tenant has a user of
@@ -114,19 +115,13 @@ final class BoundTenants {
   private void trespass() {
     while (!world.world().isHealed()) {
       String tenant = anyTenant();
-      String other = anyTenant();
+      String other = random.nextBoolean() ? tenant : anyTenant();
+      Function<EtcdClient, Boolean> attempt =
+          other.equals(tenant)
+              ? client -> readOwner(client, tenant)
+              : client -> intrude(client, tenant, other);
       ClientRoute route = ClientRoute.DIRECT.withUser(tenant);
-      var _ =
-          world
-              .anyServer()
-              .map(server ->
-                  world.begin(
-                      route,
-                      server,
-                      client ->
-                          other.equals(tenant) || random.nextBoolean()
-                              ? readOwner(client, tenant)
-                              : intrude(client, tenant, other)));
+      var _ = world.anyServer().map(server -> world.begin(route, server, attempt));
       world.clientProcess().pauseUpTo(PAUSE_MILLIS_MAX);
     }
   }
