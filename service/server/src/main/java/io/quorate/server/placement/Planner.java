@@ -187,7 +187,9 @@ final class Planner {
       targets = Optional.of(new TreeSet<>());
     } else if (present.isEmpty() || present.size() > wanted) {
       targets =
-          Optional.of(bestOf(listedVoters(group), wanted)).filter(kept -> spareVoters(kept) >= 0);
+          Optional.of(bestOf(listedVoters(group), wanted))
+              .filter(kept -> spareVoters(kept) >= 0)
+              .map(kept -> filledUp(kept, wanted));
     } else {
       targets = bestReceiver(present, present).map(added -> with(present, added));
     }
@@ -258,6 +260,16 @@ final class Planner {
       kept.remove(Collections.max(kept, preference));
     }
     return kept;
+  }
+
+  /// A group that is still growing to all members may have fewer voters than wanted. A move to
+  /// these alone would take the vote from one that it has got since the last report.
+  private SortedSet<NodeId> filledUp(SortedSet<NodeId> kept, int count) {
+    SortedSet<NodeId> chosen = new TreeSet<>(kept);
+    for (int missing = count - kept.size(); missing > 0; missing--) {
+      bestReceiver(chosen, chosen).ifPresent(added -> chosen.add(added));
+    }
+    return chosen;
   }
 
   private Comparator<NodeId> preferenceBeside(Set<NodeId> others) {

@@ -9,6 +9,7 @@ import io.quorate.simulator.fault.FaultKind;
 import io.quorate.simulator.workload.Workload;
 import io.quorate.testsupport.CampaignTest;
 import io.quorate.testsupport.Seeds;
+import io.quorate.testsupport.SlowTest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,15 @@ class PlacementUnderFaultsTest {
             Optional.empty())
         .scenario(seed)
         .withEngine(engine);
+  }
+
+  /// With this seed, a keyspace returns from all members to three while it has only two voters.
+  @SlowTest
+  @Test
+  void a_resize_names_as_many_members_as_are_wanted() {
+    Swarm swarm = Swarm.of(EngineName.RAFT).withWorkload(Workload.Kind.PLACEMENT);
+
+    assertThat(ServersUnderFaultsTest.run(swarm.scenario(935436791)).requests()).isPositive();
   }
 
   @CampaignTest
