@@ -211,8 +211,8 @@ public final class Group<S extends StateMachine<R>, R> {
     return replica.heldChange();
   }
 
-  /// Whether this replica is reading all its files in order to become the only voter, or has just
-  /// done so. To be called on the node's thread.
+  /// Whether this replica is reading all its files for a change of the members, or has just done
+  /// so. To be called on the node's thread.
   @API(status = INTERNAL)
   public boolean isVerifyingCopy() {
     return replica.isVerifyingCopy();

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a leader from taking away the last good copy of a value. A member leaves only when one of
-/// the remaining voters has just confirmed that its copy is intact. A voter that will be the only
-/// one reads all its files for that, because nobody could repair them later. So does a voter beside
-/// a damaged one: it may have the same damage unnoticed, or have forgotten it in a restart.
+/// the remaining voters has just confirmed that its copy is intact. If only one or two remain, they
+/// read all their files for that: both may have unnoticed damage of the same value, which nobody
+/// could repair later. So does a voter beside a damaged one.
 ///
 /// No answer is kept: each check and each change asks anew, so damage that is found between the two
 /// holds the change. A voter that does not answer confirms nothing.
@@ -40,6 +40,9 @@ public final class CopyGuard {
 
   /// A change counts as held for so long after its last refusal. Its driver tries more often.
   private static final int HELD_ELECTION_TIMEOUTS = 2;
+
+  /// So many remaining voters that know of no damage can repair each other, and read nothing.
+  private static final int VOTERS_WITHOUT_READ_MIN = 3;
 
   /// @param fullDepth at which a voter reads all its files for this change
   private record Check(
@@ -99,7 +102,7 @@ public final class CopyGuard {
   /// Asks the remaining voters. The reply is the objection, if any. It comes within half of an
   /// election timeout, so that it can still reach another node that has asked.
   ///
-  /// @param fullDepth how a voter checks its copy if no other one could repair it
+  /// @param fullDepth how a voter checks its copy if the others may be unable to repair it
   void check(Configuration target, Depth fullDepth, Consumer<Optional<Reason>> reply) {
     Engine.Status status = engine.status();
     Configuration current = status.configuration();
@@ -112,7 +115,7 @@ public final class CopyGuard {
     }
     long until = context.now() + context.electionTimeoutNanos() / 2;
     Check check = new Check(current, target, fullDepth, until, reply);
-    poll(check, leavesOneVoter ? fullDepth : Depth.KNOWN, voters);
+    poll(check, target.voters().size() < VOTERS_WITHOUT_READ_MIN ? fullDepth : Depth.KNOWN, voters);
   }
 
   private void poll(Check check, Depth depth, Collection<NodeId> voters) {

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 /// leaves.
 ///
 /// Known damage is reported at once. Otherwise the answer waits until the replica has the log that
-/// the leader had committed: one that lags may still need the state of the leaving member. Before
-/// the replica becomes the only voter, it also reads all its files, and takes a snapshot, because a
+/// the leader had committed: one that lags may still need the state of the leaving member. If the
+/// leader asks for it, the replica also reads all its files, and takes a snapshot, because a
 /// restart needs the files of the newest one.
 ///
 /// Owned by the node's thread.
@@ -79,7 +79,7 @@ public final class OwnCopy {
     proceed();
   }
 
-  /// Whether the files are being read for the only voter of a change, or have just been.
+  /// Whether the files are being read for a change of the members, or have just been.
   public boolean isVerifying() {
     return stage instanceof Verified(var until)
         ? until - context.now() >= 0

@@ -56,6 +56,15 @@ class PlannerTest {
   }
 
   @Test
+  void a_keyspace_that_leaves_all_members_gets_its_replicas_even_if_fewer_are_voters_yet() {
+    addMembers("", "", "", "");
+    groups.put(
+        0L, new GroupState(0, Placement.EVERYWHERE.withReplicas(3), List.copyOf(ids(2, 4)), 1));
+
+    assertThat(nextTargets(1)).contains(ids(1, 2, 4));
+  }
+
+  @Test
   void a_member_is_replaced_only_when_it_is_lost() {
     addMembers("", "", "", "");
     addGroup(3, 1, ids(1, 2, 3));

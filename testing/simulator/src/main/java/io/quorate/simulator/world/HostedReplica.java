@@ -43,6 +43,8 @@ public sealed class HostedReplica permits KvReplica {
     ReplicaStatus before = last;
     if (anyGroup.isVerifyingCopy()) {
       member.ifPresent(its -> its.onVerifyingCopy(process.electionTimeout()));
+    } else {
+      member.ifPresent(Member::onNotVerifyingCopy);
     }
     if (anyGroup.status() != before) {
       last = anyGroup.status();

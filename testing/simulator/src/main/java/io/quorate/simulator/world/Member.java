@@ -99,11 +99,19 @@ public final class Member {
     verifyingUntil = OptionalLong.of(machine.simulatedNanos() + electionTimeout.toNanos());
   }
 
+  /// Forgets the read once a leader has gone on without making this member the only voter.
+  void onNotVerifyingCopy() {
+    if (hasVerifiedCopy() && !group.isVerifiedAsLastCopy(machine)) {
+      verifyingUntil = OptionalLong.empty();
+    }
+  }
+
   boolean hasVerifiedCopy() {
     return verifyingUntil.isPresent();
   }
 
-  /// Whether it verifies its files to become the only voter, or a leader may still take its answer.
+  /// Whether it verifies its files for a change of the members, or a leader may still take its
+  /// answer.
   boolean isVerifyingCopy() {
     return verifyingUntil.isPresent() && machine.simulatedNanos() < verifyingUntil.getAsLong();
   }

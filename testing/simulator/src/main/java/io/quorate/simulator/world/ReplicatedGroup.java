@@ -122,9 +122,9 @@ public final class ReplicatedGroup {
     return canDecide(Set.copyOf(healthy().stream().map(Member::id).toList()));
   }
 
-  /// Whether this machine has read its files to become the only voter, and that change may still
-  /// take effect. No server could notice damage after that read, so the copy counts as the last one
-  /// from then on.
+  /// Whether this machine has read its files for a change of the members, which may still take
+  /// effect. No server could notice damage after that read, so the copy counts as the last one from
+  /// then on.
   boolean isVerifiedAsLastCopy(Machine machine) {
     return member(machine).isVerifyingCopy()
         || (member(machine).hasVerifiedCopy()

@@ -38,7 +38,11 @@ class LastCopyTest {
 
   @BeforeEach
   void fill() {
-    world = new World(1, 3, Settings.TIGHT.withEngine(engine), false, List.of());
+    fill(3);
+  }
+
+  private void fill(int nodes) {
+    world = new World(1, nodes, Settings.TIGHT.withEngine(engine), false, List.of());
     world.start();
     await(world::isConverged);
     for (int i = 0; i < 200; i++) {
@@ -48,7 +52,7 @@ class LastCopyTest {
     leader = world.leader().orElseThrow();
     List<Machine> followers = world.machines().stream().filter(each -> each != leader).toList();
     second = followers.getFirst();
-    third = followers.getLast();
+    third = followers.get(1);
   }
 
   @AfterEach
@@ -93,8 +97,23 @@ class LastCopyTest {
   }
 
   @Test
-  void two_voters_that_know_of_no_damage_read_nothing() {
-    assertThat(change(second, third)).isEmpty();
+  void two_voters_with_the_same_unnoticed_damage_are_repaired_before_the_third_leaves() {
+    Stream.of(leader, second).forEach(each -> each.disk().damageText(VALUE));
+
+    assertThat(change(leader, second)).contains(DAMAGED);
+
+    await(() -> change(leader, second).isEmpty());
+    third.kill();
+    await(() -> replica(leader).isReadable() && replica(second).isReadable());
+    assertThat(health(leader).lostKeys()).isEmpty();
+  }
+
+  @Test
+  void three_voters_that_know_of_no_damage_read_nothing() {
+    world.discard();
+    fill(4);
+
+    assertThat(change(leader, second, third)).isEmpty();
     assertThat(replica(third).anyGroup().isVerifyingCopy()).isFalse();
   }
 
@@ -115,13 +134,14 @@ class LastCopyTest {
   /// The leader may have found the damage before a restart.
   @Test
   void a_voter_beside_a_damaged_one_reads_its_files_before_the_last_good_copy_leaves() {
+    world.discard();
+    fill(4);
     damageBeyondRepair(second);
-    var _ = leader.disk().damageText(VALUE);
+    Stream.of(leader, third).forEach(each -> each.disk().damageText(VALUE));
 
-    assertThat(change(leader, second)).contains(DAMAGED);
+    assertThat(change(leader, second, third)).contains(DAMAGED);
 
-    await(() -> change(leader, second).isEmpty());
-    third.kill();
+    await(() -> change(leader, second, third).isEmpty());
     assertThat(replica(leader).isReadable()).isTrue();
   }
 
