@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,152 +49,146 @@ class ReadMetadataTest {
   /// The election timeout of [TestServer] is 100 ms.
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(5200);
 
+  private static TestServer server;
+
   @TempDir private Path folder;
 
   private final AtomicReference<Metadata> headers = new AtomicReference<>();
   private final AtomicReference<Metadata> trailers = new AtomicReference<>();
 
+  @BeforeAll
+  static void start(@TempDir Path shared) {
+    server = TestServer.alone(shared, TestServer.TIGHT);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
   @Test
   void only_reads_that_are_not_linearizable_return_their_staleness() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      var _ = with(server, Map.of()).range(READ);
-      assertThat(trailer("quorate-lag-entries")).isNull();
+    var _ = with(server, Map.of()).range(READ);
+    assertThat(trailer("quorate-lag-entries")).isNull();
 
-      var _ = with(server, Map.of()).range(SERIALIZABLE);
-      assertThat(trailer("quorate-lag-entries")).isEqualTo("0");
-      assertThat(trailer("quorate-leader-heard-ms")).as("it leads").isEqualTo("0");
-      assertThat(trailer("quorate-confirmed-ms")).containsOnlyDigits();
+    var _ = with(server, Map.of()).range(SERIALIZABLE);
+    assertThat(trailer("quorate-lag-entries")).isEqualTo("0");
+    assertThat(trailer("quorate-leader-heard-ms")).as("it leads").isEqualTo("0");
+    assertThat(trailer("quorate-confirmed-ms")).containsOnlyDigits();
 
-      var _ = with(server, Map.of(MAX_STALENESS, "60000")).range(READ);
-      assertThat(Long.parseLong(trailer("quorate-confirmed-ms"))).isBetween(0L, 60_000L);
-    }
+    var _ = with(server, Map.of(MAX_STALENESS, "60000")).range(READ);
+    assertThat(Long.parseLong(trailer("quorate-confirmed-ms"))).isBetween(0L, 60_000L);
   }
 
   @Test
   void options_apply_to_read_only_txns_but_not_to_writes() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      TxnRequest reads =
-          TxnRequest.newBuilder()
-              .addSuccess(RequestOp.newBuilder().setRequestRange(SERIALIZABLE))
-              .build();
-      var _ = with(server, Map.of()).txn(reads);
-      assertThat(trailer("quorate-lag-entries")).isEqualTo("0");
-      TxnRequest writes =
-          TxnRequest.newBuilder()
-              .addSuccess(
-                  RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("k"))))
-              .build();
-      var _ = with(server, Map.of(MAX_STALENESS, "5", MIN_REVISION, "999")).txn(writes);
-      assertThat(trailer("quorate-lag-entries")).isNull();
-    }
+    TxnRequest reads =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestRange(SERIALIZABLE))
+            .build();
+    var _ = with(server, Map.of()).txn(reads);
+    assertThat(trailer("quorate-lag-entries")).isEqualTo("0");
+    TxnRequest writes =
+        TxnRequest.newBuilder()
+            .addSuccess(
+                RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes("k"))))
+            .build();
+    var _ = with(server, Map.of(MAX_STALENESS, "5", MIN_REVISION, "999")).txn(writes);
+    assertThat(trailer("quorate-lag-entries")).isNull();
   }
 
   @Test
   void a_read_waits_for_its_minimum_revision() throws Exception {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      long next = server.kv().range(READ).getHeader().getRevision() + 1;
-      CompletableFuture<RangeResponse> serializable = later(server, next, SERIALIZABLE);
-      CompletableFuture<RangeResponse> linearizable = later(server, next, READ);
-      CompletableFuture<RangeResponse> ofMany =
-          later(server, next, SERIALIZABLE.toBuilder().setRangeEnd(bytes("z")).build());
-      server.put("k", 1);
-      assertThat(serializable.get().getHeader().getRevision()).isEqualTo(next);
-      assertThat(linearizable.get().getCount()).isEqualTo(1);
-      assertThat(ofMany.get().getCount()).isEqualTo(1);
-    }
+    long next = server.kv().range(READ).getHeader().getRevision() + 1;
+    CompletableFuture<RangeResponse> serializable = later(server, next, SERIALIZABLE);
+    CompletableFuture<RangeResponse> linearizable = later(server, next, READ);
+    CompletableFuture<RangeResponse> ofMany =
+        later(server, next, SERIALIZABLE.toBuilder().setRangeEnd(bytes("z")).build());
+    server.put("k", 1);
+    assertThat(serializable.get().getHeader().getRevision()).isEqualTo(next);
+    assertThat(linearizable.get().getCount()).isEqualTo(1);
+    assertThat(ofMany.get().getCount()).isEqualTo(1);
   }
 
   @SlowTest
   @Test
   void waiting_for_a_minimum_revision_ends_with_the_request_timeout() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      long begun = System.nanoTime();
-      assertThatThrownBy(() -> with(server, Map.of(MIN_REVISION, "99")).range(SERIALIZABLE))
-          .isInstanceOfSatisfying(
-              StatusRuntimeException.class,
-              e -> {
-                assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-                assertThat(e).hasMessageContaining(MIN_REVISION);
-              });
-      assertThat(since(begun)).isLessThan(REQUEST_TIMEOUT.plusSeconds(1));
-    }
+    long begun = System.nanoTime();
+    assertThatThrownBy(() -> with(server, Map.of(MIN_REVISION, "99")).range(SERIALIZABLE))
+        .isInstanceOfSatisfying(
+            StatusRuntimeException.class,
+            e -> {
+              assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+              assertThat(e).hasMessageContaining(MIN_REVISION);
+            });
+    assertThat(since(begun)).isLessThan(REQUEST_TIMEOUT.plusSeconds(1));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "-1", "1.5", "86400001", "9223372036854775808"})
   void invalid_options_are_refused_with_the_allowed_values(String value) {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      assertThatThrownBy(() -> with(server, Map.of(MAX_STALENESS, value)).range(READ))
-          .hasMessage(
-              "INVALID_ARGUMENT: quorate: %s is '%s', but must be a whole number from 0 to"
-                  + " 86400000",
-              MAX_STALENESS, value);
-    }
+    assertThatThrownBy(() -> with(server, Map.of(MAX_STALENESS, value)).range(READ))
+        .hasMessage(
+            "INVALID_ARGUMENT: quorate: %s is '%s', but must be a whole number from 0 to"
+                + " 86400000",
+            MAX_STALENESS, value);
   }
 
   @Test
   void reads_and_writes_of_a_session_return_its_next_token() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      Map<String, String> begins = Map.of(SESSION, "new");
-      var _ = with(server, begins).put(PutRequest.newBuilder().setKey(bytes("k")).build());
-      String afterPut = trailer(SESSION);
-      var _ = with(server, begins).range(SERIALIZABLE);
-      String afterRead = trailer(SESSION);
-      var _ = with(server, Map.of(SESSION, afterPut)).txn(TxnRequest.getDefaultInstance());
-      assertThat(List.of(afterPut, afterRead, trailer(SESSION))).doesNotContain("new");
-      for (String level : LEVELS) {
-        RangeResponse found = with(server, Map.of(SESSION, afterPut, LEVEL, level)).range(READ);
-        assertThat(found.getCount()).as(level).isEqualTo(1);
-        assertThat(trailer("quorate-lag-entries"))
-            .as("answered by the member alone")
-            .isEqualTo("0");
-      }
-      var _ = with(server, Map.of()).range(READ);
-      assertThat(trailer(SESSION)).as("without a session").isNull();
+    Map<String, String> begins = Map.of(SESSION, "new");
+    var _ = with(server, begins).put(PutRequest.newBuilder().setKey(bytes("k")).build());
+    String afterPut = trailer(SESSION);
+    var _ = with(server, begins).range(SERIALIZABLE);
+    String afterRead = trailer(SESSION);
+    var _ = with(server, Map.of(SESSION, afterPut)).txn(TxnRequest.getDefaultInstance());
+    assertThat(List.of(afterPut, afterRead, trailer(SESSION))).doesNotContain("new");
+    for (String level : LEVELS) {
+      RangeResponse found = with(server, Map.of(SESSION, afterPut, LEVEL, level)).range(READ);
+      assertThat(found.getCount()).as(level).isEqualTo(1);
+      assertThat(trailer("quorate-lag-entries")).as("answered by the member alone").isEqualTo("0");
     }
+    var _ = with(server, Map.of()).range(READ);
+    assertThat(trailer(SESSION)).as("without a session").isNull();
   }
 
   @Test
   void a_session_ends_with_its_keyspace() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      var keyspaces = KeyspacesGrpc.newBlockingStub(server.channel());
-      CreateKeyspaceRequest create = CreateKeyspaceRequest.newBuilder().setName("orders").build();
-      var _ = keyspaces.create(create);
-      PutRequest put = PutRequest.newBuilder().setKey(bytes("k")).build();
-      var _ = with(server, Map.of("quorate-keyspace", "orders", SESSION, "new")).put(put);
-      String token = trailer(SESSION);
-      var _ = keyspaces.drop(DropKeyspaceRequest.newBuilder().setName("orders").build());
-      var _ = keyspaces.create(create);
-      KVGrpc.KVBlockingStub session =
-          with(server, Map.of("quorate-keyspace", "orders", SESSION, token));
-      assertThatThrownBy(() -> session.put(put)).hasMessageStartingWith("NOT_FOUND: quorate: ");
-      assertThatThrownBy(() -> with(server, Map.of(SESSION, token)).range(READ))
-          .as("another keyspace")
-          .hasMessageStartingWith("NOT_FOUND: quorate: ");
-    }
+    var keyspaces = KeyspacesGrpc.newBlockingStub(server.channel());
+    CreateKeyspaceRequest create = CreateKeyspaceRequest.newBuilder().setName("orders").build();
+    var _ = keyspaces.create(create);
+    PutRequest put = PutRequest.newBuilder().setKey(bytes("k")).build();
+    var _ = with(server, Map.of("quorate-keyspace", "orders", SESSION, "new")).put(put);
+    String token = trailer(SESSION);
+    var _ = keyspaces.drop(DropKeyspaceRequest.newBuilder().setName("orders").build());
+    var _ = keyspaces.create(create);
+    KVGrpc.KVBlockingStub session =
+        with(server, Map.of("quorate-keyspace", "orders", SESSION, token));
+    assertThatThrownBy(() -> session.put(put)).hasMessageStartingWith("NOT_FOUND: quorate: ");
+    assertThatThrownBy(() -> with(server, Map.of(SESSION, token)).range(READ))
+        .as("another keyspace")
+        .hasMessageStartingWith("NOT_FOUND: quorate: ");
   }
 
   @Test
   void invalid_metadata_of_a_session_is_refused_with_the_allowed_values() {
-    try (TestServer server = TestServer.alone(folder, TestServer.TIGHT)) {
-      assertThatThrownBy(() -> with(server, Map.of(LEVEL, "causal")).range(READ))
-          .as("it would see nothing of its session")
+    assertThatThrownBy(() -> with(server, Map.of(LEVEL, "causal")).range(READ))
+        .as("it would see nothing of its session")
+        .hasMessage(
+            "INVALID_ARGUMENT: quorate: quorate-consistency needs quorate-session, with the value"
+                + " 'new' in the first request of a session");
+    assertThatThrownBy(() -> with(server, Map.of(LEVEL, "strong", SESSION, "new")).range(READ))
+        .hasMessage(
+            "INVALID_ARGUMENT: quorate: quorate-consistency is 'strong', but must be one of"
+                + " sequential, causal, monotonic-reads, read-your-writes");
+    var _ = with(server, Map.of(SESSION, "new")).range(READ);
+    String token = trailer(SESSION);
+    for (String wrong : List.of("", "old", token + "A", token.substring(4), "A" + token)) {
+      assertThatThrownBy(() -> with(server, Map.of(SESSION, wrong)).range(READ))
           .hasMessage(
-              "INVALID_ARGUMENT: quorate: quorate-consistency needs quorate-session, with the value"
-                  + " 'new' in the first request of a session");
-      assertThatThrownBy(() -> with(server, Map.of(LEVEL, "strong", SESSION, "new")).range(READ))
-          .hasMessage(
-              "INVALID_ARGUMENT: quorate: quorate-consistency is 'strong', but must be one of"
-                  + " sequential, causal, monotonic-reads, read-your-writes");
-      var _ = with(server, Map.of(SESSION, "new")).range(READ);
-      String token = trailer(SESSION);
-      for (String wrong : List.of("", "old", token + "A", token.substring(4), "A" + token)) {
-        assertThatThrownBy(() -> with(server, Map.of(SESSION, wrong)).range(READ))
-            .hasMessage(
-                "INVALID_ARGUMENT: quorate: quorate-session is '%s', but must be 'new' or the trailer"
-                    + " of an earlier answer",
-                wrong);
-      }
+              "INVALID_ARGUMENT: quorate: quorate-session is '%s', but must be 'new' or the trailer"
+                  + " of an earlier answer",
+              wrong);
     }
   }
 
@@ -200,9 +196,9 @@ class ReadMetadataTest {
   @SlowTest
   @Test
   void without_a_quorum_only_reads_that_may_be_stale_succeed() {
-    try (TestServer server = TestServer.withoutQuorum(folder, TestServer.TIGHT)) {
-      KVGrpc.KVBlockingStub plain = with(server, Map.of());
-      KVGrpc.KVBlockingStub bounded = with(server, Map.of(MAX_STALENESS, "86400000"));
+    try (TestServer lonely = TestServer.withoutQuorum(folder, TestServer.TIGHT)) {
+      KVGrpc.KVBlockingStub plain = with(lonely, Map.of());
+      KVGrpc.KVBlockingStub bounded = with(lonely, Map.of(MAX_STALENESS, "86400000"));
       PutRequest put = PutRequest.newBuilder().setKey(bytes("k")).build();
       long begun = System.nanoTime();
       List<CompletableFuture<?>> calls =
@@ -216,7 +212,7 @@ class ReadMetadataTest {
       calls.forEach(CompletableFuture::join);
       assertThat(since(begun)).isLessThan(REQUEST_TIMEOUT.plusSeconds(1));
 
-      var _ = with(server, Map.of()).range(SERIALIZABLE);
+      var _ = with(lonely, Map.of()).range(SERIALIZABLE);
       assertThat(trailer("quorate-lag-entries")).isEqualTo("0");
       assertThat(trailer("quorate-leader-heard-ms")).as("none is known").isNull();
       assertThat(trailer("quorate-confirmed-ms")).as("never").isNull();
@@ -230,10 +226,10 @@ class ReadMetadataTest {
     DropKeyspaceRequest drop = DropKeyspaceRequest.newBuilder().setName("orders").build();
     CommitRequest commit =
         CommitRequest.newBuilder().addParts(Part.newBuilder().setKeyspace("orders")).build();
-    try (TestServer server = TestServer.withoutQuorum(folder, TestServer.TIGHT)) {
-      KVGrpc.KVBlockingStub orders = with(server, Map.of("quorate-keyspace", "orders"));
-      var keyspaces = KeyspacesGrpc.newBlockingStub(server.channel());
-      var transactions = TransactionsGrpc.newBlockingStub(server.channel());
+    try (TestServer lonely = TestServer.withoutQuorum(folder, TestServer.TIGHT)) {
+      KVGrpc.KVBlockingStub orders = with(lonely, Map.of("quorate-keyspace", "orders"));
+      var keyspaces = KeyspacesGrpc.newBlockingStub(lonely.channel());
+      var transactions = TransactionsGrpc.newBlockingStub(lonely.channel());
       List<CompletableFuture<?>> calls =
           List.of(
               CompletableFuture.supplyAsync(() -> orders.put(put), Thread::startVirtualThread),

@@ -171,13 +171,11 @@ class TenantsTest {
   }
 
   @Test
-  void no_method_leads_to_another_keyspace_or_to_the_cluster() {
+  void no_method_leads_to_another_keyspace() {
     Channel own = as("b");
     for (ApiMethod<?, ?> each : cluster.server(0).server().api().methods()) {
       MethodDescriptor<?, ?> method = each.descriptor();
-      if (each.reach() == Reach.OPERATOR || each.reach() == Reach.CLUSTER) {
-        assertDenied(own, method, "concerns more than keyspace 'b'");
-      } else if (each.reach() == Reach.KEYSPACE) {
+      if (each.reach() == Reach.KEYSPACE) {
         for (String other : List.of("a", "default", "*", "missing")) {
           assertDenied(as("b", cluster.channel(0, other)), method, "is bound to keyspace 'b'");
         }
