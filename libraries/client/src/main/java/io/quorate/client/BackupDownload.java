@@ -65,7 +65,7 @@ final class BackupDownload {
           throw failure;
         }
         lacksLeader |= failure.reason() == Failure.Reason.NO_LEADER;
-        isNodeStarting |= Nodes.isStarting(status);
+        isNodeStarting |= FailureReasons.isStarting(status);
         // What a server has said tells more than that another one is down.
         if (refusal == null || status.getCause() == null) {
           refusal = failure;

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.grpc.Status;
 import io.quorate.client.Failure.Reason;
 import io.quorate.client.connection.Login;
 import java.util.List;
@@ -99,6 +100,13 @@ final class FailureReasons {
 
   private static Texts texts(Reason reason, String... beginnings) {
     return new Texts(reason, List.of(beginnings));
+  }
+
+  /// Whether a node has refused a request without executing it, and is about to serve.
+  static boolean isStarting(Status status) {
+    String text = String.valueOf(status.getDescription());
+    return text.startsWith("quorate: this cluster was restored and is still starting")
+        || text.startsWith("quorate: this member is still starting");
   }
 
   static Reason of(String code, String message) {

@@ -131,13 +131,6 @@ final class Nodes implements AutoCloseable {
     };
   }
 
-  /// Whether a node has refused a request without executing it, and is about to serve.
-  static boolean isStarting(Status status) {
-    String text = String.valueOf(status.getDescription());
-    return text.startsWith("quorate: this cluster was restored and is still starting")
-        || text.startsWith("quorate: this member is still starting");
-  }
-
   /// Whether a connection was closed before gRPC had noted why. It then uses the code `UNKNOWN`, as
   /// for errors of the server, instead of `UNAVAILABLE`.
   static boolean isLostConnection(Status status) {

@@ -301,7 +301,7 @@ final class UnaryCalls {
       }
       Outcome<T> outcome = tracer.of(status);
       boolean mayRepeat = faulty && outcome instanceof Outcome.Failed<T>;
-      isNodeStarting |= Nodes.isStarting(status);
+      isNodeStarting |= FailureReasons.isStarting(status);
       if (mayRepeat && tried < attempts && !end.isExpired()) {
         sendToNext();
       } else if (!(mayRepeat && isNodeStarting && repeatBefore(end, this::beginRound))) {
@@ -372,7 +372,7 @@ final class UnaryCalls {
       synchronized (this) {
         failed++;
         last = failed == attempts;
-        isNodeStarting |= Nodes.isStarting(status);
+        isNodeStarting |= FailureReasons.isStarting(status);
         mayRepeat = faulty && last && isNodeStarting;
       }
       if (faulty) {
