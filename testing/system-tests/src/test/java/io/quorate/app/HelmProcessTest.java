@@ -6,6 +6,7 @@ import io.quorate.app.kubernetes.KubernetesCluster;
 import io.quorate.bytes.system.Child;
 import io.quorate.cli.process.Quorate;
 import io.quorate.testsupport.CampaignTest;
+import io.quorate.testsupport.NightlyTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +155,7 @@ class HelmProcessTest {
     assertThat(copy.quorate("get last --keyspace blue")).endsWith("word");
   }
 
+  @NightlyTest
   @Test
   void a_scheduled_backup_founds_a_cluster_that_grows_shrinks_stops_and_recovers()
       throws Exception {
@@ -217,6 +219,7 @@ class HelmProcessTest {
     cluster.kubectl(command.replace("NAME", release).split(" "));
   }
 
+  @NightlyTest
   @Test
   void the_kustomize_folders_work() throws Exception {
     Path certificate = folder.resolve("tls.crt");
