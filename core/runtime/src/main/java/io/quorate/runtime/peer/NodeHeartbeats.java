@@ -86,6 +86,12 @@ public final class NodeHeartbeats {
     return known != null && known.silent;
   }
 
+  /// Whether a peer has sent something within an election timeout, watched or not.
+  public boolean wasHeardLately(NodeId peer, long now) {
+    PeerLiveness known = peers.get(peer);
+    return known != null && (known.heard || now - known.heardAt <= timeoutNanos);
+  }
+
   /// When something was last heard of a peer on which some group depends.
   public long heardAt(NodeId peer) {
     return Optional.ofNullable(peers.get(peer)).orElseThrow().heardAt;

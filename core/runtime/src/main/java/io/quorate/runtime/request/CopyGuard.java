@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a leader from taking away the last good copy of a value. A member leaves only when one of
-/// the remaining voters has just confirmed that its copy is intact. If only one or two remain, they
-/// read all their files for that: both may have unnoticed damage of the same value, which nobody
-/// could repair later. So does a voter beside a damaged one.
+/// the remaining voters has just confirmed that its copy is intact. Where damage that nobody has
+/// noticed could cost a value, it reads all its files for that: see [#mustRead]. So does a voter
+/// beside a damaged one, which may have the same damage, or have forgotten it in a restart.
 ///
 /// No answer is kept: each check and each change asks anew, so damage that is found between the two
 /// holds the change. A voter that does not answer confirms nothing.
@@ -40,9 +40,6 @@ public final class CopyGuard {
 
   /// A change counts as held for so long after its last refusal. Its driver tries more often.
   private static final int HELD_ELECTION_TIMEOUTS = 2;
-
-  /// So many remaining voters that know of no damage can repair each other, and read nothing.
-  private static final int VOTERS_WITHOUT_READ_MIN = 3;
 
   /// @param fullDepth at which a voter reads all its files for this change
   private record Check(
@@ -115,7 +112,23 @@ public final class CopyGuard {
     }
     long until = context.now() + context.electionTimeoutNanos() / 2;
     Check check = new Check(current, target, fullDepth, until, reply);
-    poll(check, target.voters().size() < VOTERS_WITHOUT_READ_MIN ? fullDepth : Depth.KNOWN, voters);
+    poll(check, mustRead(current, target) ? fullDepth : Depth.KNOWN, voters);
+  }
+
+  /// Nobody could repair a single voter later, nor two with damage of the same value. But two do
+  /// not read for a member that is down: it can repair nothing, and the read would delay its
+  /// replacement while the group tolerates no further failure.
+  private boolean mustRead(Configuration current, Configuration target) {
+    return switch (target.voters().size()) {
+      case 1 -> true;
+      case 2 -> HeldChange.leaving(current, target).stream().anyMatch(this::isUp);
+      default -> false;
+    };
+  }
+
+  private boolean isUp(NodeId member) {
+    return member.equals(context.self())
+        || peers.heartbeats().wasHeardLately(member, context.now());
   }
 
   private void poll(Check check, Depth depth, Collection<NodeId> voters) {

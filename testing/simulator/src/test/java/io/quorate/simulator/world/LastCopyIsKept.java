@@ -1,12 +1,14 @@
 package io.quorate.simulator.world;
 
 import io.quorate.protocol.Configuration;
+import io.quorate.protocol.Engine;
 import io.quorate.runtime.ReplicaStatus;
 import java.util.List;
+import java.util.Optional;
 
 /// A member can read all values when a change has made it the only voter. Clients may never read
 /// the damaged one, and a later change may bring back a member that has it. Likewise, one of two
-/// voters can read all values when the leader begins to remove the others.
+/// voters can read all values when the leader begins to remove others that run.
 public final class LastCopyIsKept implements Observer.OnRun {
   public static final String NAME = "LastCopyIsKept";
   private static final Rule RULE = new Rule(NAME);
@@ -26,7 +28,8 @@ public final class LastCopyIsKept implements Observer.OnRun {
         && before.engine().leads()
         && present.voters().size() == 2
         && former.voters().containsAll(present.voters())
-        && former.voters().size() > 2) {
+        && former.voters().size() > 2
+        && follow(member, former)) {
       List<Member> pair =
           member.group().members().stream()
               .filter(each -> present.voters().contains(each.id()))
@@ -35,6 +38,13 @@ public final class LastCopyIsKept implements Observer.OnRun {
         member.machine().pace().afterWakeUp(() -> requireOneReadable(pair));
       }
     }
+  }
+
+  private static boolean follow(Member leader, Configuration former) {
+    return leader.group().members().stream()
+        .filter(each -> former.isVoter(each.id()))
+        .allMatch(
+            each -> each.status().flatMap(Engine.Status::leader).equals(Optional.of(leader.id())));
   }
 
   private static void requireOneReadable(List<Member> pair) {

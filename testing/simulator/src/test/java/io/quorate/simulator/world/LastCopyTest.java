@@ -109,6 +109,23 @@ class LastCopyTest {
   }
 
   @Test
+  void two_voters_read_nothing_before_a_member_that_is_down_leaves() {
+    third.kill();
+    world.advance(Duration.ofSeconds(2));
+
+    assertThat(change(leader, second)).isEmpty();
+    assertThat(replica(leader).anyGroup().isVerifyingCopy()).isFalse();
+  }
+
+  @Test
+  void two_voters_of_an_idle_group_read_their_files() {
+    world.advance(Duration.ofSeconds(30));
+    Stream.of(leader, second).forEach(each -> each.disk().damageText(VALUE));
+
+    assertThat(change(leader, second)).contains(DAMAGED);
+  }
+
+  @Test
   void three_voters_that_know_of_no_damage_read_nothing() {
     world.discard();
     fill(4);
