@@ -215,11 +215,14 @@ record ServerNode(LocalMember localMember, LiveNode live, NodeOptions options, P
     }
   }
 
-  /// Passes the addresses of the other members to the node, unless it has stored them.
+  /// Passes the addresses of the other members to the node, unless it has stored them. If the flags
+  /// name nobody to ask, as after a quorum recovery, the member list in the log supplies them.
   private static void locateOthers(
       LiveNode live, LocalMember localMember, ServerOptions options, Tls tls) {
     LocalMember known =
-        localMember.members().isEmpty() && live.addresses().isEmpty()
+        localMember.members().isEmpty()
+                && live.addresses().isEmpty()
+                && !Set.of(options.name()).containsAll(options.cluster().members().keySet())
             ? localMember.refreshed(options, tls)
             : localMember;
     known.members().forEach(live::locate);
