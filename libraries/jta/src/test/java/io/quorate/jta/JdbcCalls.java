@@ -58,6 +58,7 @@ final class JdbcCalls {
 
   private final Target target;
   private final Random random;
+  private int applications;
 
   JdbcCalls(Target target, Random random) {
     this.target = target;
@@ -123,6 +124,9 @@ final class JdbcCalls {
   private Call setting() {
     String schema = oneOf("s0", "s1", "s0", "s1", "it's \\ \"odd\"");
     String name = "client" + random.nextInt(3);
+    // The driver skips a name that it has, even in a failed transaction. Behind a pooler, the
+    // failure has taken the name back.
+    String application = target == Target.POOLER ? "client" + applications++ : name;
     return oneOf(
         change("setSchema " + schema, each -> each.setSchema(schema)),
         change("setSchema " + schema, each -> each.setSchema(schema)),
@@ -130,7 +134,9 @@ final class JdbcCalls {
         change("setCatalog " + schema, each -> each.setCatalog(schema)),
         change("setHoldability", each -> each.setHoldability(ResultSet.HOLD_CURSORS_OVER_COMMIT)),
         change("setNetworkTimeout", each -> each.setNetworkTimeout(Runnable::run, 77_000)),
-        change("setClientInfo " + name, each -> each.setClientInfo("ApplicationName", name)),
+        change(
+            "setClientInfo " + application,
+            each -> each.setClientInfo("ApplicationName", application)),
         change("getTypeMap().put", each -> each.getTypeMap().put(name, String.class)),
         change("setTypeMap", each -> each.setTypeMap(new HashMap<>(Map.of(name, Long.class)))));
   }
