@@ -2,7 +2,6 @@ package io.quorate.net;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -39,8 +38,7 @@ public final class NodeLoop implements Executor, AutoCloseable {
     this.transport = transport;
     // Netty's buffer pools are at their best on threads of its own kind.
     ThreadFactory threads = task -> new FastThreadLocalThread(task, threadName);
-    this.group =
-        new MultiThreadIoEventLoopGroup(1, threads, busy.measuring(transport.ioHandlers()));
+    this.group = new EventLoops(1, threads, busy.measuring(transport.ioHandlers()));
     this.loop = group.next();
   }
 

@@ -4,11 +4,19 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -32,6 +40,44 @@ class NodeLoopTest {
       });
       assertThat(result.get(10, SECONDS)).containsExactly("loop-of-1", "in loop: true", "later");
       assertThat(loop.inLoop()).isFalse();
+    }
+  }
+
+  @Test
+  void sockets_are_handled_while_tasks_keep_coming() throws Exception {
+    AtomicBoolean isBusy = new AtomicBoolean(true);
+    try (NodeLoop loop = NodeLoop.start("loop", transport)) {
+      Semaphore accepted = new Semaphore(0);
+      SocketAddress address =
+          new ServerBootstrap()
+              .group(loop.eventLoopGroup())
+              .channel(loop.serverChannelType())
+              .childHandler(
+                  new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                      accepted.release();
+                    }
+                  })
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .sync()
+              .channel()
+              .localAddress();
+      repeat(loop, isBusy);
+
+      for (int i = 0; i < 30; i++) {
+        SocketChannel.open(address).close();
+      }
+
+      boolean areAllAccepted = accepted.tryAcquire(30, 10, SECONDS);
+      isBusy.set(false);
+      assertThat(areAllAccepted).isTrue();
+    }
+  }
+
+  private static void repeat(NodeLoop loop, AtomicBoolean isBusy) {
+    if (isBusy.get()) {
+      loop.execute(() -> repeat(loop, isBusy));
     }
   }
 

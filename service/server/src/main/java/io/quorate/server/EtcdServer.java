@@ -2,11 +2,11 @@ package io.quorate.server;
 
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.memory.MemoryAccounts;
 import io.quorate.memory.Share;
+import io.quorate.net.EventLoops;
 import io.quorate.net.HostPort;
 import io.quorate.net.InquiryClient;
 import io.quorate.runtime.Consistency;
@@ -183,7 +183,7 @@ public final class EtcdServer implements AutoCloseable {
     int loops = Math.max(1, cores / 2);
     // On threads that are not of its own kind, Netty recycles nothing.
     this.clientLoops =
-        new MultiThreadIoEventLoopGroup(
+        new EventLoops(
             loops, new DefaultThreadFactory("clients"), handle.loop().transport().ioHandlers());
     this.workers = WorkerThreads.start(cores, accounts.of(Share.RESPONSES), clientLoops);
     live.start();
