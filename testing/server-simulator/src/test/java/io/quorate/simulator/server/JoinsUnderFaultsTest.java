@@ -3,8 +3,15 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
+import io.quorate.server.cluster.ClusterState;
+import io.quorate.server.cluster.Member;
+import io.quorate.simulator.server.AutoCluster.Host;
 import io.quorate.testsupport.Seeds;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,5 +28,25 @@ class JoinsUnderFaultsTest {
     LongAdder writes = new LongAdder();
     var _ = Seeds.of(1, 6, 20).forEach(seed -> writes.add(RandomJoins.simulate(seed, engine)));
     assertThat(writes.sum()).isPositive();
+  }
+
+  @Test
+  void five_founders_keep_their_votes_while_the_last_one_starts() {
+    try (AutoCluster cluster = new AutoCluster(1, 5, EngineName.RAFT)) {
+      List<Host> hosts =
+          IntStream.rangeClosed(1, 5).mapToObj(each -> cluster.add(each, true)).toList();
+      hosts.forEach(Host::start);
+      Host last = hosts.getLast();
+      cluster.world.await("ServersFound", Duration.ofSeconds(10), () -> last.log().isPresent());
+      last.kill();
+
+      cluster.world.advance(Duration.ofSeconds(8));
+      ClusterState state = hosts.getFirst().server().orElseThrow().core().clusterState();
+      assertThat(state.members()).filteredOn(Member::hasStarted).hasSize(4);
+      assertThat(state.placementSettings().voters()).as("the chosen voters").isEmpty();
+
+      cluster.world.advance(Duration.ofSeconds(10));
+      assertThat(state.placementSettings().voters()).hasSize(3);
+    }
   }
 }
