@@ -64,9 +64,10 @@ import java.util.stream.Stream;
 ///    leader of that group makes it a voter.
 ///
 /// The group `cluster` follows last, because leaders of the other groups must be able to read
-/// [ClusterState] until a removed member has left their groups. Groups that have adopted the
-/// current list are skipped until it changes again, so the cost does not grow with the number of
-/// groups.
+/// [ClusterState] until a removed member has left their groups. But it takes new members as
+/// learners at once: one of them may already lead a group, and needs the list for that. Groups that
+/// have adopted the current list are skipped until it changes again, so the cost does not grow with
+/// the number of groups.
 ///
 /// Keyspaces with a [Placement] on some members take no part in these phases. Where there are such
 /// keyspaces, a removal that has passed the check only marks the member as draining. The leader of
@@ -584,6 +585,8 @@ public final class Membership {
     } else if (!memberList.byId().containsKey(self.value())
         && behind.stream().allMatch(group -> group.status().engine().leader().isEmpty())) {
       handOver(memberList);
+    } else {
+      clusterDriver.advance(new NewLearners(goalOf(cluster)));
     }
     // Chosen voters can return to an earlier set, which a replica that is behind seems to have.
     pendingGroups

@@ -49,4 +49,11 @@ class JoinsUnderFaultsTest {
       assertThat(state.placementSettings().voters()).hasSize(3);
     }
   }
+
+  /// In this run, a member is replaced while an added one, which lacks the member list, leads a
+  /// group.
+  @Test
+  void a_new_member_that_leads_a_group_gets_the_member_list() {
+    assertThat(RandomJoins.simulate(902665075, EngineName.RAFT)).isPositive();
+  }
 }
