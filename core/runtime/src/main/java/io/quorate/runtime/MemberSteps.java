@@ -37,7 +37,8 @@ public final class MemberSteps {
     if (!withAllLearners.equals(current)) {
       return List.of(withAllLearners);
     }
-    List<NodeId> unwantedVoters = minus(current.voters(), wanted.voters());
+    List<NodeId> unwantedVoters =
+        growsFirst(current, wanted) ? List.of() : minus(current.voters(), wanted.voters());
     List<Configuration> steps = new ArrayList<>();
     for (NodeId learner : newVoters) {
       Configuration promoted = withVoter(current, learner);
@@ -49,6 +50,13 @@ public final class MemberSteps {
       }
     }
     return steps;
+  }
+
+  /// One more voter than an even number needs no larger quorum, so the group survives if it fails.
+  /// After a swap among two voters it would not.
+  private static boolean growsFirst(Configuration current, Configuration wanted) {
+    int voters = current.voters().size();
+    return voters % 2 == 0 && voters < wanted.voters().size();
   }
 
   /// The configuration with these voters, in which all other `members` are learners.

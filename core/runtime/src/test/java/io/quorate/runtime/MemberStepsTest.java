@@ -55,6 +55,11 @@ class MemberStepsTest {
       require.accept(
           "fewer voters only at the end",
           step.voters().size() >= current.voters().size() || step.equals(wanted));
+      require.accept(
+          "two voters that should be more do not depend on a new one",
+          current.voters().size() != 2
+              || wanted.voters().size() <= 2
+              || step.voters().containsAll(current.voters()));
       for (NodeId node : NODES) {
         require.accept(
             "no node moves away from its role",
