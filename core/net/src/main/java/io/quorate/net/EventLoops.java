@@ -14,8 +14,9 @@ import java.util.concurrent.ThreadFactory;
 /// them that busy. They would then hear their peers once per election timeout, and accept one
 /// connection per second.
 public final class EventLoops extends MultiThreadIoEventLoopGroup {
-  /// How long a loop runs tasks before it handles its sockets again.
-  private static final long TASK_MILLIS_MAX = 5;
+  /// How long a loop runs tasks before it handles its sockets again: half of the default heartbeat
+  /// interval, and long enough not to divide ordinary batches.
+  private static final long TASK_MILLIS_MAX = 50;
 
   public EventLoops(int count, ThreadFactory threads, IoHandlerFactory ioHandlers) {
     super(count, threads, ioHandlers);
