@@ -22,6 +22,11 @@ import io.quorate.api.etcd.WatchRequest;
 import io.quorate.api.keyspace.CreateKeyspaceRequest;
 import io.quorate.api.keyspace.KeyspacesGrpc;
 import io.quorate.testsupport.FreePorts;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +70,30 @@ class KeyspaceAddressTest {
     var _ = KVGrpc.newBlockingStub(events).put(PUT);
   }
 
+  @Test
+  void calls_streams_and_json_use_the_keyspace() throws Exception {
+    createAndPut();
+    assertThat(KVGrpc.newBlockingStub(events).range(GET).getCount()).isOne();
+    assertThat(server.kv().range(GET).getCount()).isZero();
+
+    var watch = WatchGrpc.newBlockingV2Stub(events).withDeadlineAfter(20, TimeUnit.SECONDS).watch();
+    watch.write(
+        WatchRequest.newBuilder()
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder().setKey(bytes("k")).setStartRevision(1))
+            .build());
+    assertThat(watch.read().getCreated()).isTrue();
+    assertThat(watch.read().getEventsCount()).isOne();
+
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest range =
+          HttpRequest.newBuilder(URI.create("http://" + address + "/v3/kv/range"))
+              .POST(BodyPublishers.ofString("{\"key\":\"aw==\"}"))
+              .build();
+      assertThat(client.send(range, BodyHandlers.ofString()).body()).contains("\"count\":\"1\"");
+    }
+  }
+
   /// Scripts compact at the revision that the status reports.
   @Test
   void status_and_hashes_are_those_of_the_keyspace() {
@@ -91,6 +120,10 @@ class KeyspaceAddressTest {
     assertThatThrownBy(() -> kv.range(GET))
         .hasMessageStartingWith(
             "PERMISSION_DENIED: quorate: this address serves only keyspace 'events'");
+    assertThatThrownBy(() ->
+            KeyspacesGrpc.newBlockingStub(events)
+                .create(CreateKeyspaceRequest.newBuilder().setName("other").build()))
+        .hasMessageContaining("concerns more than keyspace");
   }
 
   @Test

@@ -159,6 +159,9 @@ class LastCopyTest {
     assertThat(change(leader, second, third)).contains(DAMAGED);
 
     await(() -> change(leader, second, third).isEmpty());
+    world.machines().stream()
+        .filter(each -> !List.of(leader, second, third).contains(each))
+        .forEach(Machine::kill);
     assertThat(replica(leader).isReadable()).isTrue();
   }
 
