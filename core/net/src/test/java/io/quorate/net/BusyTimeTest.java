@@ -3,10 +3,6 @@ package io.quorate.net;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -55,22 +51,8 @@ class BusyTimeTest {
   void the_handling_of_sockets_counts() throws Exception {
     try (NodeLoop loop = NodeLoop.start("loop", transport)) {
       CompletableFuture<Boolean> worked = new CompletableFuture<>();
-      Channel listening =
-          new ServerBootstrap()
-              .group(loop.eventLoopGroup())
-              .channel(loop.serverChannelType())
-              .childHandler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                      worked.complete(work());
-                    }
-                  })
-              .bind(InetAddress.getLoopbackAddress(), 0)
-              .sync()
-              .channel();
+      InetSocketAddress address = Listening.on(loop, () -> worked.complete(work()));
       Duration before = afterPass(loop);
-      InetSocketAddress address = (InetSocketAddress) listening.localAddress();
       try (Socket caller = new Socket(address.getAddress(), address.getPort())) {
         assertThat(caller.isConnected()).isTrue();
         assertThat(worked.get(60, SECONDS)).isTrue();

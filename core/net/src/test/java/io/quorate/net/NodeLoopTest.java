@@ -4,10 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -48,21 +44,7 @@ class NodeLoopTest {
     AtomicBoolean isBusy = new AtomicBoolean(true);
     try (NodeLoop loop = NodeLoop.start("loop", transport)) {
       Semaphore accepted = new Semaphore(0);
-      SocketAddress address =
-          new ServerBootstrap()
-              .group(loop.eventLoopGroup())
-              .channel(loop.serverChannelType())
-              .childHandler(
-                  new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                      accepted.release();
-                    }
-                  })
-              .bind(InetAddress.getLoopbackAddress(), 0)
-              .sync()
-              .channel()
-              .localAddress();
+      SocketAddress address = Listening.on(loop, accepted::release);
       repeat(loop, isBusy);
 
       for (int i = 0; i < 30; i++) {
