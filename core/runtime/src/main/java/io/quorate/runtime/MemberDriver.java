@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// after a step has removed the leader.
 ///
 /// 1. Note the group's commit index, and choose a step.
-/// 2. Ask the leader for objections. It objects while a new voter has not caught up, while too few
-///    of the future voters are available, and while none of them has an intact copy. The next
-///    attempt then chooses another step.
+/// 2. Ask the leader for objections. It objects while a new voter has not caught up or is down,
+///    while too few of the future voters are available, and while none of them has an intact copy.
+///    The next attempt then chooses another step.
 /// 3. [Read the goal again][Goal#readAgain], and continue only if it still needs the step.
 /// 4. Propose the step for the noted commit index.
 ///
@@ -49,10 +49,6 @@ public final class MemberDriver {
   private record Step(Engine.Status basis, Configuration target) {
     List<NodeId> newVoters() {
       return MemberSteps.minus(target.voters(), basis.configuration().voters());
-    }
-
-    boolean isSwap() {
-      return !newVoters().isEmpty() && !target.voters().containsAll(basis.configuration().voters());
     }
   }
 
@@ -132,11 +128,11 @@ public final class MemberDriver {
     return MemberSteps.next(status.configuration(), goal.wantedFor(status.configuration()));
   }
 
-  /// A swap for a learner that has caught up and then stopped would leave a quorum, but lower the
+  /// A vote for a learner that has caught up and then stopped would leave a quorum, but lower the
   /// fault tolerance. The learner is available if it could be a quorum on its own.
   private CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> check(Step step) {
     long basis = step.basis.commitIndex();
-    if (!step.isSwap()) {
+    if (step.newVoters().isEmpty()) {
       return group.objectionTo(step.target, basis, true);
     }
     return group

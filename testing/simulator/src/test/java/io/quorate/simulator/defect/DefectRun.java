@@ -17,6 +17,7 @@ import io.quorate.simulator.workload.ReadLevel;
 import io.quorate.simulator.world.LastCopyIsKept;
 import io.quorate.simulator.world.LostValues;
 import io.quorate.simulator.world.RestoredVolumes;
+import io.quorate.simulator.world.StoppedLearner;
 import io.quorate.simulator.world.Violation;
 import io.quorate.testsupport.defect.DefectSettings;
 import io.quorate.testsupport.defect.DefectSimulation;
@@ -49,7 +50,11 @@ public final class DefectRun implements DefectSimulation {
       Focus focus = faults(defect, Focus.class).stream().findFirst().orElse(Focus.NONE);
       return seed -> broadcast(seed, focus);
     } else if (numbers.is("restored")) {
-      return seed -> restore(seed, faults(defect, RestoredVolumes.Story.class).iterator().next());
+      RestoredVolumes.Story story = faults(defect, RestoredVolumes.Story.class).iterator().next();
+      return seed -> brokenRule(() -> RestoredVolumes.run(seed, story));
+    } else if (numbers.is("learner")) {
+      StoppedLearner.Story story = faults(defect, StoppedLearner.Story.class).iterator().next();
+      return seed -> brokenRule(() -> StoppedLearner.run(seed, EngineName.RAFT, story));
     } else if (numbers.get("slow") > 0) {
       return seed -> elect(seed, numbers);
     } else if (numbers.is("lost")) {
@@ -104,17 +109,13 @@ public final class DefectRun implements DefectSimulation {
 
   private static String elect(long seed, DefectSettings numbers) {
     EngineName engine = numbers.is("multi-paxos") ? EngineName.MULTI_PAXOS : EngineName.RAFT;
-    try {
-      SlowElections.run(engine, seed, numbers.get("groups"), numbers.get("slow"));
-      return "";
-    } catch (Violation e) {
-      return e.rule() + ": " + e.getMessage();
-    }
+    return brokenRule(
+        () -> SlowElections.run(engine, seed, numbers.get("groups"), numbers.get("slow")));
   }
 
-  private static String restore(long seed, RestoredVolumes.Story story) {
+  private static String brokenRule(Runnable simulation) {
     try {
-      RestoredVolumes.run(seed, story);
+      simulation.run();
       return "";
     } catch (Violation e) {
       return e.rule() + ": " + e.getMessage();
