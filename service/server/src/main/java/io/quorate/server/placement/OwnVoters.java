@@ -26,6 +26,15 @@ final class OwnVoters {
     return settings.defaultReplicas() > 0 && voting >= MAX ? MAX : ALL;
   }
 
+  /// The number during a [ZoneWait]: at least as many as vote now.
+  static int countWithoutLowering(PlacementSettings settings, List<Member> members) {
+    if (settings.voters().isEmpty()) {
+      return count(settings, members);
+    }
+    int byZones = countByZones(settings, members);
+    return byZones == ALL ? ALL : Math.max(byZones, settings.voters().size());
+  }
+
   /// The highest number, up to [#count], at which no zone needs to have half of the voters. With
   /// fewer than three zones there is none, and the zones do not matter.
   ///

@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -61,11 +60,11 @@ public final class PlacementRounds {
   private final EventNames names;
   private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
   private final MoveDeadlines deadlines = new MoveDeadlines();
+  private final ZoneWait zoneWait;
   private Catalogue seenCatalogue = Catalogue.EMPTY;
   private PlacementSettings seenSettings = PlacementSettings.DEFAULT;
   private boolean usesPlacement;
   private int ownVoters = OwnVoters.ALL;
-  private OptionalLong awaitsStartsSinceNanos = OptionalLong.empty();
   private boolean isRoundOpen;
   private long nextRoundNanos;
   private @Nullable Rest rest;
@@ -86,6 +85,7 @@ public final class PlacementRounds {
     this.scheduler = scheduler;
     this.electionTimeout = electionTimeout;
     this.names = names;
+    this.zoneWait = new ZoneWait(electionTimeout.multipliedBy(DOWN_TIMEOUTS));
   }
 
   /// Begins a round after each change of the placements, and after each election timeout.
@@ -100,16 +100,14 @@ public final class PlacementRounds {
       rest = null;
     }
     boolean leads = cluster.status().engine().leads();
-    if (!leads || state.members().stream().allMatch(each -> each.learner() || each.hasStarted())) {
-      awaitsStartsSinceNanos = OptionalLong.empty();
-    } else if (awaitsStartsSinceNanos.isEmpty()) {
-      awaitsStartsSinceNanos = OptionalLong.of(now);
-    }
-    if (leads) {
-      ownVoters =
-          version.isBefore(VOTERS_BY_ZONES) || awaitsZones(now)
-              ? OwnVoters.count(seenSettings, state.members())
-              : OwnVoters.countByZones(seenSettings, state.members());
+    if (!leads) {
+      zoneWait.clear();
+    } else if (version.isBefore(VOTERS_BY_ZONES)) {
+      ownVoters = OwnVoters.count(seenSettings, state.members());
+    } else if (zoneWait.lasts(seenSettings, state.members(), now)) {
+      ownVoters = OwnVoters.countWithoutLowering(seenSettings, state.members());
+    } else {
+      ownVoters = OwnVoters.countByZones(seenSettings, state.members());
     }
     if (!leads || (!usesPlacement && ownVoters == OwnVoters.ALL)) {
       silentSinceNanos.clear();
@@ -128,14 +126,6 @@ public final class PlacementRounds {
           electionTimeout,
           report -> plan(basis, report));
     }
-  }
-
-  /// Whether all members keep their votes for now, because one may be about to name its zone. Five
-  /// founders in the zones a, b, c, a and b would otherwise have only three voters in between.
-  private boolean awaitsZones(long now) {
-    return seenSettings.voters().isEmpty()
-        && awaitsStartsSinceNanos.isPresent()
-        && now - awaitsStartsSinceNanos.getAsLong() < DOWN_TIMEOUTS * electionTimeout.toNanos();
   }
 
   /// @param basis the catalogue from before the poll, so that no report is older than the placement

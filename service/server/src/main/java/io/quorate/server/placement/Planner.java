@@ -172,9 +172,11 @@ final class Planner {
         member(source).isUp()
             ? Math.max(zoneNeighbours(source, staying), zoneNeighbours(ideal.get(), staying))
             : Long.MAX_VALUE;
+    // A group with too few members grows first, so that it never depends on the new one.
+    boolean isTooSmall = group.members().size() < group.placement().replicas();
     return bestReceiver(group.members(), staying)
         .filter(target -> zoneNeighbours(target, staying) <= neighboursMax)
-        .map(target -> with(staying, target));
+        .map(target -> with(isTooSmall ? group.members() : staying, target));
   }
 
   private Optional<Move> resize(GroupState group) {

@@ -65,6 +65,14 @@ class PlannerTest {
   }
 
   @Test
+  void a_group_with_too_few_members_grows_before_one_leaves() {
+    addMembers("", "", "");
+    addGroup(3, 1, ids(1, 2));
+    set(2, Liveness.UP, true);
+    assertThat(nextTargets(1)).contains(ids(1, 2, 3));
+  }
+
+  @Test
   void a_member_is_replaced_only_when_it_is_lost() {
     addMembers("", "", "", "");
     addGroup(3, 1, ids(1, 2, 3));

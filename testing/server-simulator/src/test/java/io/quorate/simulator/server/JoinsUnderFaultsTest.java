@@ -3,17 +3,12 @@ package io.quorate.simulator.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.EngineName;
-import io.quorate.server.cluster.ClusterState;
-import io.quorate.server.cluster.Member;
-import io.quorate.simulator.server.AutoCluster.Host;
 import io.quorate.testsupport.Seeds;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinsUnderFaultsTest {
   @ParameterizedTest
@@ -30,24 +25,10 @@ class JoinsUnderFaultsTest {
     assertThat(writes.sum()).isPositive();
   }
 
-  @Test
-  void five_founders_keep_their_votes_while_the_last_one_starts() {
-    try (AutoCluster cluster = new AutoCluster(1, 5, EngineName.RAFT)) {
-      List<Host> hosts =
-          IntStream.rangeClosed(1, 5).mapToObj(each -> cluster.add(each, true)).toList();
-      hosts.forEach(Host::start);
-      Host last = hosts.getLast();
-      cluster.world.await("ServersFound", Duration.ofSeconds(10), () -> last.log().isPresent());
-      last.kill();
-
-      cluster.world.advance(Duration.ofSeconds(8));
-      ClusterState state = hosts.getFirst().server().orElseThrow().core().clusterState();
-      assertThat(state.members()).filteredOn(Member::hasStarted).hasSize(4);
-      assertThat(state.placementSettings().voters()).as("the chosen voters").isEmpty();
-
-      cluster.world.advance(Duration.ofSeconds(10));
-      assertThat(state.placementSettings().voters()).hasSize(3);
-    }
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void five_founders_keep_their_votes_while_the_last_one_starts(boolean hasDefaultReplicas) {
+    LateFounder.simulate(1, EngineName.RAFT, hasDefaultReplicas);
   }
 
   /// In this run, a member is replaced while an added one, which lacks the member list, leads a

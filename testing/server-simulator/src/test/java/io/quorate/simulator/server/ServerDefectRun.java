@@ -39,6 +39,9 @@ public final class ServerDefectRun implements DefectSimulation {
 
   private static final String FOUNDING = "founding";
 
+  /// The same for [LateFounder].
+  private static final String LATE_FOUNDER = "late-founder";
+
   /// The same for the runs of [RandomArchives].
   private static final String ARCHIVES = "archives";
 
@@ -86,6 +89,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(FOUNDING)) {
       return seed -> brokenRule(() -> RandomJoins.simulateFounding(seed, engine));
+    }
+    if (name.equals(LATE_FOUNDER)) {
+      return seed -> brokenRule(() -> LateFounder.simulate(seed, engine, seed % 2 == 0));
     }
     if (name.equals(ARCHIVES)) {
       return seed -> brokenRule(() -> RandomArchives.simulate(seed, engine));
