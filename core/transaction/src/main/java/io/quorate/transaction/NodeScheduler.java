@@ -28,7 +28,7 @@ public record NodeScheduler(LiveNode node) implements Scheduler {
     return System.currentTimeMillis();
   }
 
-  /// Ids of sessions must not repeat after a restart.
+  /// Ids of sessions must not repeat after a restart, and secrets must not be predictable.
   @Override
   public long random(long bound) {
     return RANDOM.nextLong(bound);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /// A command that changes the [AuthState]. May be submitted only if all members know
 /// [io.quorate.runtime.codec.PeerMessage.Version#USERS].
@@ -20,8 +21,17 @@ public sealed interface AuthCommand extends ClusterCommand {
 
     /// With a new secret.
     public static Enable create() {
+      return create(new SecureRandom()::nextLong);
+    }
+
+    /// With a new secret from a server's scheduler, so that a simulation repeats.
+    ///
+    /// @param random an unpredictable number from 0 up to, but without, its argument
+    public static Enable create(LongUnaryOperator random) {
       byte[] secret = new byte[SECRET_BYTES];
-      new SecureRandom().nextBytes(secret);
+      for (int i = 0; i < secret.length; i++) {
+        secret[i] = (byte) random.applyAsLong(1 << Byte.SIZE);
+      }
       return new Enable(Bytes.wrap(secret));
     }
   }

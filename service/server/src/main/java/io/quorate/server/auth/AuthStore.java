@@ -137,6 +137,11 @@ public final class AuthStore {
     return !hasLeader() && isIsolated();
   }
 
+  /// The command that enables authentication, with a new secret.
+  public AuthCommand newEnableCommand() {
+    return AuthCommand.Enable.create(scheduler::random);
+  }
+
   /// Whether this server has ever received the cluster state.
   public boolean hasState() {
     return !state.members().isEmpty();

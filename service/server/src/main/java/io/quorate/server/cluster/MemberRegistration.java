@@ -63,7 +63,7 @@ public final class MemberRegistration {
       done.run();
       return;
     }
-    Runnable enable = () -> submitUntilDone(AuthCommand.Enable.create(), done);
+    Runnable enable = () -> submitUntilDone(AuthCommand.Enable.create(scheduler::random), done);
     submitUntilDone(
         new AuthCommand.AddUser(AuthState.ROOT, Optional.empty()),
         () -> submitUntilDone(new AuthCommand.GrantRole(AuthState.ROOT, AuthState.ROOT), enable));
@@ -71,7 +71,7 @@ public final class MemberRegistration {
 
   private void createSecret(Runnable done) {
     if (state.auth().needsSecret()) {
-      submitUntilDone(AuthCommand.Enable.create(), done);
+      submitUntilDone(AuthCommand.Enable.create(scheduler::random), done);
     } else {
       done.run();
     }

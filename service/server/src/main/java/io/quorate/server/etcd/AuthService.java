@@ -322,7 +322,7 @@ final class AuthService {
 
   private void enable(AuthEnableRequest request, UnaryCall<?, AuthEnableResponse> reply) {
     change(
-        AuthCommand.Enable.create(),
+        users.newEnableCommand(),
         reply,
         header -> AuthEnableResponse.newBuilder().setHeader(header).build());
   }

@@ -130,6 +130,7 @@ class ServersUnderFaultsTest {
     assertThat(first.requests()).isPositive();
     assertThat(second.outcomes()).isEqualTo(first.outcomes());
     assertThat(second.events()).isEqualTo(first.events());
+    assertThat(second.hash()).isEqualTo(first.hash());
   }
 
   static SimulationResult run(Scenario scenario) {
