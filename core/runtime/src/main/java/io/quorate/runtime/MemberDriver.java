@@ -111,7 +111,7 @@ public final class MemberDriver {
       isStepUnderWay = true;
       Step step = new Step(basis, targets.get(Math.floorMod(refusedSteps, targets.size())));
       var _ =
-          check(step)
+          objectionTo(group, basis, step.target, true)
               .thenAccept(answer -> {
                 lastObstacle = () -> explain(step, answer);
                 if (permits(answer)) {
@@ -128,21 +128,22 @@ public final class MemberDriver {
     return MemberSteps.next(status.configuration(), goal.wantedFor(status.configuration()));
   }
 
+  /// As [Group#objectionTo], but a strict check also objects to a new voter that is down.
+  ///
   /// A vote for a learner that has caught up and then stopped would leave a quorum, but lower the
   /// fault tolerance. The learner is available if it could be a quorum on its own.
-  private CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> check(Step step) {
-    long basis = step.basis.commitIndex();
-    if (step.newVoters().isEmpty()) {
-      return group.objectionTo(step.target, basis, true);
+  public static CompletableFuture<Outcome<Optional<ChangeRefused.Reason>>> objectionTo(
+      Group<?, ?> group, Engine.Status status, Configuration target, boolean strict) {
+    long basis = status.commitIndex();
+    List<NodeId> newVoters = new Step(status, target).newVoters();
+    if (!strict || newVoters.isEmpty()) {
+      return group.objectionTo(target, basis, strict);
     }
     return group
-        .objectionTo(
-            MemberSteps.ofVoters(step.newVoters(), step.basis.configuration().members()),
-            basis,
-            true)
+        .objectionTo(MemberSteps.ofVoters(newVoters, status.configuration().members()), basis, true)
         .thenCompose(answer ->
             permits(answer) || needsMoreVoters(answer)
-                ? group.objectionTo(step.target, basis, true)
+                ? group.objectionTo(target, basis, true)
                 : CompletableFuture.completedFuture(answer));
   }
 

@@ -178,8 +178,7 @@ final class MemberChangeAttempt {
                 answer.accept(new Outcome.Done<>(Optional.empty(), index));
               } else {
                 var _ =
-                    group
-                        .objectionTo(target.get(), now.commitIndex(), rules.strict())
+                    MemberDriver.objectionTo(group, now, target.get(), rules.strict())
                         .thenAccept(answer);
               }
             }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,24 @@ class MemberChangeTest {
       cluster.leadBy(3);
       cluster.machine(4).pace().pause(SLOWNESS.toNanos());
       cluster.promote();
+    }
+  }
+
+  @Test
+  void a_learner_that_has_caught_up_is_promoted_only_while_it_runs() {
+    try (Servers cluster = new Servers(engine, 1)) {
+      cluster.add(true);
+      cluster.join();
+      cluster.world.advance(Duration.ofSeconds(5));
+      cluster.machine(4).kill();
+      cluster.world.advance(Duration.ofSeconds(5));
+      assertThatThrownBy(cluster::promote).hasMessageEndingWith("etcdserver: unhealthy cluster");
+      assertThat(cluster.members()).filteredOn(Member::getIsLearner).hasSize(1);
+
+      cluster.machine(4).start();
+      cluster.world.advance(Duration.ofSeconds(5));
+      cluster.promote();
+      assertThat(cluster.members()).hasSize(4).noneMatch(Member::getIsLearner);
     }
   }
 
