@@ -134,7 +134,7 @@ final class Planner {
             .map(this::member)
             .anyMatch(
                 joining -> joining.isDown() || joining.isDraining() || !joining.acceptsReplicas());
-    SortedSet<NodeId> voters = listedVoters(group);
+    SortedSet<NodeId> voters = listed(group.voters());
     return (waitsInVain || spareVoters(group.members()) < 0)
             && !voters.isEmpty()
             && !voters.equals(group.members())
@@ -155,7 +155,8 @@ final class Planner {
   }
 
   private Optional<SortedSet<NodeId>> membersInPlaceOf(NodeId source, GroupState group) {
-    SortedSet<NodeId> staying = without(group.members(), source);
+    SortedSet<NodeId> present = listed(group.members());
+    SortedSet<NodeId> staying = without(present, source);
     Optional<NodeId> ideal = candidates(group.members()).min(preferenceBeside(staying));
     if (ideal.isEmpty()) {
       // A lost member may return. If the operator removes it as well, the wait ends.
@@ -172,11 +173,11 @@ final class Planner {
         member(source).isUp()
             ? Math.max(zoneNeighbours(source, staying), zoneNeighbours(ideal.get(), staying))
             : Long.MAX_VALUE;
-    // A group with too few members grows first, so that it never depends on the new one.
-    boolean isTooSmall = group.members().size() < group.placement().replicas();
+    // A group with too few members keeps a running source, so that it never depends on the new one.
+    boolean growsFirst = !member(source).isDown() && present.size() < group.placement().replicas();
     return bestReceiver(group.members(), staying)
         .filter(target -> zoneNeighbours(target, staying) <= neighboursMax)
-        .map(target -> with(isTooSmall ? group.members() : staying, target));
+        .map(target -> with(growsFirst ? present : staying, target));
   }
 
   private Optional<Move> resize(GroupState group) {
@@ -189,7 +190,7 @@ final class Planner {
       targets = Optional.of(new TreeSet<>());
     } else if (present.isEmpty() || present.size() > wanted) {
       targets =
-          Optional.of(bestOf(listedVoters(group), wanted))
+          Optional.of(bestOf(listed(group.voters()), wanted))
               .filter(kept -> spareVoters(kept) >= 0)
               .map(kept -> filledUp(kept, wanted));
     } else {
@@ -319,10 +320,12 @@ final class Planner {
     return member == null ? MemberState.removed(id) : member;
   }
 
-  private SortedSet<NodeId> listedVoters(GroupState group) {
-    SortedSet<NodeId> voters = new TreeSet<>(group.voters());
-    voters.retainAll(members.keySet());
-    return voters;
+  /// Leaves out removed members. The catalogue refuses a move that names one, and the same move
+  /// would be the choice of every later round.
+  private SortedSet<NodeId> listed(Collection<NodeId> ids) {
+    SortedSet<NodeId> listed = new TreeSet<>(ids);
+    listed.retainAll(members.keySet());
+    return listed;
   }
 
   private static SortedSet<NodeId> with(Set<NodeId> members, NodeId added) {

@@ -9,6 +9,7 @@ import io.quorate.server.placement.Planner.Move;
 import io.quorate.server.placement.Planner.Reason;
 import io.quorate.testsupport.SlowTest;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,6 +71,35 @@ class PlannerTest {
     addGroup(3, 1, ids(1, 2));
     set(2, Liveness.UP, true);
     assertThat(nextTargets(1)).contains(ids(1, 2, 3));
+  }
+
+  @Test
+  void a_group_with_too_few_members_keeps_no_lost_one() {
+    addMembers("", "", "", "");
+    addGroup(5, 1, ids(1, 2, 3));
+    set(3, Liveness.LOST, false);
+    assertThat(nextTargets(1)).contains(ids(1, 2, 4));
+  }
+
+  @Test
+  void no_move_names_a_removed_member() {
+    for (int replicas = 0; replicas <= 7; replicas++) {
+      for (int size = 5; size <= 8; size++) {
+        for (Set<NodeId> removed : List.of(ids(5), ids(4, 5))) {
+          members.clear();
+          groups.clear();
+          addMembers(Collections.nCopies(size, "").toArray(String[]::new));
+          putAtRest(0, Placement.of(5, ids(1, 2, 3, 4, 5)).withReplicas(replicas), 1);
+          members.keySet().removeAll(removed);
+
+          moveUntilRest();
+
+          assertThat(groups.get(0L).members())
+              .hasSize(Math.min(replicas, members.size()))
+              .isSubsetOf(members.keySet());
+        }
+      }
+    }
   }
 
   @Test
@@ -291,6 +321,7 @@ class PlannerTest {
   private void begin(Move move) {
     GroupState group = move.group();
     assertThat(move.targets())
+        .isSubsetOf(members.keySet())
         .allMatch(id -> group.voters().contains(id) || member(id).canReceive());
     if (move.reason() == Reason.BALANCE || move.reason() == Reason.ZONES) {
       assertThat(move.targets()).hasSameSizeAs(group.members()).allMatch(id -> member(id).isUp());

@@ -31,6 +31,12 @@ class JoinsUnderFaultsTest {
     LateFounder.simulate(1, EngineName.RAFT, hasDefaultReplicas);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void a_keyspace_is_repaired_after_two_of_its_members_were_replaced(EngineName engine) {
+    var _ = Seeds.of(1, 2, 3).forEach(seed -> TwoLostDisks.simulate(seed, engine));
+  }
+
   /// In this run, a member is replaced while an added one, which lacks the member list, leads a
   /// group.
   @Test

@@ -42,6 +42,9 @@ public final class ServerDefectRun implements DefectSimulation {
   /// The same for [LateFounder].
   private static final String LATE_FOUNDER = "late-founder";
 
+  /// The same for [TwoLostDisks].
+  private static final String TWO_LOST_DISKS = "two-lost-disks";
+
   /// The same for the runs of [RandomArchives].
   private static final String ARCHIVES = "archives";
 
@@ -92,6 +95,9 @@ public final class ServerDefectRun implements DefectSimulation {
     }
     if (name.equals(LATE_FOUNDER)) {
       return seed -> brokenRule(() -> LateFounder.simulate(seed, engine, seed % 2 == 0));
+    }
+    if (name.equals(TWO_LOST_DISKS)) {
+      return seed -> brokenRule(() -> TwoLostDisks.simulate(seed, engine));
     }
     if (name.equals(ARCHIVES)) {
       return seed -> brokenRule(() -> RandomArchives.simulate(seed, engine));
