@@ -23,7 +23,7 @@ public final class Campaign {
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_USAGE = 64;
 
-  /// For one run of Maven, before the time factor.
+  /// For the build, and until the next test class ends, before the time factor.
   private static final Duration TIME_LIMIT = Duration.ofMinutes(30);
 
   private record Row(String stage, boolean hasPassed, long nanos) {}

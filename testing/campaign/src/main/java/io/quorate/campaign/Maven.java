@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /// Runs Maven in a checkout, and appends its output to a log.
 ///
-/// @param timeLimit after which a run is killed, so that a test that hangs cannot stop the campaign
+/// @param timeLimit after which a run without progress is killed, so that a test that hangs cannot
+///   stop the campaign
 record Maven(Path root, Path log, Duration timeLimit) {
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
@@ -23,7 +24,8 @@ record Maven(Path root, Path log, Duration timeLimit) {
   /// Reports how far a run has come.
   @FunctionalInterface
   interface Progress {
-    void show() throws IOException;
+    /// Returns the number of classes that have ended.
+    int show() throws IOException;
   }
 
   /// Packages what these classes need, and runs no tests.
@@ -35,7 +37,7 @@ record Maven(Path root, Path log, Duration timeLimit) {
     if (classes.stream().noneMatch(TestClass::isProcessTest)) {
       arguments.addAll(modules(classes));
     }
-    return run(arguments, () -> {});
+    return run(arguments, () -> 0);
   }
 
   /// Runs classes that [#build] has built. The goals are named, because the phase `verify` would
@@ -103,13 +105,18 @@ record Maven(Path root, Path log, Duration timeLimit) {
   private Optional<String> await(Process maven, Progress progress)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeLimit.toNanos();
+    int endedBefore = 0;
     while (!maven.waitFor(
         Math.min(PROGRESS_INTERVAL.toNanos(), deadline - System.nanoTime()),
         TimeUnit.NANOSECONDS)) {
-      if (System.nanoTime() - deadline >= 0) {
-        return Optional.of("Maven was killed after %d minutes".formatted(timeLimit.toMinutes()));
+      int ended = progress.show();
+      if (ended > endedBefore) {
+        endedBefore = ended;
+        deadline = System.nanoTime() + timeLimit.toNanos();
+      } else if (System.nanoTime() - deadline >= 0) {
+        return Optional.of(
+            "Maven was killed after %d minutes without progress".formatted(timeLimit.toMinutes()));
       }
-      progress.show();
     }
     int code = maven.exitValue();
     return code == 0 ? Optional.empty() : Optional.of("Maven exited with code " + code);

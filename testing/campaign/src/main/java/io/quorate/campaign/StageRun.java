@@ -50,9 +50,10 @@ record StageRun(Maven maven, Reports reports, List<String> options, PrintStream 
     return firstFailure;
   }
 
-  private void showProgress(List<TestClass> classes) throws IOException {
+  private int showProgress(List<TestClass> classes) throws IOException {
     int ended = classes.size() - withoutReport(classes).size();
     out.printf("  %d of %d classes have ended%n", ended, classes.size());
+    return ended;
   }
 
   private List<TestClass> withoutReport(List<TestClass> classes) throws IOException {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,17 @@ class CampaignVerdictTest {
     maven("sleep 600", "true");
     Maven maven = new Maven(root, root.resolve("log"), Duration.ofMillis(200));
     assertThat(maven.build(TestClass.in(root))).get().asString().startsWith("Maven was killed");
+  }
+
+  @Test
+  void a_slow_run_is_killed_only_when_no_further_class_ends() throws Exception {
+    maven("true", "sleep 600");
+    Maven maven = new Maven(root, root.resolve("log"), Duration.ofMillis(50));
+    AtomicInteger looks = new AtomicInteger();
+    Maven.Progress threeClassesEnd = () -> Math.min(3, looks.incrementAndGet());
+
+    assertThat(maven.test(TestClass.in(root), List.of(), threeClassesEnd)).isPresent();
+    assertThat(looks).hasValueGreaterThan(3);
   }
 
   @ParameterizedTest
