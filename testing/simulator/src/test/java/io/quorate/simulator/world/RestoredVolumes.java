@@ -35,7 +35,10 @@ public final class RestoredVolumes {
     FORK,
     /// Any disks are rolled back at any time, and an operator follows the advice: see
     /// [RollbackOperator].
-    OPERATOR
+    OPERATOR,
+    /// One copy forms a majority with members that were down since it was made. It is down itself
+    /// when they meet the others.
+    ABSENT_COPY
   }
 
   private final CopiedCluster cluster;
@@ -56,6 +59,10 @@ public final class RestoredVolumes {
   public static void run(long seed, Story story) {
     if (story == Story.OPERATOR) {
       var _ = RollbackOperator.run(seed);
+      return;
+    }
+    if (story == Story.ABSENT_COPY) {
+      var _ = RollbackOperator.runWithAbsentCopy(seed);
       return;
     }
     RestoredVolumes world = new RestoredVolumes(seed, story);
@@ -92,7 +99,7 @@ public final class RestoredVolumes {
             switch (story) {
               case ONE_COPY -> 1;
               case MAJORITY -> machines.size() - 1;
-              case ALL_COPIES, LAGGING, FORK, OPERATOR -> machines.size();
+              case ALL_COPIES, LAGGING, FORK, OPERATOR, ABSENT_COPY -> machines.size();
             });
     machines.stream().skip(restored.size()).forEach(this::requireStateOf);
     restored.forEach(CopiedMachine::kill);

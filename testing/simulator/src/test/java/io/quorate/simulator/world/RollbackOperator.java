@@ -60,11 +60,51 @@ final class RollbackOperator {
 
   /// @throws Violation if a rule is broken
   static Ending run(long seed) {
+    RollbackOperator operator = withNewCluster(seed);
+    Ending ending = operator.round();
+    return ending == Ending.SERVED ? operator.round() : ending;
+  }
+
+  /// Plays [RestoredVolumes.Story#ABSENT_COPY], which [#run] rarely draws.
+  ///
+  /// @throws Violation if a rule is broken
+  static Ending runWithAbsentCopy(long seed) {
+    return withNewCluster(seed).roundWithAbsentCopy();
+  }
+
+  private static RollbackOperator withNewCluster(long seed) {
     RollbackOperator operator = new RollbackOperator(seed);
     operator.machines.forEach(CopiedMachine::start);
     SERVES.require(operator.cluster.serves(operator.machines), "the new cluster does not serve");
-    Ending ending = operator.round();
-    return ending == Ending.SERVED ? operator.round() : ending;
+    return operator;
+  }
+
+  private Ending roundWithAbsentCopy() {
+    CopiedMachine restored = machines.getFirst();
+    List<CopiedMachine> others = machines.subList(1, machines.size());
+    List<CopiedMachine> unaware = others.subList(0, machines.size() / 2);
+    unaware.forEach(CopiedMachine::kill);
+    MemoryDisk copy = restored.disk.copy();
+    cluster.write();
+    cluster.pass(2 * ELECTION_TICKS);
+
+    machines.forEach(CopiedMachine::kill);
+    restored.disk = copy;
+    restored.start();
+    unaware.forEach(CopiedMachine::start);
+    writeAndNoteCommitted();
+
+    restored.kill();
+    others.forEach(CopiedMachine::start);
+    writeAndNoteCommitted();
+    restored.start();
+    return followAdvice();
+  }
+
+  private void writeAndNoteCommitted() {
+    cluster.write();
+    cluster.pass(2 * ELECTION_TICKS);
+    requireCommitted(readDisks());
   }
 
   private Ending round() {
